@@ -210,7 +210,7 @@ export function removeKind(type: string): void {
 }
 
 // The core, the compiler and the analyzers treat these kinds specially.
-export { decidingRule, type Rule, ruleOf } from "./access/firewall_rule/rule.ts";
+export { findEffectiveRule, type Rule, ruleFromSettings } from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
 
 /** All data sources, keyed by type (such as `conn3x_file`). */

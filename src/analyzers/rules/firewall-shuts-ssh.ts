@@ -1,7 +1,7 @@
 /**
  * @module The rule `firewall-shuts-ssh`.
  */
-import { decidingRule, type Rule, ruleOf } from "../../resources/index.ts";
+import { findEffectiveRule, type Rule, ruleFromSettings } from "../../resources/index.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
 import { byMachine, isSet, isWanted, loginOf, settingOf } from "./instance.ts";
@@ -27,7 +27,9 @@ export const firewallShutsSsh: ShippedRule = {
       const steps = resources.filter((resource) => isWanted(resource, "firewall_rule"));
       if (steps.length === 0 || !steps.every(isKnown)) continue;
       const rules = steps.map((step) =>
-        ruleOf(Object.fromEntries(ruleSettings.map((name) => [name, settingOf(step, name) ?? null]))),
+        ruleFromSettings(
+          Object.fromEntries(ruleSettings.map((name) => [name, settingOf(step, name) ?? null])),
+        ),
       );
       const ports = sshPorts(resources, snapshot.conn3x.ssh);
       const refusing = ports.map((port) => (Number.isInteger(port) ? refusingRule(rules, port) : undefined));
@@ -58,7 +60,7 @@ function refusingRule(rules: readonly Rule[], port: number): Rule | undefined {
   const clients = rules.flatMap(({ action, source }) =>
     action === "allow" ? (source?.split("/")[0] ?? []) : [],
   );
-  const deciding = [anyClient, ...clients].map((client) => decidingRule(rules, port, client));
+  const deciding = [anyClient, ...clients].map((client) => findEffectiveRule(rules, port, client));
   return deciding.some((rule) => rule?.action === "allow") ? undefined : deciding[0];
 }
 

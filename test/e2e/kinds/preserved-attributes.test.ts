@@ -1,6 +1,6 @@
 /** Edits keep a file's mode, owner, ACL and extended attributes with GNU coreutils, uutils and BusyBox. */
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { accountFiles } from "../../../src/resources/access/shared/accounts/account-files.ts";
+import { accountFileTools } from "../../../src/resources/access/shared/accounts/account-files.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { busyboxFirst, softwareStage, unpack, uutilsFirst } from "../software/stage.ts";
 
@@ -127,7 +127,9 @@ describeLab("attributes of edited files", () => {
     test("an edit of an account file keeps its ACL and extended attributes", async () => {
       await sh(`${oracle}; ${maskedAcl} /etc/shadow; setfattr -n user.a -v 1 /etc/shadow`);
       const before = await attributes("/etc/shadow");
-      await sh(`${accountFiles.prologue.text}\n${accountFiles.setPassword("mail", `$6$${name[0]}`).text}`);
+      await sh(
+        `${accountFileTools.prologue.text}\n${accountFileTools.setPassword("mail", `$6$${name[0]}`).text}`,
+      );
       expect([await sh("grep ^mail: /etc/shadow | cut -d: -f2"), await attributes("/etc/shadow")]).toEqual([
         `$6$${name[0]}`,
         before,
@@ -152,8 +154,8 @@ describeLab("attributes of edited files", () => {
     const before = await attributes("/etc/shadow");
     await sh("cp /bin/true /usr/local/sbin/cp");
     onTestFinished(async () => void (await sh("rm /usr/local/sbin/cp")));
-    const { text } = accountFiles.setPassword("mail", "unverified");
-    await sh(`(${accountFiles.prologue.text}\n${text})`).catch(() => undefined);
+    const { text } = accountFileTools.setPassword("mail", "unverified");
+    await sh(`(${accountFileTools.prologue.text}\n${text})`).catch(() => undefined);
     expect([await sh("grep -c unverified /etc/shadow || :"), await attributes("/etc/shadow")]).toEqual([
       "0",
       before,

@@ -1,7 +1,7 @@
 /** Users, groups and the files in their `~/.ssh`: the faults that the kinds' doc comments name. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
-import { accountFiles } from "../../../src/resources/access/shared/accounts/account-files.ts";
+import { accountFileTools } from "../../../src/resources/access/shared/accounts/account-files.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
@@ -315,8 +315,8 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
 mount -t tmpfs -o nr_blocks=2 none /etc || exit
 printf "ann:*:\\n%0$(($(getconf PAGESIZE) - 16))d\\nlast:*:\\n" 0 >/etc/shadow
 awk() { busybox awk "$@"; }
-${accountFiles.prologue.text}
-(set -e; ${accountFiles.setPassword("ann", "$6$salt$longer").text})
+${accountFileTools.prologue.text}
+(set -e; ${accountFileTools.setPassword("ann", "$6$salt$longer").text})
 tail -n 1 /etc/shadow; ls /etc
 END`);
     expect(output).toMatch(/No space left on device\nlast:\*:\nshadow$/);

@@ -4,7 +4,7 @@ import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { aclKind } from "./acl.ts";
 
-const object = (values: PlainObject = {}) =>
+const aclStep = (values: PlainObject = {}) =>
   testObject(aclKind, { path: "/srv/a", entry: "user:1000", permissions: "rw", ...values });
 
 /** Parses the facts of a path with the given named ACL entries, in the format of `getfacl -cpn`. */
@@ -19,7 +19,7 @@ const parse = (entries: readonly string[], type = "file") =>
     [["/srv/a", "user:1000"]],
   )[0]!;
 const granted = parse(["user:1000:rw-"]);
-const running = (command: string) => [{ script: { text: expect.stringContaining(command) } }];
+const matchScript = (command: string) => [{ script: { text: expect.stringContaining(command) } }];
 
 test.each([
   ["user:1000:rw-", {}, { permissions: "rw", state: null }],
@@ -27,31 +27,33 @@ test.each([
   ["user:1000:rw-", { state: "absent", permissions: null }, { state: "present" }],
   ["user:1000:r-x", { id: null, permissions: null }, { permissions: "r-x" }],
 ])("reads the entry %j for a step with the settings %j", (entry, values, expected) => {
-  const found = parse([entry]);
-  expect(found.state === "present" && aclKind.observe(found.facts, object(values))).toMatchObject(expected);
+  const result = parse([entry]);
+  expect(result.state === "present" && aclKind.observe(result.facts, aclStep(values))).toMatchObject(
+    expected,
+  );
 });
 
 test("sets the entry only if it differs", () => {
-  expect(aclKind.operate(object(), granted)).toEqual([]);
-  expect(aclKind.operate(object(), parse([]))).toMatchObject(running("c3x_edit_acl user:1000 rw- 0"));
+  expect(aclKind.operate(aclStep(), granted)).toEqual([]);
+  expect(aclKind.operate(aclStep(), parse([]))).toMatchObject(matchScript("c3x_edit_acl user:1000 rw- 0"));
 });
 
 test("does not recurse if recurse is externally managed", () => {
-  const found = granted.state === "present" && {
+  const result = granted.state === "present" && {
     ...granted,
     facts: { ...(granted.facts as object), differsBelow: true },
   };
-  const prior = object({ recurse: true });
-  expect(found && aclKind.operate(prior, found, prior)).toHaveLength(2);
-  expect(found && aclKind.operate(object({ drift: { ignore: ["recurse"] } }), found, prior)).toEqual([]);
+  const prior = aclStep({ recurse: true });
+  expect(result && aclKind.operate(prior, result, prior)).toHaveLength(2);
+  expect(result && aclKind.operate(aclStep({ drift: { ignore: ["recurse"] } }), result, prior)).toEqual([]);
 });
 
 test("refuses a missing path", () => {
-  expect(aclKind.planCheck?.(object(), parse([], "none"))).toMatchObject([{ code: "file-not-found" }]);
-  expect(aclKind.operate(object(), parse([], "none"))).toMatchObject([{ code: "file-not-found" }]);
+  expect(aclKind.planCheck?.(aclStep(), parse([], "none"))).toMatchObject([{ code: "file-not-found" }]);
+  expect(aclKind.operate(aclStep(), parse([], "none"))).toMatchObject([{ code: "file-not-found" }]);
 });
 
 test("removes the entry when the step is removed, unless the step declared it absent", () => {
-  expect(aclKind.remove(object(), granted)).toMatchObject(running("c3x_edit_acl user:1000 '' 0"));
-  expect(aclKind.remove(object({ state: "absent" }), granted)).toEqual([]);
+  expect(aclKind.remove(aclStep(), granted)).toMatchObject(matchScript("c3x_edit_acl user:1000 '' 0"));
+  expect(aclKind.remove(aclStep({ state: "absent" }), granted)).toEqual([]);
 });

@@ -39,8 +39,8 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import editLibrary from "./edit.sh";
-import { entryText, grants, parseEntry, permissionsText } from "./entry.ts";
-import { type AclFacts, aclBelow, aclFacts } from "./facts.ts";
+import { formatEntry, matchesPermissions, normalisePermissions, parseEntry } from "./entry.ts";
+import { type AclFacts, aclFacts, recursiveAclFollowUp } from "./facts.ts";
 import { type AclSettings, aclSettings } from "./schema.ts";
 
 export const aclKind = defineStep({
@@ -62,7 +62,7 @@ export const aclKind = defineStep({
       from: ["path", "entry"],
       format({ settings: { path, entry } }) {
         const parsed = parseEntry(entry);
-        return `${path}:${parsed ? entryText(parsed) : entry}`;
+        return `${path}:${parsed ? formatEntry(parsed) : entry}`;
       },
       alias: ({ settings, facts }) => `${settings.path}:${facts.numeric}`,
     },
@@ -71,7 +71,7 @@ export const aclKind = defineStep({
   },
   read: {
     query: aclFacts,
-    followUp: aclBelow,
+    followUp: recursiveAclFollowUp,
     exists: ({ facts, settings }) => settings.state === "absent" || facts.effective !== undefined,
     values: readValues,
     differences: {
@@ -142,15 +142,15 @@ function readValues({
   facts: { effective, isDirectory, differsBelow },
   isImport,
 }: ReadRequest<AclSettings, AclFacts>): PartialValues<AclSettings> {
-  const below = differsBelow === true && recurse === true ? { recurse: false } : {};
+  const recurseDrift = differsBelow === true && recurse === true ? { recurse: false } : {};
   // If `state` is ignored and an entry that was declared absent has been added on the host, the entry is externally
   // managed.
   const isUnmanaged = !permissions && state !== "absent" && !isImport;
-  if (effective === undefined || isUnmanaged) return below;
+  if (effective === undefined || isUnmanaged) return recurseDrift;
   if (state === "absent") return { state: "present" };
   const configured = definiteValue(permissions);
-  const isGranted = configured !== undefined && grants(effective, configured, isDirectory);
-  return { ...below, permissions: isGranted ? configured : effective };
+  const isGranted = configured !== undefined && matchesPermissions(effective, configured, isDirectory);
+  return { ...recurseDrift, permissions: isGranted ? configured : effective };
 }
 
 /** Refuses to apply a step whose ACL could not be read. A deletion that would not change the ACL is still allowed. */
@@ -201,8 +201,8 @@ function listLostPermissions(
   { state, permissions }: Planned<AclSettings>,
   { masked, isDirectory }: AclFacts,
 ): readonly string[] {
-  const wanted = state === "absent" ? "" : (definiteValue(permissions) ?? "");
-  const letters = isDirectory ? wanted.toLowerCase() : wanted;
+  const desiredPermissions = state === "absent" ? "" : (definiteValue(permissions) ?? "");
+  const letters = isDirectory ? desiredPermissions.toLowerCase() : desiredPermissions;
   return masked.flatMap(({ entry, permissions }) =>
     permissions
       .filter((letter) => letters.includes(letter))
@@ -227,7 +227,7 @@ interface AclEdit {
 }
 
 /** Returns the shell command that applies an ACL edit. The caller appends the files to edit as arguments. */
-const callEdit = ({ entry, permissions = "", removesDefaultAcl }: AclEdit): Script =>
+const buildEditCommand = ({ entry, permissions = "", removesDefaultAcl }: AclEdit): Script =>
   script`c3x_edit_acl ${entry} ${permissions} ${Number(removesDefaultAcl)}`;
 
 function setEntry(
@@ -240,31 +240,38 @@ function setEntry(
   if (problem !== undefined) return [asRefusal(problem)];
   const { effective, isDirectory, numeric, differsBelow } = facts;
   const permissions =
-    desired.state === "absent" ? undefined : permissionsText(desired.permissions ?? effective ?? "");
+    desired.state === "absent" ? undefined : normalisePermissions(desired.permissions ?? effective ?? "");
   const recurses = desired.recurse === true && differsBelow === true;
   const isUpToDate =
-    permissions === undefined ? effective === undefined : grants(effective, permissions, isDirectory);
+    permissions === undefined
+      ? effective === undefined
+      : matchesPermissions(effective, permissions, isDirectory);
   if (!recurses && isUpToDate) return [];
   const edit = { entry: numeric, permissions, removesDefaultAcl };
-  const top = changePinnedPath(
+  const pathScript = changePinnedPath(
     path,
     script`${raw(editLibrary)}
-c3x_act() { ${callEdit(edit)} "$1"; }`,
+c3x_act() { ${buildEditCommand(edit)} "$1"; }`,
   );
   const purpose = `change the access control list of ${path}`;
   // The directory itself is changed last, because the new entry may allow another user to modify its contents.
-  const scripts = recurses ? [below(path, edit), top] : [top];
-  return scripts.map((one) => ({ do: "script", script: one, purpose, own: one !== top }));
+  const scripts = recurses ? [buildRecursiveScript(path, edit), pathScript] : [pathScript];
+  return scripts.map((editScript) => ({
+    do: "script",
+    script: editScript,
+    purpose,
+    own: editScript !== pathScript,
+  }));
 }
 
-function below(path: string, edit: AclEdit): Script {
+function buildRecursiveScript(path: string, edit: AclEdit): Script {
   const action = script`${raw(editLibrary)}
 c3x_act() {
   for c3x_file do
     shift
     [ -L "$c3x_file" ] || set -- "$@" "$c3x_file"
   done
-  ${callEdit(edit)} "$@"
+  ${buildEditCommand(edit)} "$@"
 }`;
   const types = edit.entry.startsWith("default:")
     ? ["-type", "d"]

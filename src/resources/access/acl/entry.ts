@@ -1,5 +1,5 @@
 /** @module Parses and formats ACL entries in the text form of acl(5). */
-export interface Entry {
+export interface AclEntry {
   readonly isDefault: boolean;
   readonly type: "user" | "group" | "other";
   /**
@@ -8,30 +8,34 @@ export interface Entry {
   readonly name: string;
 }
 
-const types = { u: "user", g: "group", o: "other" } as const;
+const entryTypes = { u: "user", g: "group", o: "other" } as const;
 
 /**
  * Parses an ACL entry in long (`default:user:alice`) or short (`d:u:alice`) form. Returns undefined if it is invalid.
  */
-export function parseEntry(text: string): Entry | undefined {
+export function parseEntry(text: string): AclEntry | undefined {
   const [, prefix, type, name = ""] =
     /^(d:|default:)?(u|user|g|group|o|other)(?::(\w[\w.@-]*\$?)?)?$/.exec(text) ?? [];
   if (type === undefined || (type.startsWith("o") && name !== "")) return undefined;
-  return { isDefault: prefix !== undefined, type: types[type[0] as keyof typeof types], name };
+  return { isDefault: prefix !== undefined, type: entryTypes[type[0] as keyof typeof entryTypes], name };
 }
 
-export const entryText = ({ isDefault, type, name }: Entry): string =>
+export const formatEntry = ({ isDefault, type, name }: AclEntry): string =>
   `${isDefault ? "default:" : ""}${type}:${name}`;
 
 /** Converts permissions to their three-character form, for example `wr` to `rw-`. An uppercase `X` is preserved. */
-export const permissionsText = (text: string): string =>
+export const normalisePermissions = (text: string): string =>
   [/r/, /w/, /x/i].map((letter) => letter.exec(text)?.[0] ?? "-").join("");
 
 /**
  * Checks whether the actual permissions match the desired permissions. On a directory, `X` means `x`. On a file, `X`
  * depends on whether the file is already executable, so it matches both `x` and `-`.
  */
-export function grants(found: string | undefined, wanted: string, isDirectory: boolean): boolean {
-  const text = permissionsText(wanted);
-  return found === text.toLowerCase() || (!isDirectory && found === text.replace("X", "-"));
+export function matchesPermissions(
+  actual: string | undefined,
+  desired: string,
+  isDirectory: boolean,
+): boolean {
+  const text = normalisePermissions(desired);
+  return actual === text.toLowerCase() || (!isDirectory && actual === text.replace("X", "-"));
 }

@@ -18,7 +18,7 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { type Entry, entryText, parseEntry, permissionsText } from "./entry.ts";
+import { type AclEntry, formatEntry, normalisePermissions, parseEntry } from "./entry.ts";
 import type { AclSettings } from "./schema.ts";
 
 export interface AclFacts {
@@ -39,14 +39,14 @@ export interface AclFacts {
 
 export type AclSubject = readonly [path: string, entry: string];
 
-const pathsOf = (subjects: readonly AclSubject[]): readonly string[] => [
+const listDistinctPaths = (subjects: readonly AclSubject[]): readonly string[] => [
   ...new Set(subjects.map(([path]) => path)),
 ];
 
 /**
  * Returns a script that prints the type and the ACL of each path. Each ACL has no header and ends with an empty line.
  */
-const askLists = (paths: readonly string[]): Script => script`set --
+const buildGetfaclScript = (paths: readonly string[]): Script => script`set --
 c3x_section type
 for path in ${paths}; do
   if [ -d "$path" ]; then echo directory; elif [ -e "$path" ]; then echo file; else echo none; continue; fi
@@ -60,11 +60,11 @@ export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
   subject: ({ path, entry }) => [path, entry],
   buildScript(subjects) {
     const entries = subjects.map(([, entry]) => parseEntry(entry)!).filter(({ name }) => /\D/.test(name));
-    const names = (wanted: Entry["type"]) =>
-      entries.filter(({ type }) => type === wanted).map(({ name }) => name);
+    const names = (accountType: AclEntry["type"]) =>
+      entries.filter(({ type }) => type === accountType).map(({ name }) => name);
     return buildSectionsScript(
       buildAccountsScript(names("user"), names("group")),
-      askLists(pathsOf(subjects)),
+      buildGetfaclScript(listDistinctPaths(subjects)),
     );
   },
   parse(stdout, subjects) {
@@ -72,14 +72,14 @@ export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
     const database = parseAccounts(sections);
     const [types, lists] = [sections.lines("type"), (sections.get("lists") ?? "").split("\n\n").values()];
     const files = new Map(
-      pathsOf(subjects).map((path, i) => [
+      listDistinctPaths(subjects).map((path, i) => [
         path,
         { type: types[i], list: types[i] === "none" ? "" : (lists.next().value ?? "") },
       ]),
     );
     return subjects.map(([path, entry]) => {
       const { type, list } = files.get(path)!;
-      const numeric = withNumber(parseEntry(entry)!, database);
+      const numeric = toNumericEntry(parseEntry(entry)!, database);
       const lacks =
         type === "none"
           ? "path"
@@ -98,7 +98,7 @@ export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
           isDirectory: type === "directory",
           numeric: numeric ?? entry,
           effective,
-          masked: maskedEntries(list, numeric ?? entry),
+          masked: findMaskedEntries(list, numeric ?? entry),
           needsDefaultAcl: parseEntry(entry)!.isDefault && !/^default:/m.test(list),
         },
       };
@@ -106,38 +106,41 @@ export const aclFacts: FactQuery<AclFacts, AclSubject, Planned<AclSettings>> = {
   },
 };
 
-function maskedEntries(list: string, own: string): AclFacts["masked"] {
-  if (/^default:(?:user|other):$/.test(own)) return [];
+function findMaskedEntries(list: string, managedEntry: string): AclFacts["masked"] {
+  if (/^default:(?:user|other):$/.test(managedEntry)) return [];
   return [...list.matchAll(/^(.*):(...)\t+#effective:(...)$/gm)]
-    .filter(([, entry]) => entry !== own && entry!.startsWith("default:") === own.startsWith("default:"))
+    .filter(
+      ([, entry]) =>
+        entry !== managedEntry && entry!.startsWith("default:") === managedEntry.startsWith("default:"),
+    )
     .map(([, entry, granted, effective]) => ({
       entry: entry!,
       permissions: [...granted!].filter((letter, i) => letter !== effective![i]),
     }));
 }
 
-function withNumber(entry: Entry, { users, groups }: AccountDatabase): string | undefined {
-  if (!/\D/.test(entry.name)) return entryText(entry);
+function toNumericEntry(entry: AclEntry, { users, groups }: AccountDatabase): string | undefined {
+  if (!/\D/.test(entry.name)) return formatEntry(entry);
   const id = entry.type === "user" ? users.get(entry.name)?.uid : groups.get(entry.name)?.gid;
-  return id === undefined ? undefined : entryText({ ...entry, name: String(id) });
+  return id === undefined ? undefined : formatEntry({ ...entry, name: String(id) });
 }
 
 /**
  * An awk program that prints `differs` at the first ACL in which the entry's effective permissions do not match the
  * pattern. A missing entry counts as `none`.
  */
-const firstMismatch = `index($0, entry) == 1 { found = substr($0, length($0) - 2) }
+const firstMismatchProgram = `index($0, entry) == 1 { found = substr($0, length($0) - 2) }
 $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit } found = "" }`;
 
 /**
  * Checks the ACL entry on all paths inside a directory. The comparison runs on the host, because a tree may contain
  * millions of files.
  */
-export const aclBelow: FollowUpHooks<AclSettings, AclFacts> = {
+export const recursiveAclFollowUp: FollowUpHooks<AclSettings, AclFacts> = {
   buildProbe({ facts: { lacks, isDirectory, numeric }, settings }) {
     if (settings.recurse !== true || !isDirectory || lacks !== undefined) return undefined;
     const compare = (type: "d" | "f") =>
-      script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${pattern(settings, type)}`} ${firstMismatch} || exit`;
+      script`find . -mindepth 1 -xdev -type ${type} -exec getfacl -cPn -- {} + | awk -v ${`entry=${numeric}:`} -v ${`wanted=${buildPermissionsPattern(settings, type)}`} ${firstMismatchProgram} || exit`;
     return {
       type: "slow",
       script: script`${enterDirectory(settings.path, true)}
@@ -154,7 +157,7 @@ ${numeric.startsWith("default:") ? script`` : compare("f")}`,
   },
 };
 
-const pattern = ({ state, permissions }: Planned<AclSettings>, type: "d" | "f"): string =>
+const buildPermissionsPattern = ({ state, permissions }: Planned<AclSettings>, type: "d" | "f"): string =>
   state === "absent"
     ? "none"
-    : permissionsText(definiteValue(permissions) ?? "").replace("X", type === "d" ? "x" : "[x-]");
+    : normalisePermissions(definiteValue(permissions) ?? "").replace("X", type === "d" ? "x" : "[x-]");

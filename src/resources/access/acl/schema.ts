@@ -2,9 +2,9 @@
  * @module Settings of `conn3x_acl`.
  */
 import { absolutePath, bool, onRemove, presence, string, stringMap } from "../../framework/index.ts";
-import { entryText, parseEntry, permissionsText } from "./entry.ts";
+import { formatEntry, normalisePermissions, parseEntry } from "./entry.ts";
 
-function badEntry(text: string): string | undefined {
+function validateEntry(text: string): string | undefined {
   const entry = parseEntry(text);
   if (entry === undefined)
     return 'must be "user:NAME" or "group:NAME" without permissions, optionally prefixed with "default:" for an entry that new files inherit';
@@ -13,9 +13,9 @@ function badEntry(text: string): string | undefined {
     : undefined;
 }
 
-const longForm = (text: string): string => {
+const toLongForm = (text: string): string => {
   const entry = parseEntry(text);
-  return entry ? entryText(entry) : text;
+  return entry ? formatEntry(entry) : text;
 };
 
 export type AclSettings = typeof aclSettings;
@@ -27,8 +27,8 @@ export const aclSettings = {
     identity: true,
     description:
       "The user or group that the entry applies to, such as `user:alice` or `group:2000`. The prefix `default:` selects a default entry, which new files in a directory inherit. A default entry can also be `user`, `group` or `other` without a name.",
-    check: badEntry,
-    equivalent: (a, b) => longForm(a) === longForm(b),
+    check: validateEntry,
+    equivalent: (a, b) => toLongForm(a) === toLongForm(b),
   }),
   permissions: string({
     optional: true,
@@ -40,7 +40,7 @@ export const aclSettings = {
       /^[rwxX-]{1,3}$/.test(text)
         ? undefined
         : 'must consist of the letters r, w, x and X, such as "rw" or "r-x"',
-    equivalent: (a, b) => permissionsText(a) === permissionsText(b),
+    equivalent: (a, b) => normalisePermissions(a) === normalisePermissions(b),
   }),
   recurse: bool({
     optional: true,

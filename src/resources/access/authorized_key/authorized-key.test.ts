@@ -6,8 +6,8 @@ import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-hel
 import { authorizedKeyKind as kind } from "./authorized-key.ts";
 
 const [a, b] = [testKey("A"), testKey("B")];
-const object = (values: PlainObject = {}) => testObject(kind, { user: "bob", key: a, ...values });
-const file = (text: string) => ({
+const keyStep = (values: PlainObject = {}) => testObject(kind, { user: "bob", key: a, ...values });
+const keyFile = (text: string) => ({
   ...sshFile("/home/bob/.ssh/authorized_keys", text),
   others: [],
   isIgnored: false,
@@ -19,7 +19,7 @@ test.each<[string, string, PlainObject, PlainObject]>([
   ["missing options as drift", `${a}\n`, { options: "restrict" }, { key: a, options: "" }],
   ["a key that should be absent", `${a}\n`, { state: "absent" }, { state: "present" }],
 ])("reports %s", (_, text, values, observed) => {
-  expect(kind.observe(file(text), object(values))).toMatchObject(observed);
+  expect(kind.observe(keyFile(text), keyStep(values))).toMatchObject(observed);
 });
 
 test.each<[string, string, PlainObject, string[]]>([
@@ -38,7 +38,7 @@ test.each<[string, string, PlainObject, string[]]>([
     ["key-authorized-with-other-options"],
   ],
 ])("%s", (_, text, values, operations) => {
-  expect(summarize(kind.operate(object(values), present(file(text)), object()))).toEqual(operations);
+  expect(summarize(kind.operate(keyStep(values), present(keyFile(text)), keyStep()))).toEqual(operations);
 });
 
 test.each([
@@ -46,9 +46,12 @@ test.each([
   ["/nonexistent", []],
 ])("handles a revocation in the missing home directory %s with the errors %j", (home, operations) => {
   const [found] = kind.facts.parse(encodeResponse({ missing: home }), ["~bob/.ssh/authorized_keys"]);
-  expect(summarize(kind.operate(object({ state: "absent" }), found!))).toEqual(operations);
+  expect(summarize(kind.operate(keyStep({ state: "absent" }), found!))).toEqual(operations);
 });
 
 test("deletes only the declared key", () => {
-  expect(summarize(kind.remove(object(), present(file(`${a}\n${b}\n`))))).toEqual([`${b}\n`, "renew_logins"]);
+  expect(summarize(kind.remove(keyStep(), present(keyFile(`${a}\n${b}\n`))))).toEqual([
+    `${b}\n`,
+    "renew_logins",
+  ]);
 });

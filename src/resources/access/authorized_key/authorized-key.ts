@@ -37,29 +37,36 @@ import {
   Unknown,
 } from "../../framework/index.ts";
 import {
-  fingerprintOf,
   formatKeyLine,
-  isBlank,
+  getKeyFingerprint,
+  isBlankOrComment,
   type KeyLine,
   parseKeyLines,
 } from "../shared/openssh/public-key.ts";
 import { editSshFile, sshFilesLock } from "../shared/openssh/ssh-file.ts";
-import { editKeys, entriesFor, keysIn, keysOf, optionsOf, revokeKeys } from "./edit.ts";
-import { existingKeyProblem } from "./existing-keys.ts";
-import { type KeyFiles, keyFileFacts, keyFileName, locate } from "./facts.ts";
+import {
+  editKeys,
+  findDeclaredEntries,
+  formatKeyOptions,
+  parseDeclaredKeys,
+  parseKeyEntries,
+  revokeKeys,
+} from "./edit.ts";
+import { checkExistingKeyOptions } from "./existing-keys.ts";
+import { getKeyFileId, type KeyFiles, keyFileFacts, locateKeyFile } from "./facts.ts";
 import { keyMembers, withoutKeysDeclaredIn } from "./members.ts";
 import {
+  checkFileIsUsed,
+  checkRevocation,
+  getFileLines,
   hasRevokedLine,
-  ignoredFileProblem,
-  linesIn,
-  revocationProblem,
-  sharedFileWarnings,
-  userFiles,
+  listPerUserFiles,
+  warnAboutSharedFiles,
 } from "./other-files.ts";
 import type { AuthorizedKey } from "./schema.ts";
 import { type AuthorizedKeySettings, authorizedKeySettings } from "./schema.ts";
-import { rootKeyFiles, sharedPathWarning } from "./shared-path.ts";
-import { otherStepsWarning, ownKeyWarning } from "./warnings.ts";
+import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./shared-path.ts";
+import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 
 export const authorizedKeyKind = defineStep({
   name: "authorized_key",
@@ -76,7 +83,7 @@ export const authorizedKeyKind = defineStep({
   occupies: {
     id: {
       from: ["user", "path", "key"],
-      format: ({ settings }) => `${keyFileName(settings)}:${digestOf(keysOf(settings))}`,
+      format: ({ settings }) => `${getKeyFileId(settings)}:${hashKeys(parseDeclaredKeys(settings))}`,
     },
     lock: sshFilesLock,
     members: keyMembers,
@@ -85,22 +92,22 @@ export const authorizedKeyKind = defineStep({
   },
   read: {
     query: keyFileFacts,
-    followUp: rootKeyFiles,
+    followUp: rootKeyFilesFollowUp,
     exists: ({ settings, facts }) =>
-      settings.state === "absent" || entriesFor(facts.lines, settings).length > 0,
+      settings.state === "absent" || findDeclaredEntries(facts.lines, settings).length > 0,
     values: readValues,
     differences: {
       exclusive: ({ host, found }) =>
         found.exclusive !== false
           ? undefined
           : host === undefined
-            ? [hasExtraKeys]
+            ? [extraKeysDifference]
             : describeExtraKeys(host.facts, host.settings),
     },
     onFailure: ({ settings, failure, phase }) =>
       phase === "delete" && !addsKeys(settings)
         ? []
-        : refuseUnreadableFile(locate(settings), { failure, phase }),
+        : refuseUnreadableFile(locateKeyFile(settings), { failure, phase }),
   },
   plan: {
     needs: ({ planned }) => requireAccounts(planned, "user", "user"),
@@ -121,7 +128,7 @@ export const authorizedKeyKind = defineStep({
   display: { title: ({ settings }) => `for ${settings.user}` },
 });
 
-const digestOf = (keys: readonly KeyLine[]): string =>
+const hashKeys = (keys: readonly KeyLine[]): string =>
   createHash("sha256")
     .update(
       keys
@@ -133,9 +140,15 @@ const digestOf = (keys: readonly KeyLine[]): string =>
     .slice(0, 12);
 
 const addsKeys = (settings: AuthorizedKey): boolean =>
-  settings.state !== "absent" && keysOf(settings).length > 0;
+  settings.state !== "absent" && parseDeclaredKeys(settings).length > 0;
 
-const isDecided = ({ key, options, state, exclusive, replace_existing_options }: AuthorizedKey): boolean =>
+const hasKnownKeySettings = ({
+  key,
+  options,
+  state,
+  exclusive,
+  replace_existing_options,
+}: AuthorizedKey): boolean =>
   ![key, options, state, exclusive, replace_existing_options].some((value) => value instanceof Unknown);
 
 function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagnostic[] {
@@ -144,9 +157,11 @@ function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagno
       'The setting "exclusive" cannot be combined with state = "absent", which removes only the listed keys. Remove "exclusive".';
     return [errorAt("exclusive", "conflicting-settings", "Conflicting settings", detail)];
   }
-  const own = parseKeyLines(definiteValue(settings.key)).findIndex(({ before }) => before.length > 0);
-  if (typeof settings.options !== "string" || own < 0) return [];
-  const detail = `Key ${own + 1} in "key" has its own options, which could weaken the restrictions in "options". Remove the options from that key, or move the key to a separate step.`;
+  const indexWithOptions = parseKeyLines(definiteValue(settings.key)).findIndex(
+    ({ before }) => before.length > 0,
+  );
+  if (typeof settings.options !== "string" || indexWithOptions < 0) return [];
+  const detail = `Key ${indexWithOptions + 1} in "key" has its own options, which could weaken the restrictions in "options". Remove the options from that key, or move the key to a separate step.`;
   return [errorAt("key", "conflicting-key-options", "Conflicting key options", detail)];
 }
 
@@ -157,15 +172,15 @@ function checkPlan({
   context,
 }: CheckRequest<AuthorizedKeySettings, KeyFiles>): readonly Diagnostic[] {
   if (context === undefined) return [];
-  if (!isDecided(planned)) return sharedPathWarning(facts, planned);
-  const existing = existingKeyProblem(facts, planned, prior);
+  if (!hasKnownKeySettings(planned)) return warnAboutSharedPath(facts, planned);
+  const existing = checkExistingKeyOptions(facts, planned, prior);
   if (existing !== undefined) return [existing];
   return [
-    ...ownKeyWarning(planned, facts, context, prior),
-    ...otherStepsWarning(planned, context),
-    ...sharedPathWarning(facts, planned),
-    ...sharedFileWarnings(facts, planned),
-    ...[ignoredFileProblem(facts, planned) ?? [], revocationProblem(facts, planned, prior) ?? []].flat(),
+    ...warnAboutLoginKey(planned, facts, context, prior),
+    ...warnAboutOtherSteps(planned, context),
+    ...warnAboutSharedPath(facts, planned),
+    ...warnAboutSharedFiles(facts, planned),
+    ...[checkFileIsUsed(facts, planned) ?? [], checkRevocation(facts, planned, prior) ?? []].flat(),
   ];
 }
 
@@ -173,20 +188,21 @@ function readValues({
   settings,
   facts,
 }: ReadRequest<AuthorizedKeySettings, KeyFiles>): PartialValues<AuthorizedKeySettings> {
-  const others = userFiles(facts).flatMap(linesIn);
-  const kept = new Set(revokeKeys(others, settings));
-  const lines = [...facts.lines, ...others.filter((line) => !kept.has(line))];
-  const entries = entriesFor(lines, settings);
-  const isUnverified = revocationProblem(facts, settings) !== undefined;
+  const others = listPerUserFiles(facts).flatMap(getFileLines);
+  const remainingLines = new Set(revokeKeys(others, settings));
+  const lines = [...facts.lines, ...others.filter((line) => !remainingLines.has(line))];
+  const entries = findDeclaredEntries(lines, settings);
+  const isUnverified = checkRevocation(facts, settings) !== undefined;
   if (settings.state === "absent") return entries.length > 0 || isUnverified ? { state: "present" } : {};
-  const hasOthers = isUnverified || lines.filter(({ text }) => !isBlank(text)).length > entries.length;
+  const hasOthers =
+    isUnverified || lines.filter(({ text }) => !isBlankOrComment(text)).length > entries.length;
   const hasOptions = settings.options !== null;
   const format = (entry: KeyLine) => formatKeyLine(hasOptions ? { ...entry, before: [] } : entry);
   const otherOptions = hasOptions
-    ? entries.map(optionsOf).find((one) => one !== settings.options)
+    ? entries.map(formatKeyOptions).find((one) => one !== settings.options)
     : undefined;
   return {
-    ...(!isSameSet(entries.map(format), keysOf(settings).map(format)) && {
+    ...(!isSameSet(entries.map(format), parseDeclaredKeys(settings).map(format)) && {
       key: entries.map(format).join("\n"),
     }),
     ...(otherOptions !== undefined && { options: otherOptions }),
@@ -202,7 +218,7 @@ function applyKeys({
   facts,
   prior,
 }: ApplyRequest<AuthorizedKeySettings, KeyFiles>): readonly Operation[] {
-  const existing = existingKeyProblem(facts, desired, facts.stored);
+  const existing = checkExistingKeyOptions(facts, desired, facts.stored);
   if (existing !== undefined) return [asRefusal(existing)];
   const home = facts.missingHome;
   if (desired.state !== "absent" || home === undefined || placeholderHomes.includes(home))
@@ -221,7 +237,7 @@ function deleteKeys({
   createdContainer,
 }: DeleteRequest<AuthorizedKeySettings, KeyFiles>): readonly Operation[] {
   if (!addsKeys(prior)) return [];
-  const editable = { ...facts, others: userFiles(facts) };
+  const editable = { ...facts, others: listPerUserFiles(facts) };
   return writeKeys(
     { ...prior, key: "", exclusive: false, state: "absent" },
     editable,
@@ -236,23 +252,26 @@ function writeKeys(
   prior?: AuthorizedKey,
   createdFile?: boolean,
 ): readonly Operation[] {
-  const priorIn = (path?: string) => prior && withoutKeysDeclaredIn(path, facts, prior);
-  const editOwn = (lines: readonly TextLine[]) => editKeys(lines, desired, priorIn(facts.path));
-  const edits = editSshFile(locate(desired), facts, editOwn, createdFile);
-  const revoking = userFiles(facts).filter((file) => hasRevokedLine(file, desired, priorIn(file.path)));
+  const getPriorForFile = (path?: string) => prior && withoutKeysDeclaredIn(path, facts, prior);
+  const editPrimaryFile = (lines: readonly TextLine[]) =>
+    editKeys(lines, desired, getPriorForFile(facts.path));
+  const edits = editSshFile(locateKeyFile(desired), facts, editPrimaryFile, createdFile);
+  const filesWithRevokedKeys = listPerUserFiles(facts).filter((file) =>
+    hasRevokedLine(file, desired, getPriorForFile(file.path)),
+  );
   // Revoking keys in the files that sshd reads, while the new keys are in a file that it ignores, would lock the user out.
-  const ignored = ignoredFileProblem(facts, desired);
-  if (ignored !== undefined && revoking.length > 0) return [asRefusal(ignored)];
+  const ignored = checkFileIsUsed(facts, desired);
+  if (ignored !== undefined && filesWithRevokedKeys.length > 0) return [asRefusal(ignored)];
   // Only a removed line requires a new login. Needless logins are avoided, because a host may rate-limit them
   // (`ufw limit`).
-  const after = new Set(editOwn(facts.lines).map(({ text }) => text));
-  const removesLines = revoking.length > 0 || facts.lines.some(({ text }) => !after.has(text));
-  const problem = revocationProblem(facts, desired, prior);
+  const after = new Set(editPrimaryFile(facts.lines).map(({ text }) => text));
+  const removesLines = filesWithRevokedKeys.length > 0 || facts.lines.some(({ text }) => !after.has(text));
+  const problem = checkRevocation(facts, desired, prior);
   return [
     ...edits,
-    ...revoking.flatMap(({ path, found }) =>
+    ...filesWithRevokedKeys.flatMap(({ path, found }) =>
       found.state === "present"
-        ? editSshFile(path, found.facts, (lines) => revokeKeys(lines, desired, priorIn(path)))
+        ? editSshFile(path, found.facts, (lines) => revokeKeys(lines, desired, getPriorForFile(path)))
         : [],
     ),
     ...(removesLines ? [{ do: "renew_logins", user: desired.user } as const] : []),
@@ -260,7 +279,7 @@ function writeKeys(
   ];
 }
 
-const hasExtraKeys: Difference = {
+const extraKeysDifference: Difference = {
   text: "The user has extra authorized keys.",
   remedy: "They will be removed.",
 };
@@ -268,19 +287,19 @@ const hasExtraKeys: Difference = {
 /**
  * Returns the undeclared keys that `exclusive` removes. `path` is undefined for keys in the file that the step writes.
  */
-function extraKeys(facts: KeyFiles, settings: AuthorizedKey) {
-  const own = new Set(keysOf(settings).map(({ key }) => key));
-  const others = userFiles(facts).map((file) => ({ lines: linesIn(file), path: file.path }));
+function findExtraKeys(facts: KeyFiles, settings: AuthorizedKey) {
+  const declaredKeys = new Set(parseDeclaredKeys(settings).map(({ key }) => key));
+  const others = listPerUserFiles(facts).map((file) => ({ lines: getFileLines(file), path: file.path }));
   return [{ lines: facts.lines, path: undefined }, ...others].flatMap(({ lines, path }) =>
-    keysIn(lines)
-      .filter(({ key }) => !own.has(key))
+    parseKeyEntries(lines)
+      .filter(({ key }) => !declaredKeys.has(key))
       .map((entry) => ({ entry, path })),
   );
 }
 
 function describeRemoval(entry: KeyLine, path: string | undefined): string {
   const from = path === undefined ? "" : ` from ${quoted(path)}`;
-  return `removes the key ${fingerprintOf(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`;
+  return `removes the key ${getKeyFingerprint(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`;
 }
 
 /**
@@ -288,17 +307,19 @@ function describeRemoval(entry: KeyLine, path: string | undefined): string {
  * contain secrets.
  */
 function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly Difference[] {
-  const keys = extraKeys(facts, settings).map(({ entry, path }) => {
+  const keys = findExtraKeys(facts, settings).map(({ entry, path }) => {
     const file = path === undefined ? "The file" : `The file ${excerpt(path)}`;
     const comment = entry.comment === "" ? "" : ` (${excerpt(entry.comment)})`;
     return {
-      text: `${file} has an extra key: ${excerpt(entry.key.split(" ")[0]!)} ${fingerprintOf(entry)}${comment}.`,
+      text: `${file} has an extra key: ${excerpt(entry.key.split(" ")[0]!)} ${getKeyFingerprint(entry)}${comment}.`,
       remedy: "It will be removed.",
       sideEffect: describeRemoval(entry, path),
     };
   });
-  const lines = [facts.lines, ...userFiles(facts).map(linesIn)].flat().filter(({ text }) => !isBlank(text));
-  const hasInvalid = keysIn(lines).length < lines.length;
+  const lines = [facts.lines, ...listPerUserFiles(facts).map(getFileLines)]
+    .flat()
+    .filter(({ text }) => !isBlankOrComment(text));
+  const hasInvalid = parseKeyEntries(lines).length < lines.length;
   const differences = [
     ...keys,
     ...(hasInvalid
@@ -313,8 +334,9 @@ function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly D
 }
 
 function describeRemovedKeys(facts: KeyFiles, settings: AuthorizedKey): SideEffects | undefined {
-  if (!isDecided(settings) || settings.state === "absent" || settings.exclusive !== true) return undefined;
-  const text = extraKeys(facts, settings).map(({ entry, path }) => describeRemoval(entry, path));
+  if (!hasKnownKeySettings(settings) || settings.state === "absent" || settings.exclusive !== true)
+    return undefined;
+  const text = findExtraKeys(facts, settings).map(({ entry, path }) => describeRemoval(entry, path));
   if (text.length === 0) return undefined;
   const count = text.length === 1 ? "1 other key" : `${text.length} other keys`;
   return { text, textWithoutContents: [`removes ${count}`], removes: [] };

@@ -6,12 +6,12 @@
 import { definiteValue, subtractStrings, type TextLine } from "../../framework/index.ts";
 import {
   formatKeyLine,
-  isBlank,
+  isBlankOrComment,
   type KeyLine,
   parseKeyLine,
   parseKeyLines,
 } from "../shared/openssh/public-key.ts";
-import { withLines } from "../shared/openssh/ssh-file.ts";
+import { insertLines } from "../shared/openssh/ssh-file.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
 /** The settings that determine how an `authorized_keys` file is edited. */
@@ -19,7 +19,7 @@ export type DeclaredKeys = Pick<AuthorizedKey, "key"> &
   Partial<Pick<AuthorizedKey, "options" | "state" | "exclusive">>;
 
 /** Parses the keys that a step declares. If `options` is set, it replaces the options of each key. */
-export function keysOf(settings: DeclaredKeys): readonly KeyLine[] {
+export function parseDeclaredKeys(settings: DeclaredKeys): readonly KeyLine[] {
   const keys = parseKeyLines(definiteValue(settings.key));
   const { options } = settings;
   return typeof options === "string"
@@ -27,21 +27,21 @@ export function keysOf(settings: DeclaredKeys): readonly KeyLine[] {
     : keys;
 }
 
-export const optionsOf = ({ before }: KeyLine): string => before.join(" ");
+export const formatKeyOptions = ({ before }: KeyLine): string => before.join(" ");
 
 /** Returns the keys (`TYPE BASE64`) that are in the prior state but are no longer declared. */
-export function formerKeys(desired: DeclaredKeys, prior: DeclaredKeys | undefined): readonly string[] {
-  const names = (settings: DeclaredKeys) => keysOf(settings).map(({ key }) => key);
+export function listRemovedKeys(desired: DeclaredKeys, prior: DeclaredKeys | undefined): readonly string[] {
+  const names = (settings: DeclaredKeys) => parseDeclaredKeys(settings).map(({ key }) => key);
   return prior === undefined || prior.state === "absent" ? [] : subtractStrings(names(prior), names(desired));
 }
 
-export const keysIn = (lines: readonly TextLine[]): readonly KeyLine[] =>
+export const parseKeyEntries = (lines: readonly TextLine[]): readonly KeyLine[] =>
   lines.flatMap(({ text }) => parseKeyLine(text) ?? []);
 
 /** Returns the entries of a file that contain one of the declared keys. */
-export function entriesFor(lines: readonly TextLine[], settings: DeclaredKeys): readonly KeyLine[] {
-  const own = new Set(keysOf(settings).map(({ key }) => key));
-  return keysIn(lines).filter(({ key }) => own.has(key));
+export function findDeclaredEntries(lines: readonly TextLine[], settings: DeclaredKeys): readonly KeyLine[] {
+  const declaredKeys = new Set(parseDeclaredKeys(settings).map(({ key }) => key));
+  return parseKeyEntries(lines).filter(({ key }) => declaredKeys.has(key));
 }
 
 /**
@@ -54,17 +54,22 @@ export function editKeys(
   desired: DeclaredKeys,
   prior?: DeclaredKeys,
 ): readonly TextLine[] {
-  const managed = new Set([...keysOf(desired).map(({ key }) => key), ...formerKeys(desired, prior)]);
-  const wanted = new Set(desired.state === "absent" ? [] : keysOf(desired).map(formatKeyLine));
+  const managed = new Set([
+    ...parseDeclaredKeys(desired).map(({ key }) => key),
+    ...listRemovedKeys(desired, prior),
+  ]);
+  const desiredLines = new Set(
+    desired.state === "absent" ? [] : parseDeclaredKeys(desired).map(formatKeyLine),
+  );
   const isExclusive = desired.exclusive === true && desired.state !== "absent";
-  const kept = lines.filter(({ text }) => {
+  const remainingLines = lines.filter(({ text }) => {
     const entry = parseKeyLine(text);
     // `exclusive` also removes lines that cannot be parsed, because sshd might still accept them as keys.
-    if (entry === undefined) return !isExclusive || isBlank(text);
-    return wanted.has(formatKeyLine(entry)) || !(isExclusive || managed.has(entry.key));
+    if (entry === undefined) return !isExclusive || isBlankOrComment(text);
+    return desiredLines.has(formatKeyLine(entry)) || !(isExclusive || managed.has(entry.key));
   });
-  for (const entry of keysIn(kept)) wanted.delete(formatKeyLine(entry));
-  return withLines(kept, [...wanted]);
+  for (const entry of parseKeyEntries(remainingLines)) desiredLines.delete(formatKeyLine(entry));
+  return insertLines(remainingLines, [...desiredLines]);
 }
 
 /**
@@ -78,13 +83,13 @@ export function revokeKeys(
   desired: DeclaredKeys,
   prior?: DeclaredKeys,
 ): readonly TextLine[] {
-  const [keys, former] = [keysOf(desired), formerKeys(desired, prior)];
+  const [keys, former] = [parseDeclaredKeys(desired), listRemovedKeys(desired, prior)];
   const isExclusive = desired.exclusive === true && desired.state !== "absent";
   return lines.filter(({ text }) => {
     const entry = parseKeyLine(text);
-    if (entry === undefined) return !isExclusive || isBlank(text);
-    const options = keys.filter(({ key }) => key === entry.key).map(optionsOf);
+    if (entry === undefined) return !isExclusive || isBlankOrComment(text);
+    const options = keys.filter(({ key }) => key === entry.key).map(formatKeyOptions);
     if (options.length === 0) return !isExclusive && !former.includes(entry.key);
-    return desired.state !== "absent" && (options.includes("") || options.includes(optionsOf(entry)));
+    return desired.state !== "absent" && (options.includes("") || options.includes(formatKeyOptions(entry)));
   });
 }

@@ -5,10 +5,10 @@
  */
 
 import { type Diagnostic, errorAt, markBlocking } from "../../framework/index.ts";
-import { fingerprintOf } from "../shared/openssh/public-key.ts";
-import { entriesFor, keysOf, optionsOf } from "./edit.ts";
+import { getKeyFingerprint } from "../shared/openssh/public-key.ts";
+import { findDeclaredEntries, formatKeyOptions, parseDeclaredKeys } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
-import { linesIn, userFiles } from "./other-files.ts";
+import { getFileLines, listPerUserFiles } from "./other-files.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
 /**
@@ -16,21 +16,22 @@ import type { AuthorizedKey } from "./schema.ts";
  *
  * @param prior the prior state, whose keys the step already manages
  */
-export function existingKeyProblem(
+export function checkExistingKeyOptions(
   facts: KeyFiles,
   desired: AuthorizedKey,
   prior?: AuthorizedKey,
 ): Diagnostic | undefined {
   const mayReplace = desired.exclusive === true || desired.replace_existing_options === true;
   if (typeof desired.options !== "string" || mayReplace || desired.state === "absent") return undefined;
-  const own = new Set(
-    prior === undefined || prior.state === "absent" ? [] : keysOf(prior).map(({ key }) => key),
+  const managedKeys = new Set(
+    prior === undefined || prior.state === "absent" ? [] : parseDeclaredKeys(prior).map(({ key }) => key),
   );
-  const existing = entriesFor([...facts.lines, ...userFiles(facts).flatMap(linesIn)], desired).find(
-    (entry) => !own.has(entry.key) && optionsOf(entry) !== desired.options,
-  );
+  const existing = findDeclaredEntries(
+    [...facts.lines, ...listPerUserFiles(facts).flatMap(getFileLines)],
+    desired,
+  ).find((entry) => !managedKeys.has(entry.key) && formatKeyOptions(entry) !== desired.options);
   if (existing === undefined) return undefined;
-  const detail = `The key ${fingerprintOf(existing)} is already authorized for ${desired.user} with other options, and this step did not add it. Replacing its options could lock its owner out. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
+  const detail = `The key ${getKeyFingerprint(existing)} is already authorized for ${desired.user} with other options, and this step did not add it. Replacing its options could lock its owner out. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
   // If the key moves here from an earlier step, a failure between the two steps would leave it authorized and unmanaged.
   return markBlocking(
     errorAt(

@@ -15,27 +15,29 @@ import {
   script,
 } from "../../framework/index.ts";
 import {
-  askSshFile,
-  inHome,
-  locator,
+  buildSshFileQuery,
+  createLocator,
   parseFile,
   parseSshFile,
   type SshFile,
   type SshLocation,
+  splitHomeLocation,
   sshFileFunctions,
 } from "../shared/openssh/ssh-file.ts";
 import otherKeyFilesLibrary from "./other-key-files.sh";
 import type { AuthorizedKey } from "./schema.ts";
 
-export const locate = locator("authorized_keys");
+export const locateKeyFile = createLocator("authorized_keys");
 
 /**
  * Returns the name that identifies a step's key file. A `path` that points to the default file in the user's
  * conventional home directory gets the same name as an unset `path`.
  */
-export function keyFileName(settings: AuthorizedKey): string {
+export function getKeyFileId(settings: AuthorizedKey): string {
   const home = conventionalHome(settings.user);
-  return locate(settings.path === `${home}/.ssh/authorized_keys` ? { ...settings, path: null } : settings);
+  return locateKeyFile(
+    settings.path === `${home}/.ssh/authorized_keys` ? { ...settings, path: null } : settings,
+  );
 }
 
 /** An additional file that sshd's `AuthorizedKeysFile` option lists for a user, such as `authorized_keys2`. */
@@ -64,29 +66,36 @@ export interface KeyFiles extends SshFile {
 }
 
 export const keyFileFacts: FactQuery<KeyFiles, string, SshLocation> = {
-  subject: locate,
+  subject: locateKeyFile,
   hidesResponse: true,
   maxResponseBytes: (subjects) => maxContentsResponseBytes(subjects + 1),
   buildScript: (locations) =>
     buildRecordsScript(
       locations.map((location) => {
-        const [user] = inHome(location) ?? [];
-        return lines([askSshFile(location), ...(user ? [script`c3x_print_other_key_files ${user}`] : [])]);
+        const [user] = splitHomeLocation(location) ?? [];
+        return lines([
+          buildSshFileQuery(location),
+          ...(user ? [script`c3x_print_other_key_files ${user}`] : []),
+        ]);
       }),
       lines([sshFileFunctions, raw(otherKeyFilesLibrary)]),
     ),
   parse: (stdout, locations) =>
     parseRecords(stdout, locations.length).map((record, i) => {
-      const own = parseSshFile(record, locations[i]!);
-      if (own.state !== "present") return own;
+      const primaryFile = parseSshFile(record, locations[i]!);
+      if (primaryFile.state !== "present") return primaryFile;
       return {
-        ...own,
-        facts: { ...own.facts, others: parseOthers(record, own.facts), isIgnored: record.has("ignored") },
+        ...primaryFile,
+        facts: {
+          ...primaryFile.facts,
+          others: parseOtherKeyFiles(record, primaryFile.facts),
+          isIgnored: record.has("ignored"),
+        },
       };
     }),
 };
 
-const parseOthers = (record: Sections, { account }: SshFile): readonly OtherKeyFile[] =>
+const parseOtherKeyFiles = (record: Sections, { account }: SshFile): readonly OtherKeyFile[] =>
   record.all("other").map((text, i) => {
     const path = text.slice(text.indexOf(" ") + 1);
     const found: ReadResult<SshFile> = record.has(`other ${i}`)

@@ -1,31 +1,37 @@
 /** @module Tracks each key of an `authorized_key` step individually, as a member named `FILE FINGERPRINT`. */
 
 import type { MemberHooks } from "../../framework/index.ts";
-import { fingerprintOf, formatKeyLine, type KeyLine } from "../shared/openssh/public-key.ts";
-import { keysIn, keysOf, optionsOf } from "./edit.ts";
-import { type KeyFiles, keyFileName } from "./facts.ts";
-import { linesIn, userFiles } from "./other-files.ts";
+import { formatKeyLine, getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
+import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
+import { getKeyFileId, type KeyFiles } from "./facts.ts";
+import { getFileLines, listPerUserFiles } from "./other-files.ts";
 import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 
-const memberName = (settings: AuthorizedKey, key: KeyLine): string =>
-  `${keyFileName(settings)} ${fingerprintOf(key)}`;
+const formatMemberName = (settings: AuthorizedKey, key: KeyLine): string =>
+  `${getKeyFileId(settings)} ${getKeyFingerprint(key)}`;
 
 /** Returns the member names of the keys that a step adds. */
-export const declaredMembers = (settings: AuthorizedKey): readonly string[] =>
-  settings.state === "absent" ? [] : keysOf(settings).map((key) => memberName(settings, key));
+export const listDeclaredMembers = (settings: AuthorizedKey): readonly string[] =>
+  settings.state === "absent"
+    ? []
+    : parseDeclaredKeys(settings).map((key) => formatMemberName(settings, key));
 
 export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
-  declared: ({ settings }) => declaredMembers(settings),
+  declared: ({ settings }) => listDeclaredMembers(settings),
   existing({ facts, settings }) {
     // A key in another file counts as existing only if it has the same options, and therefore grants the same access.
-    const elsewhere = keysIn(userFiles(facts).flatMap(linesIn)).filter((entry) =>
-      keysOf(settings).some((wanted) => wanted.key === entry.key && optionsOf(wanted) === optionsOf(entry)),
+    const keysInOtherFiles = parseKeyEntries(listPerUserFiles(facts).flatMap(getFileLines)).filter((entry) =>
+      parseDeclaredKeys(settings).some(
+        (declared) => declared.key === entry.key && formatKeyOptions(declared) === formatKeyOptions(entry),
+      ),
     );
-    return [...keysIn(facts.lines), ...elsewhere].map((key) => memberName(settings, key));
+    return [...parseKeyEntries(facts.lines), ...keysInOtherFiles].map((key) =>
+      formatMemberName(settings, key),
+    );
   },
   filter({ prior, keeps }) {
-    const kept = keysOf(prior).filter((key) => keeps(memberName(prior, key)));
-    return { key: kept.map(formatKeyLine).join("\n") };
+    const remainingKeys = parseDeclaredKeys(prior).filter((key) => keeps(formatMemberName(prior, key)));
+    return { key: remainingKeys.map(formatKeyLine).join("\n") };
   },
   withDeclared: ({ facts, isDeclared, prior }) => ({ ...facts, isDeclared, stored: prior }),
 };
@@ -40,6 +46,6 @@ export function withoutKeysDeclaredIn(
   prior: AuthorizedKey,
 ): AuthorizedKey {
   if (path === undefined || isDeclared === undefined || prior.path !== null) return prior;
-  const revoked = keysOf(prior).filter((key) => !isDeclared(`${path} ${fingerprintOf(key)}`));
+  const revoked = parseDeclaredKeys(prior).filter((key) => !isDeclared(`${path} ${getKeyFingerprint(key)}`));
   return { ...prior, key: revoked.map(formatKeyLine).join("\n") };
 }

@@ -9,30 +9,30 @@ import {
   warningAt,
   withFailureCause,
 } from "../../framework/index.ts";
-import { formerKeys, revokeKeys } from "./edit.ts";
-import { type KeyFiles, locate, type OtherKeyFile } from "./facts.ts";
+import { listRemovedKeys, revokeKeys } from "./edit.ts";
+import { type KeyFiles, locateKeyFile, type OtherKeyFile } from "./facts.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
-export const linesIn = ({ found }: OtherKeyFile): readonly TextLine[] =>
+export const getFileLines = ({ found }: OtherKeyFile): readonly TextLine[] =>
   found.state === "present" ? found.facts.lines : [];
 
 /** Returns the additional key files that sshd reads only for this user, leaving out files that users share. */
-export const userFiles = ({ others }: KeyFiles): readonly OtherKeyFile[] =>
+export const listPerUserFiles = ({ others }: KeyFiles): readonly OtherKeyFile[] =>
   others.filter(({ isShared }) => !isShared);
 
 /** Checks whether a key file contains a line that the step revokes. */
 export const hasRevokedLine = (file: OtherKeyFile, desired: AuthorizedKey, prior?: AuthorizedKey): boolean =>
-  revokeKeys(linesIn(file), desired, prior).length < linesIn(file).length;
+  revokeKeys(getFileLines(file), desired, prior).length < getFileLines(file).length;
 
-const setPath = ({ path }: OtherKeyFile): string => `path = ${quoted(path)}`;
+const formatPathSetting = ({ path }: OtherKeyFile): string => `path = ${quoted(path)}`;
 
 /** Returns a warning if the step adds keys to a file that sshd does not read. */
-export function ignoredFileProblem(facts: KeyFiles, desired: AuthorizedKey): Diagnostic | undefined {
+export function checkFileIsUsed(facts: KeyFiles, desired: AuthorizedKey): Diagnostic | undefined {
   if (!facts.isIgnored || desired.state === "absent") return undefined;
   // Shared files are not suggested, because a key in one could also log in as other users.
-  const [file] = userFiles(facts);
-  const advice = file === undefined ? "Change AuthorizedKeysFile" : `Set ${setPath(file)}`;
-  const detail = `The AuthorizedKeysFile option of sshd does not include ${locate(desired)}, so the keys in that file cannot be used to log in. ${advice}.`;
+  const [file] = listPerUserFiles(facts);
+  const advice = file === undefined ? "Change AuthorizedKeysFile" : `Set ${formatPathSetting(file)}`;
+  const detail = `The AuthorizedKeysFile option of sshd does not include ${locateKeyFile(desired)}, so the keys in that file cannot be used to log in. ${advice}.`;
   return warningAt("path", "key-file-unused-by-sshd", "Key file is not used by sshd", detail);
 }
 
@@ -40,15 +40,15 @@ export function ignoredFileProblem(facts: KeyFiles, desired: AuthorizedKey): Dia
  * Returns a warning if a revoked key might still be able to log in after the apply. The apply reports the same problem
  * as an error.
  */
-export function revocationProblem(
+export function checkRevocation(
   facts: KeyFiles,
   desired: AuthorizedKey,
   prior?: AuthorizedKey,
 ): Diagnostic | undefined {
   const problem = (detail: string) => warningAt("key", "key-revocation-failed", "Cannot revoke key", detail);
   const revokes =
-    desired.state === "absent" || desired.exclusive === true || formerKeys(desired, prior).length > 0;
-  for (const file of desired.state === "absent" ? facts.others : userFiles(facts)) {
+    desired.state === "absent" || desired.exclusive === true || listRemovedKeys(desired, prior).length > 0;
+  for (const file of desired.state === "absent" ? facts.others : listPerUserFiles(facts)) {
     const subject = `sshd also reads ${quoted(file.path)} for ${desired.user}`;
     if (revokes && file.found.state === "unreadable")
       return withFailureCause(
@@ -57,14 +57,14 @@ export function revocationProblem(
       );
     if (file.isShared && hasRevokedLine(file, desired))
       return problem(
-        `${subject}, and the key is in that file. Conn3x does not edit it by default, because other users may depend on it. Revoke the key there in an earlier step with ${setPath(file)}.`,
+        `${subject}, and the key is in that file. Conn3x does not edit it by default, because other users may depend on it. Revoke the key there in an earlier step with ${formatPathSetting(file)}.`,
       );
   }
   return undefined;
 }
 
 /** Returns a warning for each shared key file whose extra keys `exclusive` does not remove. */
-export const sharedFileWarnings = ({ others }: KeyFiles, desired: AuthorizedKey): readonly Diagnostic[] =>
+export const warnAboutSharedFiles = ({ others }: KeyFiles, desired: AuthorizedKey): readonly Diagnostic[] =>
   others
     .filter((file) => desired.exclusive === true && file.isShared && hasRevokedLine(file, desired))
     .map((file) =>
@@ -72,6 +72,6 @@ export const sharedFileWarnings = ({ others }: KeyFiles, desired: AuthorizedKey)
         "exclusive",
         "shared-file-keys-kept",
         "Keys in a shared file are kept",
-        `The keys in ${quoted(file.path)} can still be used to log in as ${desired.user}. The setting "exclusive" does not apply to that file, because other users may depend on it. To manage the file, add a step with ${setPath(file)}.`,
+        `The keys in ${quoted(file.path)} can still be used to log in as ${desired.user}. The setting "exclusive" does not apply to that file, because other users may depend on it. To manage the file, add a step with ${formatPathSetting(file)}.`,
       ),
     );

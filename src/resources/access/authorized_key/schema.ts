@@ -14,19 +14,24 @@ import {
   printablePath,
   string,
 } from "../../framework/index.ts";
-import { badKeys, formatKeyLine, hasControlCharacter, parseKeyLines } from "../shared/openssh/public-key.ts";
+import {
+  formatKeyLine,
+  hasControlCharacter,
+  parseKeyLines,
+  validatePublicKeys,
+} from "../shared/openssh/public-key.ts";
 
 /**
  * Matches comma-separated key options of the form `NAME` or `NAME="VALUE"`, in which `\"` is an escaped quote. sshd
  * ignores a line whose options have any other form.
  */
-const optionList = /^(?:[\w-]+(?:="(?:\\"|\\(?!")|[^"\\])*")?(?:,(?!$)|$))*$/;
+const optionListPattern = /^(?:[\w-]+(?:="(?:\\"|\\(?!")|[^"\\])*")?(?:,(?!$)|$))*$/;
 
 const optionSyntax =
   'separated by commas, with no spaces and with values in double quotes, such as restrict,from="10.0.0.0/8"';
 
-const badKeyOptions = (text: string): string | undefined =>
-  parseKeyLines(text).every(({ before }) => optionList.test(before.join(" ")))
+const validateKeyOptions = (text: string): string | undefined =>
+  parseKeyLines(text).every(({ before }) => optionListPattern.test(before.join(" ")))
     ? undefined
     : `must have its options ${optionSyntax}`;
 
@@ -52,7 +57,7 @@ export const authorizedKeySettings = {
     inheritsHostValue: true,
     description:
       'One or more public keys, one per line, in `authorized_keys` format: any options, then the key type, the key and a comment. An example is `restrict,from="10.0.0.0/8" ssh-ed25519 AAAA… backup`. If you remove a key from this setting, it is removed from the host unless another step declares it.',
-    check: (text) => badKeys(text) ?? badKeyOptions(text),
+    check: (text) => validatePublicKeys(text) ?? validateKeyOptions(text),
     equivalent: (a, b) => isSameSet(parseKeyLines(a).map(formatKeyLine), parseKeyLines(b).map(formatKeyLine)),
   }),
   options: string({
@@ -62,7 +67,7 @@ export const authorizedKeySettings = {
     description:
       'The sshd(8) options to apply to every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. If this is set, even to `""`, a key that has its own options is an error. Set it whenever the keys come from a file, a variable or another host.',
     check: (text) =>
-      optionList.test(text) && !hasControlCharacter(text)
+      optionListPattern.test(text) && !hasControlCharacter(text)
         ? undefined
         : `must be one line of options ${optionSyntax}`,
   }),

@@ -11,20 +11,20 @@ import {
   script,
   warningAt,
 } from "../../framework/index.ts";
-import { keysIn, keysOf } from "./edit.ts";
+import { parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
 import type { KeyFiles } from "./facts.ts";
 import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 
 /**
  * Checks whether sshd also reads the step's `path` for logins as root. The query runs only in a plan that adds a key.
  */
-export const rootKeyFiles: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
+export const rootKeyFilesFollowUp: FollowUpHooks<AuthorizedKeySettings, KeyFiles> = {
   buildProbe({ facts, settings, purpose }) {
     const path = definiteValue(settings.path);
     if (!isPlanRead(purpose) || path === undefined || settings.user === "root" || settings.state === "absent")
       return undefined;
-    const existing = new Set(keysIn(facts.lines).map(({ key }) => key));
-    if (typeof settings.key === "string" && keysOf(settings).every(({ key }) => existing.has(key)))
+    const existing = new Set(parseKeyEntries(facts.lines).map(({ key }) => key));
+    if (typeof settings.key === "string" && parseDeclaredKeys(settings).every(({ key }) => existing.has(key)))
       return undefined;
     return {
       type: "script",
@@ -38,7 +38,7 @@ done`,
   parse: ({ response, facts }) => ({ ...facts, isReadForRoot: response.stdout.length > 0 }),
 };
 
-export function sharedPathWarning(
+export function warnAboutSharedPath(
   { isReadForRoot }: KeyFiles,
   settings: AuthorizedKey,
 ): readonly Diagnostic[] {

@@ -3,15 +3,15 @@
  */
 
 import { type Diagnostic, lockoutWarning, type PlanContext, warningAt } from "../../framework/index.ts";
-import { fingerprintOf, type KeyLine } from "../shared/openssh/public-key.ts";
-import { editKeys, keysIn, revokeKeys } from "./edit.ts";
-import { type KeyFiles, keyFileName, locate } from "./facts.ts";
-import { declaredMembers } from "./members.ts";
-import { linesIn, userFiles } from "./other-files.ts";
+import { getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
+import { editKeys, parseKeyEntries, revokeKeys } from "./edit.ts";
+import { getKeyFileId, type KeyFiles, locateKeyFile } from "./facts.ts";
+import { listDeclaredMembers } from "./members.ts";
+import { getFileLines, listPerUserFiles } from "./other-files.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
 /** Returns a lockout warning if the step removes the key that the run logs in with, or gives that key new options. */
-export function ownKeyWarning(
+export function warnAboutLoginKey(
   settings: AuthorizedKey,
   facts: KeyFiles,
   { login }: PlanContext,
@@ -19,10 +19,10 @@ export function ownKeyWarning(
 ): readonly Diagnostic[] {
   if (login === undefined || login.user !== settings.user) return [];
   const grant = ({ before, key }: KeyLine): string => [...before, key].join(" ");
-  const others = userFiles(facts).flatMap(linesIn);
+  const others = listPerUserFiles(facts).flatMap(getFileLines);
   const remaining = [...editKeys(facts.lines, settings, prior), ...revokeKeys(others, settings, prior)];
-  const after = new Set(keysIn(remaining).map(grant));
-  const lost = keysIn([...facts.lines, ...others]).find(
+  const after = new Set(parseKeyEntries(remaining).map(grant));
+  const lost = parseKeyEntries([...facts.lines, ...others]).find(
     (entry) =>
       (login.key === undefined || login.key === entry.key) &&
       !after.has(grant(entry)) &&
@@ -33,22 +33,25 @@ export function ownKeyWarning(
   return [
     lockoutWarning(
       "key",
-      `This run ${logsIn} as ${login.user} with the key ${fingerprintOf(lost)}, which this step removes or restricts. Make sure that the next run can log in with another key.`,
+      `This run ${logsIn} as ${login.user} with the key ${getKeyFingerprint(lost)}, which this step removes or restricts. Make sure that the next run can log in with another key.`,
     ),
   ];
 }
 
 /** Returns a warning if `exclusive` would remove a key that another step adds to the same file. */
-export function otherStepsWarning(settings: AuthorizedKey, { provided }: PlanContext): readonly Diagnostic[] {
+export function warnAboutOtherSteps(
+  settings: AuthorizedKey,
+  { provided }: PlanContext,
+): readonly Diagnostic[] {
   if (settings.exclusive !== true || settings.state === "absent") return [];
-  const own = new Set(declaredMembers(settings));
+  const memberNames = new Set(listDeclaredMembers(settings));
   if (
     ![...(provided?.("conn3x_authorized_key") ?? [])].some(
-      (one) => one.startsWith(`${keyFileName(settings)} `) && !own.has(one),
+      (one) => one.startsWith(`${getKeyFileId(settings)} `) && !memberNames.has(one),
     )
   )
     return [];
-  const detail = `Another step, or another instance of this step, adds a key to ${locate(settings)}, but "exclusive" removes that key. Declare all keys in one step, for example with key = join("\\n", …).`;
+  const detail = `Another step, or another instance of this step, adds a key to ${locateKeyFile(settings)}, but "exclusive" removes that key. Declare all keys in one step, for example with key = join("\\n", …).`;
   return [
     warningAt("exclusive", "managed-key-removed", "Step removes a key that another step manages", detail),
   ];

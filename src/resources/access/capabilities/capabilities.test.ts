@@ -5,14 +5,14 @@ import { testObject } from "../../framework/testing/test-object.ts";
 import { capabilitiesKind } from "./capabilities.ts";
 
 const path = "/usr/bin/ping";
-const object = (values: PlainObject = {}) =>
+const capabilitiesStep = (values: PlainObject = {}) =>
   testObject(capabilitiesKind, { path, capabilities: ["NET_RAW"], ...values });
 const parse = (sections: Record<string, string | readonly string[]>) =>
   capabilitiesKind.facts.parse(encodeResponse(sections), [path])[0]!;
 /** Parses the facts of a file, given the text that `getcap -v` prints after its path. */
 const withCapabilities = (text: string) =>
   parse({ file: path, "program getcap": "", set: `${path}${text}\n` });
-const running = (command: string) => [{ script: { text: expect.stringContaining(command) } }];
+const matchScript = (command: string) => [{ script: { text: expect.stringContaining(command) } }];
 
 test.each([
   [" cap_net_raw=ep", { capabilities: ["NET_RAW"], flags: null }],
@@ -20,14 +20,16 @@ test.each([
   [" cap_net_admin,cap_net_raw=ep", { capabilities: ["cap_net_admin", "cap_net_raw"] }],
 ])("reads the getcap output %j", (text, expected) => {
   const found = withCapabilities(text);
-  expect(found.state === "present" && capabilitiesKind.observe(found.facts, object())).toMatchObject(
-    expected,
-  );
+  expect(
+    found.state === "present" && capabilitiesKind.observe(found.facts, capabilitiesStep()),
+  ).toMatchObject(expected);
 });
 
 test("runs setcap only if the capabilities differ", () => {
-  expect(capabilitiesKind.operate(object(), withCapabilities(" cap_net_raw=ep"))).toEqual([]);
-  expect(capabilitiesKind.operate(object(), withCapabilities(""))).toMatchObject(running("cap_net_raw=ep"));
+  expect(capabilitiesKind.operate(capabilitiesStep(), withCapabilities(" cap_net_raw=ep"))).toEqual([]);
+  expect(capabilitiesKind.operate(capabilitiesStep(), withCapabilities(""))).toMatchObject(
+    matchScript("cap_net_raw=ep"),
+  );
 });
 
 test("uses the host's values for externally managed settings", () => {
@@ -36,12 +38,12 @@ test("uses the host's values for externally managed settings", () => {
 
 test("fails to apply if the file is missing, but allows the step to be removed", () => {
   const missing = parse({ file: "", "program getcap": "" });
-  expect(capabilitiesKind.operate(object(), missing)).toMatchObject([{ code: "file-not-found" }]);
-  expect(capabilitiesKind.remove(object(), missing)).toEqual([]);
+  expect(capabilitiesKind.operate(capabilitiesStep(), missing)).toMatchObject([{ code: "file-not-found" }]);
+  expect(capabilitiesKind.remove(capabilitiesStep(), missing)).toEqual([]);
 });
 
 test("removes all capabilities when the step is removed", () => {
-  expect(capabilitiesKind.remove(object(), withCapabilities(" cap_net_raw=ep"))).toMatchObject(
-    running("setcap -r"),
+  expect(capabilitiesKind.remove(capabilitiesStep(), withCapabilities(" cap_net_raw=ep"))).toMatchObject(
+    matchScript("setcap -r"),
   );
 });

@@ -31,10 +31,10 @@ import {
 } from "../../framework/index.ts";
 import { type CapabilityFacts, capabilityFacts } from "./facts.ts";
 import { type CapabilitiesSettings, capabilitiesSettings } from "./schema.ts";
-import { fullName, sortedFlags } from "./text.ts";
+import { normaliseCapabilityName, sortFlags } from "./text.ts";
 
-const fullNames = ({ capabilities }: Planned<CapabilitiesSettings>): readonly string[] =>
-  knownStrings(capabilities).map(fullName);
+const listDeclaredCapabilities = ({ capabilities }: Planned<CapabilitiesSettings>): readonly string[] =>
+  knownStrings(capabilities).map(normaliseCapabilityName);
 
 export const capabilitiesKind = defineStep({
   name: "capabilities",
@@ -54,7 +54,7 @@ export const capabilitiesKind = defineStep({
       facts.sets.size > 0 || definiteValue(settings.capabilities)?.length === 0,
     values: ({ facts, settings }) => findDifferences(settings, facts),
     onFailure: ({ settings, failure, phase }) =>
-      phase === "plan" || (phase === "delete" && fullNames(settings).length === 0)
+      phase === "plan" || (phase === "delete" && listDeclaredCapabilities(settings).length === 0)
         ? []
         : [readFailureRefusal(settings.path, failure)],
   },
@@ -64,7 +64,7 @@ export const capabilitiesKind = defineStep({
   },
   apply: ({ desired, facts }) => setCapabilities(desired, facts),
   delete({ prior, facts }) {
-    if (fullNames(prior).length === 0) return [];
+    if (listDeclaredCapabilities(prior).length === 0) return [];
     const cleared = { ...prior, capabilities: [] };
     const problem = findProblem(cleared, facts);
     return problem ? [asRefusal(problem)] : setCapabilities(cleared, facts);
@@ -78,9 +78,12 @@ function findDifferences(
   settings: Stored<CapabilitiesSettings>,
   { sets }: CapabilityFacts,
 ): PartialValues<CapabilitiesSettings> {
-  const flags = [...sets.values()].find((one) => one !== sortedFlags(settings.flags));
+  const flags = [...sets.values()].find((one) => one !== sortFlags(settings.flags));
   const names = [...sets.keys()];
-  return { ...(!isSameSet(names, fullNames(settings)) && { capabilities: names }), ...(flags && { flags }) };
+  return {
+    ...(!isSameSet(names, listDeclaredCapabilities(settings)) && { capabilities: names }),
+    ...(flags && { flags }),
+  };
 }
 
 function findProblem(
@@ -93,7 +96,7 @@ function findProblem(
       "setcap",
       "the package libcap2-bin (Debian), libcap-progs (SUSE) or libcap",
     );
-  if (isFile || fullNames(settings).length === 0) return undefined;
+  if (isFile || listDeclaredCapabilities(settings).length === 0) return undefined;
   return errorAt(
     "path",
     "file-not-found",
@@ -108,7 +111,7 @@ function setCapabilities(
 ): readonly Operation[] {
   if (Object.keys(findDifferences(settings, facts)).length === 0) return [];
   const { path } = settings;
-  const names = fullNames(settings);
+  const names = listDeclaredCapabilities(settings);
   // Writing to a file clears its capabilities, but the next apply would grant them to the new content. The file must
   // therefore be writable only by root.
   const grant = script`# shellcheck disable=SC2046 # Each field of the output is an argument.
@@ -116,7 +119,7 @@ set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
 [ -z "$c3x_shared" ] && c3x_is_trusted "$1" && [ $((0x$2 & 0x12)) -eq 0 ] ||
   c3x_refuse 'can be changed or replaced by users other than root, who could then run any program with the capabilities. Make the file and its directories writable only by root, or use AmbientCapabilities in its systemd unit.'
-setcap ${`${names.join(",")}=${sortedFlags(settings.flags)}`} "./$c3x_name"`;
+setcap ${`${names.join(",")}=${sortFlags(settings.flags)}`} "./$c3x_name"`;
   const change = script`${enterParentDirectory(path, true)}
 ${names.length === 0 ? script`setcap -r "./$c3x_name"` : grant}`;
   return [{ do: "script", script: change, purpose: `set the capabilities of ${path}`, own: false }];

@@ -11,14 +11,14 @@ import {
   string,
   stringList,
 } from "../../framework/index.ts";
-import { capabilityNames, fullName, sortedFlags } from "./text.ts";
+import { capabilityNames, normaliseCapabilityName, sortFlags } from "./text.ts";
 
-function badCapability(name: string, show: Show): string | undefined {
-  if (capabilityNames.includes(fullName(name))) return undefined;
+function validateCapability(name: string, show: Show): string | undefined {
+  if (capabilityNames.includes(normaliseCapabilityName(name))) return undefined;
   if (/[=+]/.test(name))
     return 'must be a capability name without flags. Put flags such as "ep" in the setting "flags"';
-  const near = findClosestName(fullName(name), capabilityNames);
-  return `must be a known capability${show(`, not ${JSON.stringify(name)}${near ? ` (did you mean "${near}"?)` : ""}`)}`;
+  const suggestion = findClosestName(normaliseCapabilityName(name), capabilityNames);
+  return `must be a known capability${show(`, not ${JSON.stringify(name)}${suggestion ? ` (did you mean "${suggestion}"?)` : ""}`)}`;
 }
 
 export type CapabilitiesSettings = typeof capabilitiesSettings;
@@ -31,8 +31,8 @@ export const capabilitiesSettings = {
     inheritsHostValue: true,
     description:
       "The complete list of capabilities for the file, written as `cap_net_bind_service` or `NET_BIND_SERVICE`. An empty list removes all capabilities.",
-    check: each(badCapability),
-    equivalent: (a, b) => isSameSet(a.map(fullName), b.map(fullName)),
+    check: each(validateCapability),
+    equivalent: (a, b) => isSameSet(a.map(normaliseCapabilityName), b.map(normaliseCapabilityName)),
   }),
   flags: string({
     optional: true,
@@ -45,7 +45,7 @@ export const capabilitiesSettings = {
       /^[eip]+$/.test(flags) && /[ip]/.test(flags)
         ? undefined
         : 'must be a combination of "e", "i" and "p" that includes "p" or "i"',
-    equivalent: (a, b) => sortedFlags(a) === sortedFlags(b),
+    equivalent: (a, b) => sortFlags(a) === sortFlags(b),
   }),
   on_remove: onRemove,
 };

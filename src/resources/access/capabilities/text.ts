@@ -13,9 +13,10 @@ mac_override mac_admin syslog wake_alarm block_suspend audit_read perfmon bpf ch
  * Converts a capability name in Docker's (`NET_RAW`) or systemd's (`CAP_NET_RAW`) style to libcap's form,
  * `cap_net_raw`.
  */
-export const fullName = (name: string): string => `cap_${name.toLowerCase().replace(/^cap_/, "")}`;
+export const normaliseCapabilityName = (name: string): string =>
+  `cap_${name.toLowerCase().replace(/^cap_/, "")}`;
 
-export const sortedFlags = (flags: string): string =>
+export const sortFlags = (flags: string): string =>
   [..."eip"].filter((flag) => flags.includes(flag)).join("");
 
 /**
@@ -35,5 +36,5 @@ export function parseCapabilities(text: string): ReadonlyMap<string, string> {
 
 function applyAction(flags: string, action: string): string {
   if (action.startsWith("-")) return [...flags].filter((flag) => !action.includes(flag)).join("");
-  return sortedFlags(action.startsWith("+") ? flags + action : action);
+  return sortFlags(action.startsWith("+") ? flags + action : action);
 }

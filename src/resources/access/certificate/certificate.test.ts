@@ -11,7 +11,7 @@ test.each([
   expect(certificateKind.dataLoss?.onRemoval?.({ key_path: keyPath })).toBe(expected);
 });
 
-const object = (values: PlainObject = {}) =>
+const certificateStep = (values: PlainObject = {}) =>
   testObject(certificateKind, {
     path: "/ssl/a.crt",
     key_path: "/ssl/a.key",
@@ -30,29 +30,33 @@ const facts = (values: Partial<CertificateFacts> = {}): CertificateFacts => ({
 });
 
 test("reports a missing key as drift", () => {
-  expect(certificateKind.observe(facts({ pem: "" }), object())).toMatchObject({
+  expect(certificateKind.observe(facts({ pem: "" }), certificateStep())).toMatchObject({
     differing: ["its private key is missing"],
   });
 });
 
 test("generates a missing key before it issues the certificate", () => {
-  expect(certificateKind.operate(object(), present(facts()))).toMatchObject([
+  expect(certificateKind.operate(certificateStep(), present(facts()))).toMatchObject([
     { purpose: "generate the private key /ssl/a.key" },
     { purpose: "issue /ssl/a.crt" },
   ]);
 });
 
 test("does not reissue a certificate that the plan left unchanged", () => {
-  expect(certificateKind.operate(object({ pem: "old" }), present(facts({ pem: "old" })), object())).toEqual(
-    [],
-  );
+  expect(
+    certificateKind.operate(
+      certificateStep({ pem: "old" }),
+      present(facts({ pem: "old" })),
+      certificateStep(),
+    ),
+  ).toEqual([]);
 });
 
 test.each([
   [{}, { holdsKey: true }, "file-contains-private-key"],
   [{ ca_path: "/ssl/ca.crt", ca_key_path: "/ssl/ca.key" }, {}, "invalid-certificate-authority"],
 ])("refuses the settings %j with the facts %j", (values, found, code) => {
-  expect(certificateKind.operate(object(values), present(facts(found)))).toMatchObject([{ code }]);
+  expect(certificateKind.operate(certificateStep(values), present(facts(found)))).toMatchObject([{ code }]);
 });
 
 test.each([
@@ -60,12 +64,12 @@ test.each([
   [{ renew_days: 365, is_ca: true }, 0],
   [{ key_path: null }, 1],
 ])("validates the settings %j with %i errors", (values, count) => {
-  expect(certificateKind.check?.(object(values))).toHaveLength(count);
+  expect(certificateKind.check?.(certificateStep(values))).toHaveLength(count);
 });
 
 test("deletes the certificate, but not a file that contains a key", () => {
-  expect(certificateKind.remove(object(), present(facts({ pem: "" })))).toMatchObject([
+  expect(certificateKind.remove(certificateStep(), present(facts({ pem: "" })))).toMatchObject([
     { purpose: "remove /ssl/a.crt" },
   ]);
-  expect(certificateKind.remove(object(), present(facts({ pem: "", holdsKey: true })))).toEqual([]);
+  expect(certificateKind.remove(certificateStep(), present(facts({ pem: "", holdsKey: true })))).toEqual([]);
 });

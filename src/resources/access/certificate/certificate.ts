@@ -42,10 +42,10 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { type CertificateFacts, certificateFacts, publicKey } from "./facts.ts";
-import { generateKey, issue, keyMetadata, rewriteKey } from "./issue.ts";
-import { validDaysOf } from "./profile.ts";
-import { expiryOf, parseCertificate, reasonsToIssue } from "./reasons.ts";
+import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
+import { buildIssueScript, generateKey, getKeyFileMetadata, rewriteKey } from "./issue.ts";
+import { getValidDays } from "./profile.ts";
+import { formatExpiry, listReissueReasons, parseCertificate } from "./reasons.ts";
 import { type CertificateSettings, certificateSettings, contentSettings, keyFileSettings } from "./schema.ts";
 
 export const certificateKind = defineStep({
@@ -82,7 +82,7 @@ step "server" {
   },
   read: {
     query: certificateFacts,
-    followUp: publicKey,
+    followUp: publicKeyFollowUp,
     exists: ({ facts }) => facts.pem !== undefined,
     values: readValues,
     differences: {
@@ -105,7 +105,7 @@ step "server" {
   plan: {
     modify: planCertificate,
     needs: ({ planned }) =>
-      requireOwnerAndGroup(keyMetadata(planned)).map((need) => ({
+      requireOwnerAndGroup(getKeyFileMetadata(planned)).map((need) => ({
         ...need,
         attribute: `key_${need.attribute}`,
       })),
@@ -165,7 +165,7 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
       'A signing request is not signed by a certificate authority. Remove "ca_path", or remove request = true.',
     ],
     [
-      typeof renew_days === "number" && isLifetimeKnown && renew_days >= validDaysOf({ valid_days, is_ca }),
+      typeof renew_days === "number" && isLifetimeKnown && renew_days >= getValidDays({ valid_days, is_ca }),
       "renew_days",
       'The setting "renew_days" must be less than "valid_days". Otherwise every run would issue a new certificate.',
     ],
@@ -180,13 +180,13 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
  * compares it with the prior state. If it were reworded, planning an older state without a refresh would reissue the
  * certificate.
  */
-const wrongKeyFile = "the key's file has another owner or mode";
+const keyFileDriftReason = "the key's file has another owner or mode";
 
 const needsIssuing = (differing: Displayed<CertificateSettings>["differing"]): boolean =>
-  knownStrings(differing).some((reason) => reason !== wrongKeyFile);
+  knownStrings(differing).some((reason) => reason !== keyFileDriftReason);
 
-const hasWrongKeyFile = ({ key }: CertificateFacts, settings: Stored<CertificateSettings>): boolean =>
-  key !== undefined && planMetadataChange(keyMetadata(settings), key) !== undefined;
+const hasKeyFileDrift = ({ key }: CertificateFacts, settings: Stored<CertificateSettings>): boolean =>
+  key !== undefined && planMetadataChange(getKeyFileMetadata(settings), key) !== undefined;
 
 function readValues({
   facts,
@@ -194,13 +194,14 @@ function readValues({
 }: ReadRequest<CertificateSettings, CertificateFacts>): PartialValues<CertificateSettings> {
   const certificate = parseCertificate(facts.pem);
   // During an import, there are no settings to compare the certificate with.
-  const reasons = settings.key_path === null && settings.csr === null ? [] : reasonsToIssue(facts, settings);
+  const reasons =
+    settings.key_path === null && settings.csr === null ? [] : listReissueReasons(facts, settings);
   return {
     common_name: settings.common_name ?? String(certificate?.toLegacyObject().subject?.CN ?? ""),
     pem: facts.pem ?? null,
-    not_after: certificate === undefined ? null : expiryOf(certificate),
+    not_after: certificate === undefined ? null : formatExpiry(certificate),
     key_sha256: facts.key?.sha256 ?? null,
-    differing: [...reasons, ...(hasWrongKeyFile(facts, settings) ? [wrongKeyFile] : [])],
+    differing: [...reasons, ...(hasKeyFileDrift(facts, settings) ? [keyFileDriftReason] : [])],
   };
 }
 
@@ -232,23 +233,28 @@ function checkCanIssue({
     ];
   if (typeof ca !== "string") return [];
   const authority = parseCertificate(facts.authorityPem);
-  const refuse = (why: string) => [
+  const refuse = (reason: string) => [
     errorAt(
       "ca_path",
       "invalid-certificate-authority",
       "Invalid certificate authority",
-      `The CA certificate ${ca} on the host ${why}.`,
+      `The CA certificate ${ca} on the host ${reason}.`,
     ),
   ];
   if (authority === undefined)
     return refuse("is missing or is not a PEM certificate. Create it in an earlier step");
   if (!authority.ca) return refuse("is not allowed to sign other certificates. Issue it with is_ca = true");
   return Date.parse(authority.validTo) < facts.now
-    ? refuse(`expired at ${expiryOf(authority)}. Renew it in an earlier step`)
+    ? refuse(`expired at ${formatExpiry(authority)}. Renew it in an earlier step`)
     : [];
 }
 
-const run = (purpose: string, script: Script): Operation => ({ do: "script", script, purpose, own: true });
+const toScriptOperation = (purpose: string, script: Script): Operation => ({
+  do: "script",
+  script,
+  purpose,
+  own: true,
+});
 
 function applyCertificate({
   desired,
@@ -256,22 +262,26 @@ function applyCertificate({
 }: ApplyRequest<CertificateSettings, CertificateFacts>): readonly Operation[] {
   const { path, key_path: keyPath } = desired;
   const owner = desired.key_owner ?? undefined;
-  const squatted =
+  const untrustedRefusal =
     (keyPath === null ? undefined : refuseUntrustedEntry(keyPath, facts.key, owner, "key_owner")) ??
     refuseUntrustedEntry(path, facts.file, owner, "key_owner");
-  if (squatted !== undefined) return [squatted];
+  if (untrustedRefusal !== undefined) return [untrustedRefusal];
   const adjust =
-    keyPath !== null && hasWrongKeyFile(facts, desired)
-      ? [run(`set the owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
+    keyPath !== null && hasKeyFileDrift(facts, desired)
+      ? [toScriptOperation(`set the owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
       : [];
   // The fields of a signing request are not parsed, so the request is rewritten whenever it might differ.
-  if (desired.pem !== null || (!desired.request && reasonsToIssue(facts, desired).length === 0))
+  if (desired.pem !== null || (!desired.request && listReissueReasons(facts, desired).length === 0))
     return adjust;
   const generate =
     keyPath !== null && facts.key === undefined
-      ? [run(`generate the private key ${keyPath}`, generateKey(desired, keyPath))]
+      ? [toScriptOperation(`generate the private key ${keyPath}`, generateKey(desired, keyPath))]
       : [];
-  return [...adjust, ...generate, run(`issue ${path}`, issue(desired, facts.authorityPem))];
+  return [
+    ...adjust,
+    ...generate,
+    toScriptOperation(`issue ${path}`, buildIssueScript(desired, facts.authorityPem)),
+  ];
 }
 
 /**

@@ -50,20 +50,20 @@ export interface CertificateFacts {
 
 export type CertificateSubject = readonly [path: string, keyPath: string, caPath: string];
 
-interface KeyAnswer extends Pick<CertificateFacts, "hasOpenssl" | "now"> {
+interface KeyQueryResult extends Pick<CertificateFacts, "hasOpenssl" | "now"> {
   readonly key: ReadResult<PathFacts | DanglingLink>;
 }
 
-const keysOf = (subjects: readonly CertificateSubject[]): readonly PathSubject[] =>
+const listKeySubjects = (subjects: readonly CertificateSubject[]): readonly PathSubject[] =>
   subjects.flatMap(([, key]) => (key === "" ? [] : [[key, true] as const]));
 
-const firstBlock = (text: string): string =>
+const extractFirstPemBlock = (text: string): string =>
   /-----BEGIN (CERTIFICATE(?: REQUEST)?)-----[^-]+-----END \1-----/.exec(text)?.[0].concat("\n") ?? "";
 
 export const certificateFacts = defineTextQuery<
   CertificateFacts,
   CertificateSubject,
-  KeyAnswer,
+  KeyQueryResult,
   Planned<CertificateSettings>
 >({
   subject: (settings) => [
@@ -74,9 +74,9 @@ export const certificateFacts = defineTextQuery<
   files: ([path, , ca]) => [[path, false], ...(ca === "" ? [] : [[ca, true] as const])],
   extraQuery: {
     buildScript: (subjects) =>
-      lines([buildPathsScript(keysOf(subjects), true), script`date +%s; command -v openssl`]),
+      lines([buildPathsScript(listKeySubjects(subjects), true), script`date +%s; command -v openssl`]),
     parse(stdout, subjects) {
-      const { found, rest } = takePaths(stdout, keysOf(subjects), true);
+      const { found, rest } = takePaths(stdout, listKeySubjects(subjects), true);
       const [seconds = "", openssl = ""] = rest.toString("utf8").split("\n");
       if (!/^\d+$/.test(seconds))
         throw new ResponseError("cannot be checked: the host did not report its time");
@@ -100,10 +100,10 @@ export const certificateFacts = defineTextQuery<
       );
     const facts = {
       ...host,
-      pem: file!.content && firstBlock(getFileText(file!)),
+      pem: file!.content && extractFirstPemBlock(getFileText(file!)),
       file: file!.file,
       holdsKey: getFileText(file!).includes("PRIVATE KEY-----"),
-      authorityPem: authority === undefined ? "" : firstBlock(getFileText(authority)),
+      authorityPem: authority === undefined ? "" : extractFirstPemBlock(getFileText(authority)),
       key: keyFile,
     };
     return { state: "present", facts };
@@ -114,16 +114,16 @@ export const certificateFacts = defineTextQuery<
  * Returns a script that writes a private key to standard output, for use in a pipe. The script opens the file only
  * once, and fails if another user could have planted it.
  */
-export const printKey = (path: string): Script =>
+export const printPrivateKey = (path: string): Script =>
   script`{ ${printPinnedFile(path, true, "")} || { printf '%s\n' ${`${path} is missing or not readable. A key in a user's directory must belong to that user`} >&2; false; }; }`;
 
-export const derOf = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
+export const pemToDer = (pem: string): Buffer => Buffer.from(pem.replace(/-----[^-]+-----/g, ""), "base64");
 
 /**
  * Reads the public key that the certificate must match. The query runs only if the certificate or the key has changed
  * since the last apply.
  */
-export const publicKey: FollowUpHooks<CertificateSettings, CertificateFacts> = {
+export const publicKeyFollowUp: FollowUpHooks<CertificateSettings, CertificateFacts> = {
   buildProbe({ facts: { pem, key, hasOpenssl }, settings }) {
     if (!pem || !hasOpenssl || (pem === settings.pem && (key?.sha256 ?? null) === settings.key_sha256))
       return undefined;
@@ -131,7 +131,10 @@ export const publicKey: FollowUpHooks<CertificateSettings, CertificateFacts> = {
       return { type: "script", script: script`printf %s ${settings.csr} | openssl req -noout -pubkey` };
     const keyPath = definiteValue(settings.key_path);
     if (key === undefined || keyPath === undefined) return undefined;
-    return { type: "script", script: script`${printKey(keyPath)} | openssl pkey -passin pass: -pubout` };
+    return {
+      type: "script",
+      script: script`${printPrivateKey(keyPath)} | openssl pkey -passin pass: -pubout`,
+    };
   },
-  parse: ({ response: { stdout }, facts }) => ({ ...facts, publicKey: derOf(stdout.toString("utf8")) }),
+  parse: ({ response: { stdout }, facts }) => ({ ...facts, publicKey: pemToDer(stdout.toString("utf8")) }),
 };

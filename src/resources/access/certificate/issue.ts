@@ -16,32 +16,32 @@ import {
   script,
   toWriteOptions,
 } from "../../framework/index.ts";
-import { printKey } from "./facts.ts";
-import { type Profile, profileOf } from "./profile.ts";
+import { printPrivateKey } from "./facts.ts";
+import { buildProfile, type CertificateProfile } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
 import { keyAlgorithms } from "./schema.ts";
 
 type Certificate = Desired<CertificateSettings>;
 
 /** Returns the mode, owner and group of the key file, under the setting names of `conn3x_file`. */
-export const keyMetadata = (settings: Planned<CertificateSettings>) => ({
+export const getKeyFileMetadata = (settings: Planned<CertificateSettings>) => ({
   mode: settings.key_mode,
   owner: settings.key_owner,
   group: settings.key_group,
 });
 
-const keyFileRequest = (desired: Certificate, keyPath: string) =>
-  putRequest(toWriteOptions({ path: keyPath, follow: true, ...keyMetadata(desired) }));
+const buildKeyFileRequest = (desired: Certificate, keyPath: string) =>
+  putRequest(toWriteOptions({ path: keyPath, follow: true, ...getKeyFileMetadata(desired) }));
 
 /** Returns the script that generates a private key at `keyPath`. */
 export function generateKey(desired: Certificate, keyPath: string): Script {
   const algorithm = keyAlgorithms[desired.key_algorithm ?? "ecdsa-p256"]!;
-  const request = { mode: 0o600, ...keyFileRequest(desired, keyPath), parents: true };
-  const isOursAlone = desired.key_owner === null && desired.key_mode === null;
+  const request = { mode: 0o600, ...buildKeyFileRequest(desired, keyPath), parents: true };
+  const hasDefaultOwnership = desired.key_owner === null && desired.key_mode === null;
   return produceFile(
     request,
     lines([
-      ...(isOursAlone ? [refuseAmongOthers] : []),
+      ...(hasDefaultOwnership ? [refuseSharedDirectory] : []),
       script`openssl genpkey -algorithm ${algorithm} >"$held"`,
     ]),
   );
@@ -51,7 +51,7 @@ export function generateKey(desired: Certificate, keyPath: string): Script {
  * A script that refuses to generate a key in a directory that other users can modify. Such a key would be
  * indistinguishable from one that another user had planted, so it could never be read or replaced.
  */
-const refuseAmongOthers = script`[ -z "$c3x_shared" ] ||
+const refuseSharedDirectory = script`[ -z "$c3x_shared" ] ||
   refuse 'other users can change its directory. Set key_owner to the owner of the directory, or choose another key_path'`;
 
 /**
@@ -59,13 +59,13 @@ const refuseAmongOthers = script`[ -z "$c3x_shared" ] ||
  * directory.
  */
 export const rewriteKey = (desired: Certificate, keyPath: string): Script =>
-  produceFile(keyFileRequest(desired, keyPath), script`${printKey(keyPath)} >"$held"`);
+  produceFile(buildKeyFileRequest(desired, keyPath), script`${printPrivateKey(keyPath)} >"$held"`);
 
 /**
  * Renders the openssl configuration for a certificate. The `keyEncipherment` usage is added through the variable
  * `C3X_ENCIPHER`, because it is only valid for RSA keys (RFC 8813).
  */
-function configuration({ subject, names, isCa, usages }: Profile): string {
+function renderOpensslConfig({ subject, names, isCa, usages }: CertificateProfile): string {
   const extensions = [
     `basicConstraints = critical, CA:${isCa ? "TRUE" : "FALSE"}`,
     `keyUsage = critical, digitalSignature${isCa ? ", keyCertSign, cRLSign" : "$ENV::C3X_ENCIPHER"}`,
@@ -85,10 +85,10 @@ function configuration({ subject, names, isCa, usages }: Profile): string {
  * set, a temporary key signs a request with the configured subject, and the certificate receives the public key of
  * `csr`.
  */
-function keyPair(desired: Certificate): Script {
+function buildKeyPairScript(desired: Certificate): Script {
   // Validation requires `key_path` unless `csr` is set.
   if (desired.csr === null)
-    return script`key=$(${printKey(desired.key_path!)}) || exit
+    return script`key=$(${printPrivateKey(desired.key_path!)}) || exit
 printf '%s\n' "$key" | openssl pkey -passin pass: -pubout -out public 2>/dev/null ||
   { echo 'the file at key_path is not a private key, or has a passphrase. Conn3x never replaces it. Remove it to generate a new key' >&2; exit 1; }`;
   return script`case $(printf %s ${desired.csr} | openssl req -verify -noout -pubkey -out public 2>&1) in
@@ -98,31 +98,35 @@ esac
 key=$(openssl genpkey -algorithm ${keyAlgorithms["ecdsa-p256"]!}) || exit`;
 }
 
-function sign(desired: Certificate, { validDays }: Profile, authorityPem: string): Script {
+function buildSigningScript(
+  desired: Certificate,
+  { validDays }: CertificateProfile,
+  authorityPem: string,
+): Script {
   const x509 = script`openssl x509 -req -in request -passin pass: -days ${validDays} -set_serial "0x$(openssl rand -hex 16)" -extfile config -extensions issued`;
   if (desired.ca_path === null) return script`printf '%s\n' "$key" | ${x509} -signkey /dev/stdin`;
   // Validation requires `ca_key_path` together with `ca_path`.
   const authorityKey = desired.ca_key_path!;
   return script`${checkAuthorityFiles([desired.ca_path, authorityKey], desired.key_owner ?? undefined)} || exit
-printf %s ${authorityPem} >authority && key=$(${printKey(authorityKey)}) &&
+printf %s ${authorityPem} >authority && key=$(${printPrivateKey(authorityKey)}) &&
 printf '%s\n' "$key" | ${x509} -force_pubkey public -CA authority -CAkey /dev/stdin`;
 }
 
 /** Returns a script that writes a new certificate or signing request to `path`. */
-export function issue(desired: Certificate, authorityPem: string): Script {
-  const profile = profileOf(desired);
+export function buildIssueScript(desired: Certificate, authorityPem: string): Script {
+  const profile = buildProfile(desired);
   return produceFile(
     { path: desired.path, follow: false, parents: true },
     lines([
       script`exec >"$held"
 scratch=$(mktemp -d) && cd "$scratch" || exit
 trap 'rm -rf -- "$scratch"' EXIT
-printf '%s\n' ${configuration(profile)} >config || exit`,
-      keyPair(desired),
+printf '%s\n' ${renderOpensslConfig(profile)} >config || exit`,
+      buildKeyPairScript(desired),
       script`case $(openssl pkey -pubin -in public -noout -text) in *Modulus*) C3X_ENCIPHER=', keyEncipherment' ;; *) C3X_ENCIPHER= ;; esac
 export C3X_ENCIPHER
 printf '%s\n' "$key" | openssl req -new -config config -reqexts requested -key /dev/stdin -out request || exit`,
-      desired.request ? raw("cat request") : sign(desired, profile, authorityPem),
+      desired.request ? raw("cat request") : buildSigningScript(desired, profile, authorityPem),
     ]),
   );
 }

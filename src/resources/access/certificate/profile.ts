@@ -5,7 +5,7 @@ import { knownEntries, knownStrings, type Stored } from "../../framework/index.t
 import type { CertificateSettings } from "./schema.ts";
 import { subjectFields, usageIds } from "./schema.ts";
 
-export interface Profile {
+export interface CertificateProfile {
   readonly subject: readonly (readonly [field: string, value: string])[];
   /** The subject alternative names, each in the form `DNS:NAME` or `IP:ADDRESS`. */
   readonly names: readonly string[];
@@ -17,13 +17,13 @@ export interface Profile {
 }
 
 /** Formats a host name or IP address as a normalised subject alternative name, such as `DNS:example.com`. */
-export function alternativeName(name: string): string {
+export function formatAlternativeName(name: string): string {
   if (isIP(name) === 0) return `DNS:${name.toLowerCase()}`;
   return `IP:${isIP(name) === 4 ? name : new URL(`http://[${name}]`).hostname.slice(1, -1)}`;
 }
 
 /** Returns the lifetime in days of a new certificate. */
-export const validDaysOf = ({
+export const getValidDays = ({
   valid_days,
   is_ca,
 }: {
@@ -31,7 +31,7 @@ export const validDaysOf = ({
   readonly is_ca: boolean;
 }): number => valid_days ?? (is_ca ? 3650 : 365);
 
-export function profileOf(settings: Stored<CertificateSettings>): Profile {
+export function buildProfile(settings: Stored<CertificateSettings>): CertificateProfile {
   const commonName = settings.common_name ?? "";
   const isCa = settings.is_ca;
   const isAddress = isIP(commonName) !== 0 && !commonName.includes("%");
@@ -45,12 +45,12 @@ export function profileOf(settings: Stored<CertificateSettings>): Profile {
   );
   return {
     subject: [...fields, ["CN", commonName]],
-    names: [...new Set(names.map(alternativeName))],
+    names: [...new Set(names.map(formatAlternativeName))],
     isCa,
     usages: knownStrings(settings.usages ?? (isCa ? [] : ["server_auth", "client_auth"])).map(
       (name) => usageIds[name]!,
     ),
-    validDays: validDaysOf(settings),
-    renewDays: settings.renew_days ?? validDaysOf(settings) / 3,
+    validDays: getValidDays(settings),
+    renewDays: settings.renew_days ?? getValidDays(settings) / 3,
   };
 }

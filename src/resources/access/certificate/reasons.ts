@@ -5,12 +5,12 @@
 
 import { X509Certificate } from "node:crypto";
 import { isSameSet, type Stored } from "../../framework/index.ts";
-import { type CertificateFacts, derOf } from "./facts.ts";
-import { alternativeName, profileOf } from "./profile.ts";
+import { type CertificateFacts, pemToDer } from "./facts.ts";
+import { buildProfile, formatAlternativeName } from "./profile.ts";
 import type { CertificateSettings } from "./schema.ts";
-import { subjectPublicKey } from "./subject-public-key.ts";
+import { extractSubjectPublicKey } from "./subject-public-key.ts";
 
-const day = 86_400_000;
+const millisecondsPerDay = 86_400_000;
 
 /** Parses a PEM certificate. Returns undefined if the text is not a valid certificate. */
 export function parseCertificate(pem: string | undefined): X509Certificate | undefined {
@@ -24,14 +24,14 @@ export function parseCertificate(pem: string | undefined): X509Certificate | und
 }
 
 /** Formats the expiry time of a certificate as an RFC 3339 timestamp. */
-export const expiryOf = ({ validTo }: X509Certificate): string =>
+export const formatExpiry = ({ validTo }: X509Certificate): string =>
   new Date(validTo).toISOString().replace(".000", "");
 
 /**
  * Returns the reasons why a certificate must be reissued, or an empty list if it is up to date. The texts never include
  * the current time, so that a saved plan stays valid.
  */
-export function reasonsToIssue(
+export function listReissueReasons(
   facts: CertificateFacts,
   settings: Stored<CertificateSettings>,
 ): readonly string[] {
@@ -40,30 +40,36 @@ export function reasonsToIssue(
   const certificate = parseCertificate(pem);
   if (settings.request ? !pem.includes("REQUEST") : certificate === undefined)
     return [`the file does not contain a valid ${settings.request ? "signing request" : "certificate"}`];
-  const certified = subjectPublicKey(certificate?.raw ?? derOf(pem), certificate ? "certificate" : "request");
+  const certified = extractSubjectPublicKey(
+    certificate?.raw ?? pemToDer(pem),
+    certificate ? "certificate" : "request",
+  );
   if (publicKey !== undefined && !certified?.equals(publicKey))
     return ["it does not match the configured key"];
-  if (certificate !== undefined) return mismatches(certificate, facts, settings);
+  if (certificate !== undefined) return listMismatches(certificate, facts, settings);
   return typeof settings.pem === "string" && settings.pem !== pem ? ["the signing request was replaced"] : [];
 }
 
-function mismatches(
+function listMismatches(
   certificate: X509Certificate,
   { authorityPem, now }: CertificateFacts,
   settings: Stored<CertificateSettings>,
 ): readonly string[] {
-  const profile = profileOf(settings);
+  const profile = buildProfile(settings);
   const [from, to] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
   const issuer = settings.ca_path === null ? certificate : parseCertificate(authorityPem);
   const subject = Object.entries(certificate.toLegacyObject().subject ?? {});
   const names = (certificate.subjectAltName?.split(", ") ?? []).map((name) =>
-    alternativeName(name.replace(/^(DNS|IP Address):/, "")),
+    formatAlternativeName(name.replace(/^(DNS|IP Address):/, "")),
   );
   const checks: readonly (readonly [passes: boolean, reason: string])[] = [
-    [to - now > profile.renewDays * day, `it is due for renewal (expiry: ${expiryOf(certificate)})`],
-    [from < now + day, "it is not valid yet"],
     [
-      settings.valid_days === null || Math.round((to - from) / day) === profile.validDays,
+      to - now > profile.renewDays * millisecondsPerDay,
+      `it is due for renewal (expiry: ${formatExpiry(certificate)})`,
+    ],
+    [from < now + millisecondsPerDay, "it is not valid yet"],
+    [
+      settings.valid_days === null || Math.round((to - from) / millisecondsPerDay) === profile.validDays,
       "its validity period differs from valid_days",
     ],
     [

@@ -69,10 +69,10 @@ export const contentSettings = [
 ] as const;
 export const keyFileSettings = ["key_owner", "key_group", "key_mode"] as const;
 
-const among = (words: readonly string[]) =>
-  matching(new RegExp(`^(${words.join("|")})$`), `one of ${words.join(", ")}`);
-const subjectText = matching(/^(?! )\P{Cc}{1,64}(?<! )$/u, "a single line of 1 to 64 characters");
-const principal = matching(/^[^:\n]+$/, "a name or a numeric ID");
+const validateChoice = (choices: readonly string[]) =>
+  matching(new RegExp(`^(${choices.join("|")})$`), `one of ${choices.join(", ")}`);
+const validateSubjectValue = matching(/^(?! )\P{Cc}{1,64}(?<! )$/u, "a single line of 1 to 64 characters");
+const validateNameOrId = matching(/^[^:\n]+$/, "a name or a numeric ID");
 
 export type CertificateSettings = typeof certificateSettings;
 
@@ -118,13 +118,13 @@ export const certificateSettings = {
   common_name: string({
     required: true,
     description: "The common name (CN) of the certificate's subject.",
-    check: subjectText,
+    check: validateSubjectValue,
   }),
   subject: stringMap({
     optional: true,
     description: `Additional fields of the certificate's subject. The supported keys are ${subjectFields.map((name) => `\`${name}\``).join(", ")}.`,
     check: (fields, show) =>
-      entries(among(subjectFields), subjectText)(fields, show) ??
+      entries(validateChoice(subjectFields), validateSubjectValue)(fields, show) ??
       (/^[A-Z]{2}$/.test(fields.C ?? "XX")
         ? undefined
         : "must have a two-letter uppercase country code as C"),
@@ -160,7 +160,7 @@ export const certificateSettings = {
     description: `The extended key usages of the certificate. The valid values are ${Object.keys(usageIds)
       .map((name) => `\`${name}\``)
       .join(", ")}. Defaults to \`server_auth\` and \`client_auth\`, or to an empty list for a CA.`,
-    check: each(among(Object.keys(usageIds))),
+    check: each(validateChoice(Object.keys(usageIds))),
     equivalent: isSameSet,
   }),
   valid_days: number({
@@ -187,9 +187,13 @@ export const certificateSettings = {
     optional: true,
     description:
       "The owner of the private key file. If omitted, a new key file belongs to the effective user.",
-    check: principal,
+    check: validateNameOrId,
   }),
-  key_group: string({ optional: true, description: "The group of the private key file.", check: principal }),
+  key_group: string({
+    optional: true,
+    description: "The group of the private key file.",
+    check: validateNameOrId,
+  }),
   key_mode: string({
     optional: true,
     description:

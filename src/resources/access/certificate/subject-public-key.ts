@@ -5,15 +5,15 @@
 
 const sequenceTag = 0x30;
 
-interface Sequence {
+interface DerSequence {
   /** The complete DER element, including its tag and length. */
   readonly encoded: Buffer;
   readonly content: Buffer;
 }
 
 /** Returns the sequences among consecutive DER elements, up to the first element with an invalid length. */
-function listSequences(der: Buffer): readonly Sequence[] {
-  const sequences: Sequence[] = [];
+function listSequences(der: Buffer): readonly DerSequence[] {
+  const sequences: DerSequence[] = [];
   for (let rest = der; rest.length >= 2; ) {
     const isLong = rest[1]! >= 0x80;
     const start = isLong ? 2 + (rest[1]! & 0x7f) : 2;
@@ -30,7 +30,7 @@ function listSequences(der: Buffer): readonly Sequence[] {
  * Extracts the DER-encoded SubjectPublicKeyInfo from a certificate or signing request. Returns undefined if the input
  * is corrupt.
  */
-export function subjectPublicKey(der: Buffer, type: "certificate" | "request"): Buffer | undefined {
+export function extractSubjectPublicKey(der: Buffer, type: "certificate" | "request"): Buffer | undefined {
   const firstContent = (bytes: Buffer) => listSequences(bytes)[0]?.content ?? Buffer.alloc(0);
   // The key follows the subject. In a certificate, the algorithm, the issuer and the validity come first.
   return listSequences(firstContent(firstContent(der)))[type === "request" ? 1 : 4]?.encoded;

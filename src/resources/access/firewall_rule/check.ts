@@ -19,21 +19,29 @@ import {
   type ValidateRequest,
   warningAt,
 } from "../../framework/index.ts";
-import { editFor } from "./edit.ts";
+import { planRuleEdit } from "./edit.ts";
 import type { FirewallFacts } from "./facts.ts";
-import { decidingRule, hasRule, isCatchAll, matchText, type Rule, ruleOf, settingsOfText } from "./rule.ts";
+import {
+  findEffectiveRule,
+  formatMatch,
+  hasRule,
+  isCatchAll,
+  parseRuleSettings,
+  type Rule,
+  ruleFromSettings,
+} from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
 const firewallRuleType = "conn3x_firewall_rule";
 
 /** Checks whether all settings that define the firewall rule have known values. */
-export const isDecided = (
+export const isRuleKnown = (
   settings: Planned<FirewallRuleSettings> | Displayed<FirewallRuleSettings>,
 ): boolean => knownSettings(settings, ["port", "protocol", "source", "action", "state", "backend"]) !== null;
 
 export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSettings>): Problems {
-  if (!isDecided(config)) return [];
-  const rule = ruleOf(config);
+  if (!isRuleKnown(config)) return [];
+  const rule = ruleFromSettings(config);
   if (isSet("protocol") && config.port === null)
     return [
       errorAt(
@@ -64,7 +72,7 @@ export function checkRule({ config, isSet }: ValidateRequest<FirewallRuleSetting
   return [];
 }
 
-export function noFirewall(planned: Planned<FirewallRuleSettings>): Diagnostic {
+export function firewallNotFoundError(planned: Planned<FirewallRuleSettings>): Diagnostic {
   const backend = planned.zone === null ? definiteValue(planned.backend) : "firewalld";
   const detail =
     backend === "firewalld"
@@ -86,7 +94,7 @@ export function reportUnreadableFirewall({
     const changesNothing = phase === "delete" ? isDesiredAbsent(settings) : settings.in_sync === false;
     return changesNothing ? [] : [readFailureRefusal("The rule", failure)];
   }
-  if (!isDecided(settings) || failure.state !== "unreadable") return [];
+  if (!isRuleKnown(settings) || failure.state !== "unreadable") return [];
   const detail = `The rule ${failure.why}${failure.why.endsWith("?") ? "" : "."}`;
   return [errorAt("zone", "host-read-failed", readFailureRefusal("The rule", failure).summary, detail)];
 }
@@ -97,19 +105,24 @@ export function checkRulePlan({
   prior,
   context,
 }: CheckRequest<FirewallRuleSettings, FirewallFacts | null>): Problems {
-  if (!isDecided(planned)) return [];
-  const lockout = context === undefined ? [] : ownPortWarning(planned, facts, context, prior);
-  if (isDesiredAbsent(planned)) return [...stillOpen(ruleOf(planned), facts), ...lockout];
-  return [...(facts === null ? [noFirewall(planned)] : caveats(ruleOf(planned), facts, context)), ...lockout];
+  if (!isRuleKnown(planned)) return [];
+  const lockout = context === undefined ? [] : warnAboutLoginPort(planned, facts, context, prior);
+  if (isDesiredAbsent(planned)) return [...warnIfPortStaysOpen(ruleFromSettings(planned), facts), ...lockout];
+  return [
+    ...(facts === null
+      ? [firewallNotFoundError(planned)]
+      : warnIfIneffective(ruleFromSettings(planned), facts, context)),
+    ...lockout,
+  ];
 }
 
-function stillOpen(rule: Rule, facts: FirewallFacts | null): readonly Diagnostic[] {
+function warnIfPortStaysOpen(rule: Rule, facts: FirewallFacts | null): readonly Diagnostic[] {
   if (facts === null || !hasRule(facts.firewall.implied, { ...rule, action: "allow" })) return [];
-  const detail = `${facts.backend} also allows ${matchText(rule)} through a service, a profile or a broader rule, which this step does not remove. To close the port, set action = "deny" instead of state = "absent".`;
+  const detail = `${facts.backend} also allows ${formatMatch(rule)} through a service, a profile or a broader rule, which this step does not remove. To close the port, set action = "deny" instead of state = "absent".`;
   return [warningAt("state", "port-remains-open", "Port remains open", detail)];
 }
 
-function caveats(
+function warnIfIneffective(
   rule: Rule,
   { backend, firewall, droppingTable }: FirewallFacts,
   context?: PlanContext,
@@ -132,32 +145,35 @@ function caveats(
  * Returns a lockout warning if the step would block the run's SSH connection. The check considers the host's current
  * rules, and the rules that earlier steps in the plan add or remove.
  */
-function ownPortWarning(
+function warnAboutLoginPort(
   planned: Planned<FirewallRuleSettings>,
   facts: FirewallFacts | null,
-  { login, removals: going, provided }: PlanContext,
+  { login, removals, provided }: PlanContext,
   prior: Stored<FirewallRuleSettings> | undefined,
 ): readonly Diagnostic[] {
   if (login === undefined) return [];
-  const { serverPort: present = login.port, clientAddress } = facts?.connection ?? {};
-  const coming = [...(provided?.("conn3x_sshd") ?? [])].map(Number).filter(Number.isInteger);
-  const serverPort = coming.includes(present) ? present : (coming[0] ?? present);
+  const { serverPort: currentPort = login.port, clientAddress } = facts?.connection ?? {};
+  const plannedPorts = [...(provided?.("conn3x_sshd") ?? [])].map(Number).filter(Number.isInteger);
+  const serverPort = plannedPorts.includes(currentPort) ? currentPort : (plannedPorts[0] ?? currentPort);
   const isRefused = (rules: readonly Rule[]) =>
-    (decidingRule(rules, serverPort, clientAddress)?.action ?? "allow") !== "allow";
-  const own = matchText(ruleOf(planned));
+    (findEffectiveRule(rules, serverPort, clientAddress)?.action ?? "allow") !== "allow";
+  const plannedMatch = formatMatch(ruleFromSettings(planned));
   const earlier = [...(provided?.(firewallRuleType) ?? [])]
-    .map((text) => ruleOf(settingsOfText(text)))
-    .filter((rule) => matchText(rule) !== own);
-  const staying = (facts?.firewall.stored ?? []).filter(
-    (rule) => matchText(rule) === own || !going.named.has(matchText(rule)),
+    .map((text) => ruleFromSettings(parseRuleSettings(text)))
+    .filter((rule) => formatMatch(rule) !== plannedMatch);
+  const remainingRules = (facts?.firewall.stored ?? []).filter(
+    (rule) => formatMatch(rule) === plannedMatch || !removals.named.has(formatMatch(rule)),
   );
   const implied = facts?.firewall.implied ?? [];
-  const remove = facts === null ? [] : editFor(facts.firewall, planned, prior).remove;
+  const remove = facts === null ? [] : planRuleEdit(facts.firewall, planned, prior).remove;
   const after = [
-    ...staying.filter((rule) => !hasRule(remove, rule)),
-    ...(isDesiredAbsent(planned) ? [] : [ruleOf(planned)]),
+    ...remainingRules.filter((rule) => !hasRule(remove, rule)),
+    ...(isDesiredAbsent(planned) ? [] : [ruleFromSettings(planned)]),
   ];
-  if (isRefused([...staying, ...earlier, ...implied]) || !isRefused([...after, ...earlier, ...implied]))
+  if (
+    isRefused([...remainingRules, ...earlier, ...implied]) ||
+    !isRefused([...after, ...earlier, ...implied])
+  )
     return [];
   const from = clientAddress === undefined ? "" : ` from ${clientAddress}`;
   return [

@@ -3,12 +3,12 @@
  */
 import { type Difference, excerpt } from "../../framework/index.ts";
 import type { Firewall } from "./firewall.ts";
-import { hasRule, type Rule, ruleText } from "./rule.ts";
+import { formatRule, hasRule, type Rule } from "./rule.ts";
 
 /**
  * The fallback description of firewall drift, which is used when the host's rulesets are not available for comparison.
  */
-export const rulesetsDiffer: Difference = {
+export const genericRulesetDifference: Difference = {
   text: "The live ruleset differs from the saved ruleset.",
   remedy: "The rule will be loaded and saved.",
 };
@@ -18,7 +18,7 @@ export const rulesetsDiffer: Difference = {
  * neither. The side effects never quote a rule, because they are also shown for steps with sensitive settings.
  */
 export function describeRulesets({ running, stored, table }: Firewall, rule: Rule): readonly Difference[] {
-  const name = `\`${ruleText(rule)}\``;
+  const name = `\`${formatRule(rule)}\``;
   const isSaved = hasRule(stored, rule);
   if (hasRule(running, rule) === isSaved) return [];
   if (!isSaved)

@@ -10,19 +10,21 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import type { Edit, Firewall } from "./firewall.ts";
-import { hasRule, matchText, type Rule, ruleOf, ruleText } from "./rule.ts";
+import type { Firewall, RuleEdit } from "./firewall.ts";
+import { formatMatch, formatRule, hasRule, type Rule, ruleFromSettings } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
 /** Returns the distinct live and saved rules that match the same traffic as the step's rule. */
-export function rulesFor(
+export function findMatchingRules(
   { running, stored }: Firewall,
   settings: Planned<FirewallRuleSettings>,
 ): readonly Rule[] {
-  const match = matchText(ruleOf(settings));
+  const match = formatMatch(ruleFromSettings(settings));
   return [
     ...new Map(
-      [...running, ...stored].filter((rule) => matchText(rule) === match).map((rule) => [rule.action, rule]),
+      [...running, ...stored]
+        .filter((rule) => formatMatch(rule) === match)
+        .map((rule) => [rule.action, rule]),
     ).values(),
   ];
 }
@@ -36,18 +38,23 @@ export const isInSync = ({ running, stored }: Firewall, rule: Rule): boolean =>
  *
  * @param prior the prior state. Its rule is removed in the same change, so that a port is not closed in between.
  */
-export function editFor(
+export function planRuleEdit(
   firewall: Firewall,
   planned: Planned<FirewallRuleSettings>,
   prior?: Stored<FirewallRuleSettings>,
-): Edit {
-  const wanted = isDesiredAbsent(planned) ? undefined : ruleOf(planned);
+): RuleEdit {
+  const desiredRule = isDesiredAbsent(planned) ? undefined : ruleFromSettings(planned);
   const hasMoved =
-    prior !== undefined && !isDesiredAbsent(prior) && matchText(ruleOf(prior)) !== matchText(ruleOf(planned));
-  const found = [...rulesFor(firewall, planned), ...(hasMoved ? rulesFor(firewall, prior) : [])];
+    prior !== undefined &&
+    !isDesiredAbsent(prior) &&
+    formatMatch(ruleFromSettings(prior)) !== formatMatch(ruleFromSettings(planned));
+  const found = [
+    ...findMatchingRules(firewall, planned),
+    ...(hasMoved ? findMatchingRules(firewall, prior) : []),
+  ];
   return {
-    add: wanted === undefined || isInSync(firewall, wanted) ? undefined : wanted,
-    remove: found.filter((rule) => wanted === undefined || ruleText(rule) !== ruleText(wanted)),
+    add: desiredRule === undefined || isInSync(firewall, desiredRule) ? undefined : desiredRule,
+    remove: found.filter((rule) => desiredRule === undefined || formatRule(rule) !== formatRule(desiredRule)),
   };
 }
 
@@ -55,19 +62,22 @@ export function editFor(
  * Returns the operations that apply and save an edit. An edit that blocks more traffic is applied with automatic
  * rollback.
  */
-export function operationsFor(firewall: Firewall, edit: Edit): readonly Operation[] {
+export function buildEditOperations(firewall: Firewall, edit: RuleEdit): readonly Operation[] {
   const { add, remove } = edit;
   if (add === undefined && remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);
   const purpose = add
-    ? `set the firewall rule "${ruleText(add)}"`
-    : `remove the firewall rule "${ruleText(remove[0]!)}"`;
+    ? `set the firewall rule "${formatRule(add)}"`
+    : `remove the firewall rule "${formatRule(remove[0]!)}"`;
   // Applying the edit may also load saved rules that are not live yet.
-  const running = new Set(firewall.running.map(ruleText));
-  const coming = [...(add ? [add] : []), ...firewall.stored.filter((rule) => !running.has(ruleText(rule)))];
-  const refusesMore =
-    coming.some(({ action }) => action !== "allow") || remove.some(({ action }) => action === "allow");
-  const change: Operation = refusesMore
+  const running = new Set(firewall.running.map(formatRule));
+  const rulesToLoad = [
+    ...(add ? [add] : []),
+    ...firewall.stored.filter((rule) => !running.has(formatRule(rule))),
+  ];
+  const blocksMoreTraffic =
+    rulesToLoad.some(({ action }) => action !== "allow") || remove.some(({ action }) => action === "allow");
+  const change: Operation = blocksMoreTraffic
     ? { do: "trial", change: lines([script`set -e`, save, apply]), undo, purpose }
     : { do: "script", script: lines([script`set -e`, apply]), purpose, own: true };
   return [change, ...store];

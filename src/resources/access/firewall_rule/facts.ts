@@ -17,19 +17,19 @@ import {
   type SshConnection,
   script,
 } from "../../framework/index.ts";
-import type { Backend, Firewall } from "./firewall.ts";
+import type { Firewall, FirewallBackend } from "./firewall.ts";
 import { firewalld } from "./firewalld.ts";
-import { askChains, droppingTable, nftables } from "./nftables.ts";
+import { findDroppingTable, listChainsScript, nftables } from "./nftables.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 import { ufw } from "./ufw.ts";
 
 /**
  * The supported firewalls, in order of preference. nftables is last, because firewalld and ufw are built on top of it.
  */
-const backends: readonly Backend[] = [firewalld, ufw, nftables];
+const backends: readonly FirewallBackend[] = [firewalld, ufw, nftables];
 
 export interface FirewallFacts {
-  readonly backend: Backend["name"];
+  readonly backend: FirewallBackend["name"];
   readonly firewall: Firewall;
   readonly isChangeUnconfirmed?: boolean;
   /** The run's SSH connection as the host sees it. Like `droppingTable`, it is only read when a change is planned. */
@@ -40,8 +40,8 @@ export interface FirewallFacts {
 /** The firewall and zone to read. The backend is null and the zone is empty if the step does not set them. */
 export type FirewallSubject = readonly [backend: string | null, zone: string];
 
-const allowedBy = ([wanted]: FirewallSubject): readonly Backend[] =>
-  backends.filter(({ name }) => wanted === null || name === wanted);
+const listCandidateBackends = ([configured]: FirewallSubject): readonly FirewallBackend[] =>
+  backends.filter(({ name }) => configured === null || name === configured);
 
 /** The query that reads a host's firewall rules. Its result is `absent` if the host has no firewall. */
 export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<FirewallRuleSettings>> = {
@@ -49,29 +49,29 @@ export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<Fi
     const zone = definiteValue(settings.zone);
     return zone === undefined ? [definiteValue(settings.backend) ?? null, ""] : ["firewalld", zone];
   },
-  buildScript: (subjects, acts) =>
+  buildScript: (subjects, isApplying) =>
     buildSectionsScript(
       script`if ! [ -O /proc/1 ]; then c3x_section denied; else`,
-      buildUnconfirmedChangeScript(acts),
-      ...[...new Set(subjects.flatMap(allowedBy))].map(({ ask }) =>
-        ask([...new Set(subjects.map(([, zone]) => zone))], acts === true),
+      buildUnconfirmedChangeScript(isApplying),
+      ...[...new Set(subjects.flatMap(listCandidateBackends))].map(({ buildQuery: ask }) =>
+        ask([...new Set(subjects.map(([, zone]) => zone))], isApplying === true),
       ),
       script`fi`,
     ),
   parse(stdout, subjects) {
     const sections = parseSections(stdout);
-    return subjects.map((subject) => choose(sections, subject));
+    return subjects.map((subject) => selectFirewall(sections, subject));
   },
 };
 
-function choose(sections: Sections, subject: FirewallSubject): ReadResult<FirewallFacts> {
+function selectFirewall(sections: Sections, subject: FirewallSubject): ReadResult<FirewallFacts> {
   if (sections.has("denied"))
     return {
       state: "unreadable",
       why: "cannot be read, because only root can read the firewall. Set become = true",
     };
   const installed: FirewallFacts[] = [];
-  for (const backend of allowedBy(subject)) {
+  for (const backend of listCandidateBackends(subject)) {
     const firewall = backend.parse(sections, subject[1]);
     if (typeof firewall === "string") return { state: "unreadable", why: firewall.replace(/\.$/, "") };
     if (firewall !== undefined)
@@ -90,7 +90,10 @@ export const firewallFollowUp: FollowUpHooks<FirewallRuleSettings, FirewallFacts
     isPlanRead(purpose)
       ? {
           type: "script",
-          script: buildSectionsScript(connectionScript, ...(backend === "nftables" ? [askChains] : [])),
+          script: buildSectionsScript(
+            connectionScript,
+            ...(backend === "nftables" ? [listChainsScript] : []),
+          ),
         }
       : undefined,
   parse({ response: { stdout }, facts }) {
@@ -98,7 +101,7 @@ export const firewallFollowUp: FollowUpHooks<FirewallRuleSettings, FirewallFacts
     return {
       ...facts,
       connection: parseConnection(sections),
-      droppingTable: droppingTable(sections.lines("chains")),
+      droppingTable: findDroppingTable(sections.lines("chains")),
     };
   },
 };

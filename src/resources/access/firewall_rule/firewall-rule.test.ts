@@ -8,11 +8,11 @@ import { describeRulesets } from "./differences.ts";
 import { firewallRuleKind } from "./firewall-rule.ts";
 import { firewalld } from "./firewalld.ts";
 import { nftables } from "./nftables.ts";
-import { decidingRule, ruleOf, ruleText, settingsOfText } from "./rule.ts";
+import { findEffectiveRule, formatRule, parseRuleSettings, ruleFromSettings } from "./rule.ts";
 import { ufw } from "./ufw.ts";
 
-const rule = (text: string) => ruleOf(settingsOfText(text));
-const answer = (sections: Record<string, readonly string[]>) => parseSections(encodeResponse(sections));
+const rule = (text: string) => ruleFromSettings(parseRuleSettings(text));
+const toSections = (sections: Record<string, readonly string[]>) => parseSections(encodeResponse(sections));
 
 test.each([
   [22, "192.0.2.1", "allow 22/tcp"],
@@ -22,7 +22,7 @@ test.each([
   [22, "10.1.0.1", "allow 22/tcp from 10.1.0.0/16"],
   [80, "2001:db8::1", "allow all from 2001:db8::/32"],
   [22, undefined, "allow 22/tcp"],
-])("matches a connection to port %s from %s with the rule %s", (port, client, decides) => {
+])("matches a connection to port %s from %s with the rule %s", (port, client, expectedRule) => {
   const rules = [
     "deny all",
     "reject 20-30",
@@ -32,7 +32,7 @@ test.each([
     "22 from 10.1.0.0/16",
     "all from 2001:DB8:0::/32",
   ];
-  expect(ruleText(decidingRule(rules.map(rule), port, client)!)).toBe(decides);
+  expect(formatRule(findEffectiveRule(rules.map(rule), port, client)!)).toBe(expectedRule);
 });
 
 test("ufw: inserts a rule before broader IPv4 and IPv6 rules, and counts a profile as one entry", () => {
@@ -44,18 +44,18 @@ test("ufw: inserts a rule before broader IPv4 and IPv6 rules, and counts a profi
       `deny tcp 10:90 ${any} any ${any} in comment=6869`,
     ].map((tuple) => `### tuple ### ${tuple}`);
   const firewall = ufw.parse(
-    answer({ ufw: ["ENABLED=no", "IPV6=yes"], ufw4: tuples("0.0.0.0/0"), ufw6: tuples("::/0") }),
+    toSections({ ufw: ["ENABLED=no", "IPV6=yes"], ufw4: tuples("0.0.0.0/0"), ufw6: tuples("::/0") }),
     "",
   );
   if (typeof firewall !== "object") throw new Error("ufw was not found");
-  expect(new Set(firewall.stored.map(ruleText))).toEqual(new Set(["deny 10-90/tcp"]));
+  expect(new Set(firewall.stored.map(formatRule))).toEqual(new Set(["deny 10-90/tcp"]));
   expect(firewall.edit({ add: rule("80"), remove: [] }).apply.text).toBe(
     "ufw insert 6 allow from ::/0 to any port 80 proto tcp\nufw insert 3 allow from 0.0.0.0/0 to any port 80 proto tcp",
   );
 });
 
 test("firewalld: reads a zone's ports as rules, and suggests the closest name for an unknown zone", () => {
-  const zones = answer({
+  const zones = toSections({
     "running:": ["public (active)", "  ports: 80/tcp 5-9/udp"],
     "zones:pubilc": ["dmz public"],
   });
@@ -67,9 +67,9 @@ test("firewalld: reads a zone's ports as rules, and suggests the closest name fo
 });
 
 test("firewalld: reports an error if the permanent rules cannot be listed", () => {
-  const standIns = script`systemctl() { :; }; firewall-cmd() { [ "$1" != --permanent ] && echo public; }`;
+  const stubs = script`systemctl() { :; }; firewall-cmd() { [ "$1" != --permanent ] && echo public; }`;
   const stdout = execFileSync("bash", {
-    input: buildSectionsScript(standIns, firewalld.ask([""], false)).text,
+    input: buildSectionsScript(stubs, firewalld.buildQuery([""], false)).text,
   });
   expect(firewalld.parse(parseSections(stdout), "")).toContain("exited with status 1");
 });
@@ -124,7 +124,7 @@ test.each([
 ])("nftables: describes %s, regardless of how nft formats the saved rules", (_, live, sentences) => {
   const indented = (statements: readonly string[]) => statements.map((statement) => `\t\t${statement}`);
   const sections = { "nft-installed": [], "nft-stored": indented(savedTable), "nft-running": indented(live) };
-  const firewall = nftables.parse(answer(sections), "");
+  const firewall = nftables.parse(toSections(sections), "");
   if (typeof firewall !== "object") throw new Error("nftables was not found");
   expect(describeRulesets(firewall, rule("22")).map(({ text }) => text)).toEqual(sentences);
 });

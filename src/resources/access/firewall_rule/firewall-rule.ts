@@ -26,16 +26,29 @@ import {
   type Stored,
   unconfirmedChangeLock,
 } from "../../framework/index.ts";
-import { checkRule, checkRulePlan, isDecided, noFirewall, reportUnreadableFirewall } from "./check.ts";
-import { describeRulesets, rulesetsDiffer } from "./differences.ts";
-import { editFor, isInSync, operationsFor, rulesFor } from "./edit.ts";
+import {
+  checkRule,
+  checkRulePlan,
+  firewallNotFoundError,
+  isRuleKnown,
+  reportUnreadableFirewall,
+} from "./check.ts";
+import { describeRulesets, genericRulesetDifference } from "./differences.ts";
+import { buildEditOperations, findMatchingRules, isInSync, planRuleEdit } from "./edit.ts";
 import { type FirewallFacts, firewallFacts, firewallFollowUp } from "./facts.ts";
 import { nftablesFiles } from "./nftables.ts";
-import { type MatchSettings, matchOf, matchText, ruleOf, ruleText, settingsOfText } from "./rule.ts";
+import {
+  formatMatch,
+  formatRule,
+  type MatchSettings,
+  matchFromSettings,
+  parseRuleSettings,
+  ruleFromSettings,
+} from "./rule.ts";
 import { type FirewallRuleSettings, firewallRuleSettings } from "./schema.ts";
 
 const formatId = (settings: MatchSettings & { readonly zone?: string | null }): string =>
-  `${matchText(matchOf(settings))}${typeof settings.zone === "string" ? ` in ${settings.zone}` : ""}`;
+  `${formatMatch(matchFromSettings(settings))}${typeof settings.zone === "string" ? ` in ${settings.zone}` : ""}`;
 
 export const firewallRuleKind = defineStep({
   name: "firewall_rule",
@@ -60,23 +73,23 @@ step "close_the_rest" {
     paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
     lock: unconfirmedChangeLock,
     provides: ({ settings }) =>
-      isDecided(settings) && !isDesiredAbsent(settings) ? [ruleText(ruleOf(settings))] : [],
-    removes: ({ settings }) => (isDesiredAbsent(settings) ? [matchText(ruleOf(settings))] : []),
+      isRuleKnown(settings) && !isDesiredAbsent(settings) ? [formatRule(ruleFromSettings(settings))] : [],
+    removes: ({ settings }) => (isDesiredAbsent(settings) ? [formatMatch(ruleFromSettings(settings))] : []),
   },
   read: {
     query: firewallFacts,
     absent: null,
     followUp: firewallFollowUp,
     exists: ({ settings, facts }) =>
-      isDesiredAbsent(settings) || rulesFor(facts.firewall, settings).length > 0,
+      isDesiredAbsent(settings) || findMatchingRules(facts.firewall, settings).length > 0,
     isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values: readValues,
     differences: {
       in_sync({ found, host }) {
         if (found.in_sync !== false) return [];
         const differences =
-          host === undefined ? [] : describeRulesets(host.facts.firewall, ruleOf(host.settings));
-        return differences.length > 0 ? differences : [rulesetsDiffer];
+          host === undefined ? [] : describeRulesets(host.facts.firewall, ruleFromSettings(host.settings));
+        return differences.length > 0 ? differences : [genericRulesetDifference];
       },
     },
     onFailure: reportUnreadableFirewall,
@@ -88,7 +101,7 @@ step "close_the_rest" {
   },
   apply({ desired, facts, prior }) {
     if (desired.in_sync === false) return [];
-    return facts === null ? [asRefusal(noFirewall(desired))] : applyRule(desired, facts, prior);
+    return facts === null ? [asRefusal(firewallNotFoundError(desired))] : applyRule(desired, facts, prior);
   },
   delete: ({ prior, facts }) =>
     isDesiredAbsent(prior) || facts === null ? [] : applyRule(asAbsent(prior), facts),
@@ -96,7 +109,7 @@ step "close_the_rest" {
   import: { format: "PORT/PROTOCOL[ from SOURCE][ in ZONE][ with BACKEND]", parse: parseImportId },
   display: {
     title: ({ settings }) =>
-      isDecided(settings) && !isDesiredAbsent(settings)
+      isRuleKnown(settings) && !isDesiredAbsent(settings)
         ? `${settings.action} ${formatId(settings)}`
         : formatId(settings),
   },
@@ -108,7 +121,7 @@ function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallR
   const [match = "", zone] = rule.split(" in ");
   // The cast is safe, because the framework validates the imported protocol and backend against the schema.
   return {
-    ...settingsOfText(match),
+    ...parseRuleSettings(match),
     zone: zone || undefined,
     backend: backend || undefined,
   } as PartialValues<FirewallRuleSettings>;
@@ -137,9 +150,9 @@ function readValues({
   settings,
   facts: { firewall },
 }: ReadRequest<FirewallRuleSettings, FirewallFacts>): PartialValues<FirewallRuleSettings> {
-  const found = rulesFor(firewall, settings);
+  const found = findMatchingRules(firewall, settings);
   if (isDesiredAbsent(settings)) return found.length === 0 ? {} : { state: "present" };
-  const wanted = ruleOf(settings);
+  const wanted = ruleFromSettings(settings);
   const other = found.find(({ action }) => action !== wanted.action);
   return { action: other?.action, in_sync: isInSync(firewall, other ?? wanted) };
 }
@@ -149,9 +162,11 @@ function describeResync(
   planned: Planned<FirewallRuleSettings>,
   { firewall }: FirewallFacts,
 ): readonly string[] {
-  if (!isDecided(planned) || isDesiredAbsent(planned)) return [];
+  if (!isRuleKnown(planned) || isDesiredAbsent(planned)) return [];
   return [
-    ...new Set(describeRulesets(firewall, ruleOf(planned)).flatMap(({ sideEffect }) => sideEffect ?? [])),
+    ...new Set(
+      describeRulesets(firewall, ruleFromSettings(planned)).flatMap(({ sideEffect }) => sideEffect ?? []),
+    ),
   ];
 }
 
@@ -159,4 +174,4 @@ const applyRule = (
   desired: Desired<FirewallRuleSettings>,
   { firewall }: FirewallFacts,
   prior?: Stored<FirewallRuleSettings>,
-): readonly Operation[] => operationsFor(firewall, editFor(firewall, desired, prior));
+): readonly Operation[] => buildEditOperations(firewall, planRuleEdit(firewall, desired, prior));

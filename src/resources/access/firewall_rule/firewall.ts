@@ -3,13 +3,13 @@
 import type { Operation, Script, Sections } from "../../framework/index.ts";
 import type { Rule } from "./rule.ts";
 
-export interface Backend {
+export interface FirewallBackend {
   readonly name: "firewalld" | "ufw" | "nftables";
   /**
    * Returns a fragment for `buildSectionsScript` that reads the firewall's rules. The fragment avoids starting
    * processes if the firewall is not in use. An empty zone name selects the default zone.
    */
-  ask(zones: readonly string[], acts: boolean): Script;
+  buildQuery(zones: readonly string[], isApplying: boolean): Script;
   /**
    * Parses the firewall's rules from the query's output.
    *
@@ -45,17 +45,17 @@ export interface Firewall {
   readonly implied: readonly Rule[];
   /** A warning, in complete sentences, that explains why rules in this firewall may have no effect. */
   readonly caveat?: string | undefined;
-  edit(edit: Edit): Change;
+  edit(edit: RuleEdit): FirewallChange;
 }
 
-export interface Edit {
+export interface RuleEdit {
   /** The rule that must be both saved and live after the edit. It may already be one of the two. */
   readonly add: Rule | undefined;
   /** The rules to remove. Each of them is currently saved or live. */
   readonly remove: readonly Rule[];
 }
 
-export interface Change {
+export interface FirewallChange {
   /**
    * The script that backs up the configuration for {@link undo}. It runs before {@link apply} if the change can be
    * rolled back.

@@ -4,29 +4,29 @@
  * discard other programs' runtime rules.
  */
 import { lines, type Script, script, suggestOrListChoices } from "../../framework/index.ts";
-import type { Backend, Change, Edit } from "./firewall.ts";
+import type { FirewallBackend, FirewallChange, RuleEdit } from "./firewall.ts";
 import {
-  actionOf,
+  actionByVerdict,
+  getPrecedence,
   hasRule,
   isCatchAll,
   isIPv6,
-  networkText,
-  precedence,
+  normaliseNetwork,
   type Rule,
-  ruleOf,
-  verdictOf,
+  ruleFromSettings,
+  verdictByAction,
 } from "./rule.ts";
 
 /** A rule in a firewalld zone, with the firewall-cmd option that follows `--add-` or `--remove-` for it. */
-interface Item extends Rule {
+interface ZoneRule extends Rule {
   readonly option: string;
 }
 
-export const firewalld: Backend = {
+export const firewalld: FirewallBackend = {
   name: "firewalld",
   // systemd is queried first, because firewall-cmd is slow to detect a stopped daemon. The exit statuses 112 and 252 of
   // firewall-cmd mean INVALID_ZONE and NOT_RUNNING.
-  ask: (
+  buildQuery: (
     zones,
   ) => script`if c3x_has firewall-cmd && { [ ! -d /run/systemd/system ] || systemctl is-active --quiet firewalld; }; then
   for zone in ${zones}; do
@@ -49,44 +49,46 @@ fi`,
     if (zones !== undefined)
       return `refers to the zone ${zone}, which does not exist in firewalld. ${suggestOrListChoices(zone, zones.split(" "))}`;
     if (listing.length === 0) return undefined;
-    const [running, stored] = [itemsOf(listing), itemsOf(part("stored"))];
+    const [running, stored] = [parseZoneRules(listing), parseZoneRules(part("stored"))];
     return {
       isActive: true,
       stored,
       running,
       implied: [
-        ...(field(listing, "services").includes("ssh") ? [ruleOf({ port: "22" })] : []),
-        ...(field(listing, "target").includes("ACCEPT") ? [] : [ruleOf({ action: "reject" })]),
+        ...(parseListingField(listing, "services").includes("ssh") ? [ruleFromSettings({ port: "22" })] : []),
+        ...(parseListingField(listing, "target").includes("ACCEPT")
+          ? []
+          : [ruleFromSettings({ action: "reject" })]),
       ],
-      edit: (edit) => change(edit, zone, running, stored),
+      edit: (edit) => buildChange(edit, zone, running, stored),
     };
   },
 };
 
-const field = (listing: readonly string[], name: string): readonly string[] =>
+const parseListingField = (listing: readonly string[], name: string): readonly string[] =>
   listing
     .find((line) => line.startsWith(`${name}:`))
     ?.split(" ")
     .slice(1) ?? [];
 
-const richRule =
+const richRulePattern =
   /^rule (?:priority="-?\d+" )?(?:family="ipv[46]" source address="([^"]+)" )?(?:port port="([\d-]+)" protocol="(\w+)" )?(accept|drop|reject)$/;
 
-function itemsOf(listing: readonly string[]): readonly Item[] {
-  const ports = field(listing, "ports").map((text): Item => {
+function parseZoneRules(listing: readonly string[]): readonly ZoneRule[] {
+  const ports = parseListingField(listing, "ports").map((text): ZoneRule => {
     const [port, protocol] = text.split("/");
     return { action: "allow", port, protocol, source: undefined, option: `port=${text}` };
   });
-  const rich = listing.flatMap((line): Item[] => {
-    const [, source, port, protocol, verdict] = richRule.exec(line) ?? [];
+  const rich = listing.flatMap((line): ZoneRule[] => {
+    const [, source, port, protocol, verdict] = richRulePattern.exec(line) ?? [];
     return verdict === undefined
       ? []
       : [
           {
-            action: actionOf[verdict]!,
+            action: actionByVerdict[verdict]!,
             port,
             protocol,
-            source: source && networkText(source),
+            source: source && normaliseNetwork(source),
             option: `rich-rule=${line}`,
           },
         ];
@@ -99,25 +101,25 @@ function itemsOf(listing: readonly string[]): readonly Item[] {
  * ranges and evaluates them after all deny rules. Negative priorities are evaluated before the zone's services, and the
  * catch-all rule after them.
  */
-const optionOf = (rule: Rule): string =>
+const toRichRuleOption = (rule: Rule): string =>
   [
-    `rich-rule=rule priority="${isCatchAll(rule) ? 32767 : -precedence(rule)}"`,
+    `rich-rule=rule priority="${isCatchAll(rule) ? 32767 : -getPrecedence(rule)}"`,
     ...(rule.source === undefined
       ? []
       : [`family="${isIPv6(rule) ? "ipv6" : "ipv4"}" source address="${rule.source}"`]),
     ...(rule.port === undefined ? [] : [`port port="${rule.port}" protocol="${rule.protocol}"`]),
-    verdictOf[rule.action],
+    verdictByAction[rule.action],
   ].join(" ");
 
-function change(
-  { add, remove }: Edit,
+function buildChange(
+  { add, remove }: RuleEdit,
   zone: string,
-  running: readonly Item[],
-  stored: readonly Item[],
-): Change {
-  const adding = (items: readonly Item[]) =>
-    add === undefined || hasRule(items, add) ? [] : [optionOf(add)];
-  const removing = (items: readonly Item[]) =>
+  running: readonly ZoneRule[],
+  stored: readonly ZoneRule[],
+): FirewallChange {
+  const optionsToAdd = (items: readonly ZoneRule[]) =>
+    add === undefined || hasRule(items, add) ? [] : [toRichRuleOption(add)];
+  const optionsToRemove = (items: readonly ZoneRule[]) =>
     items.filter((item) => hasRule(remove, item)).map(({ option }) => option);
   const commands = (added: readonly string[], removed: readonly string[], ...flags: string[]): Script =>
     lines(
@@ -127,10 +129,10 @@ function change(
       ),
     );
   const permanent = script`set -e
-${commands(adding(stored), removing(stored), "--permanent")}`;
+${commands(optionsToAdd(stored), optionsToRemove(stored), "--permanent")}`;
   return {
-    apply: commands(adding(running), removing(running)),
-    undo: commands(removing(running), adding(running)),
+    apply: commands(optionsToAdd(running), optionsToRemove(running)),
+    undo: commands(optionsToRemove(running), optionsToAdd(running)),
     store: [{ do: "script", script: permanent, purpose: "make the firewall rule permanent", own: true }],
   };
 }

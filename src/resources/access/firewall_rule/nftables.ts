@@ -3,16 +3,25 @@
  * table in a single transaction. The tables of Docker, fail2ban and the administrator are never modified.
  */
 import { type Operation, putContent, type Script, script } from "../../framework/index.ts";
-import type { Backend } from "./firewall.ts";
-import { actionOf, hasRule, inOrder, isCatchAll, isIPv6, networkText, type Rule, verdictOf } from "./rule.ts";
+import type { FirewallBackend } from "./firewall.ts";
+import {
+  actionByVerdict,
+  hasRule,
+  isCatchAll,
+  isIPv6,
+  normaliseNetwork,
+  type Rule,
+  sortByPrecedence,
+  verdictByAction,
+} from "./rule.ts";
 
 /** The path of the saved ruleset. Alpine's nftables service loads the files in this directory. */
-const file = "/etc/nftables.d/conn3x.nft";
+const rulesFile = "/etc/nftables.d/conn3x.nft";
 const unit = "conn3x-firewall.service";
 const unitFile = `/etc/systemd/system/${unit}`;
 
 /** The files that restore the rules at boot. A step that purges a directory must not delete them. */
-export const nftablesFiles = [file, unitFile, `/etc/systemd/system/sysinit.target.wants/${unit}`];
+export const nftablesFiles = [rulesFile, unitFile, `/etc/systemd/system/sysinit.target.wants/${unit}`];
 
 /**
  * The systemd unit that loads the rules at boot. nftables.service is not enabled instead, because it would load an
@@ -30,21 +39,21 @@ ReloadPropagatedFrom=nftables.service
 [Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=/usr/bin/env nft -f ${file}
-ExecReload=/usr/bin/env nft -f ${file}
+ExecStart=/usr/bin/env nft -f ${rulesFile}
+ExecReload=/usr/bin/env nft -f ${rulesFile}
 
 [Install]
 WantedBy=sysinit.target nftables.service
 `;
 
-export const nftables: Backend = {
+export const nftables: FirewallBackend = {
   name: "nftables",
-  ask: (_, acts) => script`if c3x_has nft; then
+  buildQuery: (_, isApplying) => script`if c3x_has nft; then
   c3x_section nft-installed
   if [ -d /run/systemd/system ]; then c3x_section nft-systemd; fi
   if [ -e /etc/systemd/system/sysinit.target.wants/${unit} ]; then c3x_section nft-enabled; fi
-  c3x_show_as nft-stored ${file}
-  if [ -f ${file} ] || ${String(acts)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
+  c3x_show_as nft-stored ${rulesFile}
+  if [ -f ${rulesFile} ] || ${String(isApplying)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
 fi`,
   parse(sections) {
     if (!sections.has("nft-installed")) return undefined;
@@ -53,30 +62,31 @@ fi`,
     const [saved, live] = [sections.lines("nft-stored"), sections.lines("nft-running")];
     const stored = saved.flatMap(parseRule);
     // A manually added statement could override any rule, so no rule counts as live unless the table is intact.
-    const isIntact = statements(live) === statements(saved) && !needsUnit;
+    const isIntact = countStatements(live) === countStatements(saved) && !needsUnit;
     return {
       isActive: saved.length > 0,
       stored,
       running: isIntact ? live.flatMap(parseRule) : [],
       table: {
         live: live.flatMap(parseRule),
-        extra: statementsNotIn(live, saved),
-        isIncomplete: statementsNotIn(saved, live).length > 0,
+        extra: subtractStatements(live, saved),
+        isIncomplete: subtractStatements(saved, live).length > 0,
         isDisabledAtBoot: needsUnit,
       },
       implied: [],
       caveat: hasSystemd
         ? undefined
-        : `The host does not use systemd, so Conn3x cannot load the rules at boot. Make sure that ${file} is loaded at boot, for example by enabling the nftables service on Alpine.`,
+        : `The host does not use systemd, so Conn3x cannot load the rules at boot. Make sure that ${rulesFile} is loaded at boot, for example by enabling the nftables service on Alpine.`,
       edit({ add, remove }) {
-        const kept = (saved.length > 0 ? stored : live.flatMap(parseRule)).filter(
+        const remainingRules = (saved.length > 0 ? stored : live.flatMap(parseRule)).filter(
           (rule) => !hasRule(remove, rule),
         );
-        const rules = add === undefined || hasRule(kept, add) ? kept : [...kept, add];
-        const text = replacing(rules.length === 0 ? [] : tableOf(rules));
+        const rules =
+          add === undefined || hasRule(remainingRules, add) ? remainingRules : [...remainingRules, add];
+        const text = renderTableReplacement(rules.length === 0 ? [] : renderTable(rules));
         return {
-          apply: load(text),
-          undo: load(replacing(live)),
+          apply: buildLoadScript(text),
+          undo: buildLoadScript(renderTableReplacement(live)),
           store: rules.length === 0 ? [removeFiles] : storeTable(text, needsUnit),
         };
       },
@@ -84,15 +94,15 @@ fi`,
   },
 };
 
-const statements = (lines: readonly string[]): number => lines.filter(isStatement).length;
+const countStatements = (lines: readonly string[]): number => lines.filter(isStatement).length;
 
 /** Returns the statements of a table that another table lacks. Each statement of the other table matches only once. */
-function statementsNotIn(lines: readonly string[], others: readonly string[]): readonly string[] {
+function subtractStatements(lines: readonly string[], others: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
-  for (const key of others.filter(isStatement).map(canonicalStatement))
+  for (const key of others.filter(isStatement).map(normaliseStatement))
     counts.set(key, (counts.get(key) ?? 0) + 1);
   return lines.filter(isStatement).flatMap((line) => {
-    const key = canonicalStatement(line);
+    const key = normaliseStatement(line);
     const count = counts.get(key) ?? 0;
     counts.set(key, count - 1);
     return count > 0 ? [] : [line.trim()];
@@ -105,8 +115,8 @@ const isStatement = (line: string): boolean => line.startsWith("\t\t");
  * Normalises a statement for comparison, because `nft list` formats some statements differently from the file that they
  * were loaded from.
  */
-const canonicalStatement = (line: string): string =>
-  parseRule(line).map(statementOf)[0] ??
+const normaliseStatement = (line: string): string =>
+  parseRule(line).map(formatStatement)[0] ??
   line
     .trim()
     .replace("priority filter;", "priority 0;")
@@ -120,32 +130,35 @@ function parseRule(line: string): readonly Rule[] {
     ) ?? [];
   return verdict === undefined
     ? []
-    : [{ action: actionOf[verdict]!, port, protocol, source: source && networkText(source) }];
+    : [{ action: actionByVerdict[verdict]!, port, protocol, source: source && normaliseNetwork(source) }];
 }
 
-const statementOf = (rule: Rule): string =>
+const formatStatement = (rule: Rule): string =>
   [
     ...(rule.source === undefined ? [] : [isIPv6(rule) ? "ip6" : "ip", "saddr", rule.source]),
     ...(rule.port === undefined ? [] : [rule.protocol, "dport", rule.port]),
-    verdictOf[rule.action],
+    verdictByAction[rule.action],
   ].join(" ");
 
 /**
  * The statements that allow the traffic a host needs to stay on its network: ICMP (RFC 4890) and DHCP replies. ufw and
  * firewalld allow the same traffic.
  */
-const essentials = [
+const essentialStatements = [
   "meta l4proto { 1, 58 } accept",
   "udp sport 67 udp dport 68 accept",
   "udp sport 547 udp dport 546 accept",
 ];
 
-function tableOf(rules: readonly Rule[]): readonly string[] {
+function renderTable(rules: readonly Rule[]): readonly string[] {
   const chain = [
     "type filter hook input priority 0; policy accept;",
     "ct state established,related accept",
     "iif lo accept",
-    ...inOrder(rules).flatMap((rule) => [...(isCatchAll(rule) ? essentials : []), statementOf(rule)]),
+    ...sortByPrecedence(rules).flatMap((rule) => [
+      ...(isCatchAll(rule) ? essentialStatements : []),
+      formatStatement(rule),
+    ]),
   ];
   return ["table inet conn3x {", "\tchain input {", ...chain.map((line) => `\t\t${line}`), "\t}", "}"];
 }
@@ -154,10 +167,10 @@ function tableOf(rules: readonly Rule[]): readonly string[] {
  * Renders an nft script that replaces the table. It declares the table first, so that the deletion succeeds even if the
  * table does not exist.
  */
-const replacing = (table: readonly string[]): string =>
+const renderTableReplacement = (table: readonly string[]): string =>
   ["table inet conn3x", "delete table inet conn3x", ...table, ""].join("\n");
 
-const load = (text: string): Script => script`printf %s ${text} | nft -f -`;
+const buildLoadScript = (text: string): Script => script`printf %s ${text} | nft -f -`;
 
 function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
   const put = (path: string, content: string) =>
@@ -168,25 +181,25 @@ function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
     purpose: "enable loading the firewall rules at boot",
     own: true,
   };
-  return [put(file, text), ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
+  return [put(rulesFile, text), ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
 }
 
 const removeFiles: Operation = {
   do: "script",
   script: script`[ ! -e ${unitFile} ] || systemctl disable --quiet --now ${unit} || exit
-rm -f ${unitFile} ${file}`,
+rm -f ${unitFile} ${rulesFile}`,
   purpose: "remove the firewall configuration files",
   own: true,
 };
 
 /** A fragment for `buildSectionsScript` that lists all nftables chains. */
-export const askChains: Script = script`c3x_section chains; nft list chains 2>/dev/null`;
+export const listChainsScript: Script = script`c3x_section chains; nft list chains 2>/dev/null`;
 
 /**
  * Returns the first table that has an input chain with a drop policy, if any. Such a table can block traffic that
  * Conn3x allows, because a packet must pass every table.
  */
-export function droppingTable(chains: readonly string[]): string | undefined {
+export function findDroppingTable(chains: readonly string[]): string | undefined {
   const dropping = chains.findIndex((line) => /hook input .*policy drop/.test(line));
   return chains
     .slice(0, dropping + 1)

@@ -30,34 +30,34 @@ export interface MatchSettings {
 }
 
 /** Returns the port, protocol and source that a step's settings match. */
-export function matchOf(settings: MatchSettings): Omit<Rule, "action"> {
+export function matchFromSettings(settings: MatchSettings): Omit<Rule, "action"> {
   const source = definiteValue(settings.source);
   return {
     port: definiteValue(settings.port),
     protocol: definiteValue(settings.protocol) ?? "tcp",
-    source: source && networkText(source),
+    source: source && normaliseNetwork(source),
   };
 }
 
 /** Returns the rule that the settings describe. */
-export const ruleOf = (settings: MatchSettings & { readonly action?: Optional<Action> }): Rule => ({
+export const ruleFromSettings = (settings: MatchSettings & { readonly action?: Optional<Action> }): Rule => ({
   action: definiteValue(settings.action) ?? "allow",
-  ...matchOf(settings),
+  ...matchFromSettings(settings),
 });
 
 /**
  * Formats the traffic that a rule matches, such as `22/tcp from 10.0.0.0/8` or `all`. The result identifies the rule.
  */
-export const matchText = ({ port, protocol, source }: Omit<Rule, "action">): string =>
+export const formatMatch = ({ port, protocol, source }: Omit<Rule, "action">): string =>
   `${port === undefined ? "all" : `${port}/${protocol}`}${source === undefined ? "" : ` from ${source}`}`;
 
-export const ruleText = (rule: Rule): string => `${rule.action} ${matchText(rule)}`;
+export const formatRule = (rule: Rule): string => `${rule.action} ${formatMatch(rule)}`;
 
 /**
  * Parses a formatted rule, with or without its action, into settings. Unrecognised text is returned as `port`, where it
  * fails validation.
  */
-export function settingsOfText(text: string): Partial<Rule> {
+export function parseRuleSettings(text: string): Partial<Rule> {
   const groups =
     /^(?:(?<action>allow|deny|reject) )?(?:all|(?<port>[\d-]+)(?:\/tcp|\/(?<protocol>\w+))?)(?: from (?<source>\S+))?$/.exec(
       text,
@@ -70,7 +70,7 @@ export const isCatchAll = ({ port, source }: Rule): boolean => port === undefine
 export const isIPv6 = ({ source }: Rule): boolean => source?.includes(":") === true;
 
 export const hasRule = (rules: readonly Rule[], rule: Rule): boolean =>
-  rules.some((one) => ruleText(one) === ruleText(rule));
+  rules.some((one) => formatRule(one) === formatRule(rule));
 
 export function parseNetwork(text: string) {
   const [, written = "", length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
@@ -86,7 +86,7 @@ export function parseNetwork(text: string) {
  * Formats a network as firewalls list it: without host bits, and without a prefix length for a single address. Invalid
  * text is returned unchanged.
  */
-export function networkText(text: string): string {
+export function normaliseNetwork(text: string): string {
   const network = parseNetwork(text);
   if (network === undefined) return text;
   return `${addressText(network)}${network.prefix === network.bits ? "" : `/${network.prefix}`}`;
@@ -96,15 +96,15 @@ export function networkText(text: string): string {
  * Returns a number that is higher for rules that are evaluated first. Longer source prefixes rank highest. Ties are
  * broken by port (a single port, then a range, then all ports), and then by action (blocking before allowing).
  */
-export function precedence({ action, port, source }: Rule): number {
+export function getPrecedence({ action, port, source }: Rule): number {
   const byPort = port === undefined ? 0 : port.includes("-") ? 1 : 2;
   return ((parseNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + (action === "allow" ? 0 : 1);
 }
 
-export const inOrder = (rules: readonly Rule[]): readonly Rule[] =>
-  rules.toSorted((a, b) => precedence(b) - precedence(a) || (ruleText(a) < ruleText(b) ? -1 : 1));
+export const sortByPrecedence = (rules: readonly Rule[]): readonly Rule[] =>
+  rules.toSorted((a, b) => getPrecedence(b) - getPrecedence(a) || (formatRule(a) < formatRule(b) ? -1 : 1));
 
-function contains(source: string, client: string): boolean {
+function isInNetwork(source: string, client: string): boolean {
   const [network, address] = [parseNetwork(source), parseAddress(client)];
   return (
     network !== undefined &&
@@ -118,24 +118,28 @@ function contains(source: string, client: string): boolean {
  *
  * @param client the client's IP address. If it is undefined, rules with a source do not match.
  */
-export function decidingRule(
+export function findEffectiveRule(
   rules: readonly Rule[],
   port: number,
   client: string | undefined,
 ): Rule | undefined {
-  return inOrder(rules).find((rule) => {
+  return sortByPrecedence(rules).find((rule) => {
     const [first = 0, last = first] = rule.port?.split("-").map(Number) ?? [];
     const matchesPort = rule.port === undefined || (rule.protocol === "tcp" && first <= port && port <= last);
     return (
-      matchesPort && (rule.source === undefined || (client !== undefined && contains(rule.source, client)))
+      matchesPort && (rule.source === undefined || (client !== undefined && isInNetwork(rule.source, client)))
     );
   });
 }
 
 /** The rule action for each netfilter verdict, keyed by the verdict's lowercase name. */
-export const actionOf: Readonly<Record<string, Action>> = { accept: "allow", drop: "deny", reject: "reject" };
+export const actionByVerdict: Readonly<Record<string, Action>> = {
+  accept: "allow",
+  drop: "deny",
+  reject: "reject",
+};
 
-export const verdictOf: Readonly<Record<Action, string>> = {
+export const verdictByAction: Readonly<Record<Action, string>> = {
   allow: "accept",
   deny: "drop",
   reject: "reject",

@@ -2,9 +2,9 @@
  * @module Settings of `conn3x_firewall_rule`.
  */
 import { bool, oneOf, onRemove, presence, type Show, string } from "../../framework/index.ts";
-import { networkText, parseNetwork } from "./rule.ts";
+import { normaliseNetwork, parseNetwork } from "./rule.ts";
 
-function badPort(text: string, show: Show): string | undefined {
+function validatePort(text: string, show: Show): string | undefined {
   const [first = 0, last] = text.split("-").map(Number);
   const isValid =
     /^[1-9]\d*(-[1-9]\d*)?$/.test(text) && (last ?? first) <= 65535 && (last === undefined || first < last);
@@ -13,13 +13,13 @@ function badPort(text: string, show: Show): string | undefined {
     : `must be a port from 1 to 65535, or a range such as "8000-8100"${show(`, not ${JSON.stringify(text)}`)}`;
 }
 
-function badSource(text: string, show: Show): string | undefined {
+function validateSource(text: string, show: Show): string | undefined {
   const network = parseNetwork(text);
   if (network === undefined)
     return `must be an IP address or a network such as "10.0.0.0/8"${show(`, not ${JSON.stringify(text)}`)}`;
   if (network.prefix === 0) return "must be omitted to match connections from any address";
   return network.hasHostPart
-    ? `must be either an address without a prefix length, or a network address${show(` such as "${networkText(text)}"`)}`
+    ? `must be either an address without a prefix length, or a network address${show(` such as "${normaliseNetwork(text)}"`)}`
     : undefined;
 }
 
@@ -30,7 +30,7 @@ export const firewallRuleSettings = {
     optional: true,
     description:
       "The destination port on the host, or a port range such as `8000-8100`. If omitted, the rule matches all ports and protocols.",
-    check: badPort,
+    check: validatePort,
   }),
   protocol: oneOf(["tcp", "udp"], {
     optional: true,
@@ -41,8 +41,8 @@ export const firewallRuleSettings = {
     optional: true,
     description:
       "The source IP address or network to match. If omitted, the rule matches connections from any address.",
-    check: badSource,
-    equivalent: (a, b) => networkText(a) === networkText(b),
+    check: validateSource,
+    equivalent: (a, b) => normaliseNetwork(a) === normaliseNetwork(b),
   }),
   action: oneOf(["allow", "deny", "reject"], {
     optional: true,

@@ -4,23 +4,23 @@
  */
 
 import { lines, raw, rollbackDirectory, type Script, script } from "../../framework/index.ts";
-import type { Backend, Change, Edit } from "./firewall.ts";
+import type { FirewallBackend, FirewallChange, RuleEdit } from "./firewall.ts";
 import {
   type Action,
-  actionOf,
+  actionByVerdict,
+  formatMatch,
+  getPrecedence,
   hasRule,
   isCatchAll,
   isIPv6,
-  matchText,
-  networkText,
-  precedence,
+  normaliseNetwork,
   type Rule,
-  ruleOf,
+  ruleFromSettings,
 } from "./rule.ts";
 import ufwQuery from "./ufw.sh";
 
 /** One numbered line of `ufw status numbered`. */
-interface Entry {
+interface UfwEntry {
   /** The rules that the entry applies to incoming connections. */
   readonly rules: readonly Rule[];
   /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
@@ -28,15 +28,15 @@ interface Entry {
 }
 
 /** The ufw rules for either IPv4 or IPv6. ufw numbers the IPv6 entries after the IPv4 entries. */
-interface Family {
+interface AddressFamily {
   readonly anywhere: "0.0.0.0/0" | "::/0";
-  readonly entries: readonly Entry[];
+  readonly entries: readonly UfwEntry[];
   readonly running: readonly Rule[];
 }
 
-export const ufw: Backend = {
+export const ufw: FirewallBackend = {
   name: "ufw",
-  ask: () => raw(ufwQuery),
+  buildQuery: () => raw(ufwQuery),
   parse(sections) {
     const variables = sections.lines("ufw");
     if (variables.length === 0) return undefined;
@@ -46,21 +46,21 @@ export const ufw: Backend = {
         ?.slice(name.length + 1)
         .replace(/\W/g, "")
         .toLowerCase();
-    const family = (section: string, anywhere: Family["anywhere"]): Family => ({
+    const family = (section: string, anywhere: AddressFamily["anywhere"]): AddressFamily => ({
       anywhere,
       entries: parseEntries(sections.lines(section)),
-      running: sections.lines(`${section}-running`).flatMap(parseRunning),
+      running: sections.lines(`${section}-running`).flatMap(parseIptablesRule),
     });
     const isActive = variable("ENABLED") === "yes";
     const isLoaded = (section: string): boolean => sections.lines(`${section}-running`).length > 0;
     // ufw skips IPv6 automatically if the kernel does not support it.
     const hasIPv6 = variable("IPV6") === "yes" && (isLoaded("ufw6") || !isLoaded("ufw4"));
     const families = [family("ufw4", "0.0.0.0/0"), ...(hasIPv6 ? [family("ufw6", "::/0")] : [])];
-    const action = actionOf[variable("DEFAULT_INPUT_POLICY") ?? ""] ?? "allow";
-    const policy = isActive && action !== "allow" ? [ruleOf({ action })] : [];
-    const stored = families.flatMap(plainRules);
+    const action = actionByVerdict[variable("DEFAULT_INPUT_POLICY") ?? ""] ?? "allow";
+    const policy = isActive && action !== "allow" ? [ruleFromSettings({ action })] : [];
+    const stored = families.flatMap(listPlainRules);
     const running = stored.filter(
-      (rule) => !isActive || familiesOf(families, rule).every((one) => hasRule(one.running, rule)),
+      (rule) => !isActive || selectFamilies(families, rule).every((one) => hasRule(one.running, rule)),
     );
     return {
       isActive,
@@ -73,7 +73,7 @@ export const ufw: Backend = {
         ? undefined
         : 'ufw is disabled on the host, so its rules are saved but not enforced. To enable it, add a final firewall_rule step that sets only action = "deny".',
       edit: (edit) =>
-        change(edit, families, {
+        buildChange(edit, families, {
           isActive,
           isStale: isActive && (!isLoaded("ufw4") || running.length < stored.length),
         }),
@@ -81,18 +81,18 @@ export const ufw: Backend = {
   },
 };
 
-const plainRules = ({ entries }: Family): readonly Rule[] =>
+const listPlainRules = ({ entries }: AddressFamily): readonly Rule[] =>
   entries.flatMap(({ rules, isPlain }) => (isPlain ? rules : []));
 
-const familiesOf = (families: readonly Family[], rule: Rule): readonly Family[] =>
+const selectFamilies = (families: readonly AddressFamily[], rule: Rule): readonly AddressFamily[] =>
   families.filter(({ anywhere }) => rule.source === undefined || isIPv6(rule) === (anywhere === "::/0"));
 
 /**
  * Parses the tuples in a ufw rules file. Each has the form `ACTION PROTOCOL PORT DESTINATION SOURCE-PORT SOURCE
  * [PROFILE SOURCE-PROFILE] DIRECTION [comment=HEX]`.
  */
-function parseEntries(file: readonly string[]): readonly Entry[] {
-  const entries = new Map<string, Entry>();
+function parseEntries(file: readonly string[]): readonly UfwEntry[] {
+  const entries = new Map<string, UfwEntry>();
   for (const line of file.filter((one) => one.startsWith("### tuple ### "))) {
     const [verb = "", protocol, ports = "", destination = "", sourcePort, source = "", ...rest] = line
       .replace(/ comment=.*/, "")
@@ -104,7 +104,7 @@ function parseEntries(file: readonly string[]): readonly Entry[] {
       action,
       port: port === "any" ? undefined : port.replace(":", "-"),
       protocol: protocol === "any" ? "tcp" : protocol,
-      source: source.endsWith("/0") ? undefined : networkText(source),
+      source: source.endsWith("/0") ? undefined : normaliseNetwork(source),
     }));
     const hasNoExtras =
       verb === action && rest.join() === "in" && destination.endsWith("/0") && sourcePort === "any";
@@ -120,7 +120,7 @@ function parseEntries(file: readonly string[]): readonly Entry[] {
   return [...entries.values()];
 }
 
-function parseRunning(line: string): readonly Rule[] {
+function parseIptablesRule(line: string): readonly Rule[] {
   const [, source, protocol, port, target] =
     /^-A \S+ (?:-s (\S+) )?(?:-p (tcp|udp) -m \w+ --dports? ([\d:]+) )?-j (ACCEPT|DROP|REJECT)\b/.exec(
       line,
@@ -129,15 +129,15 @@ function parseRunning(line: string): readonly Rule[] {
     ? []
     : [
         {
-          action: actionOf[target.toLowerCase()]!,
+          action: actionByVerdict[target.toLowerCase()]!,
           port: port?.replace(":", "-"),
           protocol,
-          source: source && networkText(source),
+          source: source && normaliseNetwork(source),
         },
       ];
 }
 
-const words = ({ action, port, protocol, source }: Rule, anywhere = "any"): readonly string[] => [
+const toUfwArguments = ({ action, port, protocol, source }: Rule, anywhere = "any"): readonly string[] => [
   action,
   "from",
   source ?? anywhere,
@@ -148,38 +148,38 @@ const words = ({ action, port, protocol, source }: Rule, anywhere = "any"): read
  * Returns the commands that add a rule. ufw uses the first matching rule, so the new rule is inserted before any less
  * specific rule.
  */
-function addRule(rule: Rule, families: readonly Family[]): readonly Script[] {
+function addRule(rule: Rule, families: readonly AddressFamily[]): readonly Script[] {
   if (isCatchAll(rule)) return [script`ufw default ${rule.action} incoming`];
-  const insertions = familiesOf(families, rule).map((family) => {
+  const insertions = selectFamilies(families, rule).map((family) => {
     const index = family.entries.findIndex(({ rules }) =>
-      rules.some((other) => precedence(other) < precedence(rule)),
+      rules.some((other) => getPrecedence(other) < getPrecedence(rule)),
     );
     // If a rule already matches the same traffic, ufw updates its action in place.
     const isInserted =
-      index >= 0 && !plainRules(family).some((other) => matchText(other) === matchText(rule));
+      index >= 0 && !listPlainRules(family).some((other) => formatMatch(other) === formatMatch(rule));
     const number = index + 1 + (family === families[0] ? 0 : families[0]!.entries.length);
     return { anywhere: family.anywhere, insert: isInserted ? ["insert", String(number)] : [] };
   });
-  if (insertions.every(({ insert }) => insert.length === 0)) return [script`ufw ${words(rule)}`];
+  if (insertions.every(({ insert }) => insert.length === 0)) return [script`ufw ${toUfwArguments(rule)}`];
   // The IPv6 entry is inserted first, because inserting an IPv4 entry renumbers the IPv6 entries.
   return insertions
     .toReversed()
-    .map(({ anywhere, insert }) => script`ufw ${[...insert, ...words(rule, anywhere)]}`);
+    .map(({ anywhere, insert }) => script`ufw ${[...insert, ...toUfwArguments(rule, anywhere)]}`);
 }
 
 const removeRule = (rule: Rule): Script =>
-  isCatchAll(rule) ? script`ufw default allow incoming` : script`ufw delete ${words(rule)}`;
+  isCatchAll(rule) ? script`ufw default allow incoming` : script`ufw delete ${toUfwArguments(rule)}`;
 
-function change(
-  { add, remove }: Edit,
-  families: readonly Family[],
+function buildChange(
+  { add, remove }: RuleEdit,
+  families: readonly AddressFamily[],
   { isActive, isStale }: Record<"isActive" | "isStale", boolean>,
-): Change {
+): FirewallChange {
   const apply = lines([
     ...(isStale ? [script`ufw reload`] : []),
     ...(add === undefined ? [] : addRule(add, families)),
-    ...remove.filter((rule) => add === undefined || matchText(rule) !== matchText(add)).map(removeRule),
-    ...(add !== undefined && isCatchAll(add) && !isActive ? [enable] : []),
+    ...remove.filter((rule) => add === undefined || formatMatch(rule) !== formatMatch(add)).map(removeRule),
+    ...(add !== undefined && isCatchAll(add) && !isActive ? [enableScript] : []),
   ]);
   return {
     save: script`cp -p /etc/ufw/user.rules /etc/ufw/user6.rules /etc/default/ufw ${rollbackDirectory}`,
@@ -190,5 +190,5 @@ function change(
 }
 
 /** A script that enables ufw and its systemd unit, which Arch Linux and Fedora install in a disabled state. */
-const enable = script`ufw --force enable
+const enableScript = script`ufw --force enable
 [ ! -d /run/systemd/system ] || systemctl is-enabled --quiet ufw || systemctl enable --quiet ufw`;

@@ -5,7 +5,7 @@ import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
 import { groupKind } from "./group.ts";
 
-const answer = encodeResponse({
+const response = encodeResponse({
   passwd: ["ann:x:1000:1000:Ann:/home/ann:/bin/sh", "bob:x:1001:100::/home/bob:/bin/sh"],
   group: ["ann:x:1000:", "users:x:100:", "ops:x:2000:ann,bob"],
   "program usermod": "",
@@ -13,7 +13,7 @@ const answer = encodeResponse({
 
 function read(values: PlainObject) {
   const object = testObject(groupKind, { name: "ops", ...values });
-  const [found] = groupKind.facts.parse(answer, [groupKind.facts.subject(object)]);
+  const [found] = groupKind.facts.parse(response, [groupKind.facts.subject(object)]);
   if (found?.state !== "present") throw new Error("The group database was not parsed.");
   return { object, found };
 }

@@ -42,8 +42,12 @@ import {
   subtractStrings,
   tidy,
 } from "../../framework/index.ts";
-import { planHostChoices, refuseUnreadableAccount, toolsFor } from "../shared/accounts/hooks.ts";
-import { accountOperations, accountsLock } from "../shared/accounts/tools.ts";
+import {
+  planHostAssignedValues,
+  refuseUnreadableAccount,
+  selectAccountTools,
+} from "../shared/accounts/hooks.ts";
+import { accountsLock, buildAccountOperations } from "../shared/accounts/tools.ts";
 import { type GroupSettings, groupSettings } from "./schema.ts";
 
 export interface GroupFacts {
@@ -84,7 +88,7 @@ export const groupKind = defineStep({
     onFailure: refuseUnreadableAccount("group"),
   },
   plan: {
-    modify: ({ diff }) => planHostChoices(diff, ["gid"]),
+    modify: ({ diff }) => planHostAssignedValues(diff, ["gid"]),
     needs: ({ planned }) => requireAccounts(planned, "members", "user"),
     check: checkGroupPlan,
     sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
@@ -105,20 +109,23 @@ function readValues({
   return { gid: group.gid, members: differs ? group.members : undefined };
 }
 
-const newGid = ({ gid }: Planned<GroupSettings>, group: Group | undefined): number | undefined =>
+const getChangedGid = ({ gid }: Planned<GroupSettings>, group: Group | undefined): number | undefined =>
   gid === group?.gid ? undefined : definiteValue(gid);
 
-function memberChanges(planned: Planned<GroupSettings>, group: Group | undefined) {
-  const now = group?.members ?? [];
-  const wanted = isDesiredAbsent(planned) ? [] : (definiteValue(planned.members) ?? now);
-  return { joining: subtractStrings(wanted, now), leaving: subtractStrings(now, wanted) };
+function diffMembers(planned: Planned<GroupSettings>, group: Group | undefined) {
+  const currentMembers = group?.members ?? [];
+  const desiredMembers = isDesiredAbsent(planned) ? [] : (definiteValue(planned.members) ?? currentMembers);
+  return {
+    joining: subtractStrings(desiredMembers, currentMembers),
+    leaving: subtractStrings(currentMembers, desiredMembers),
+  };
 }
 
 function checkGidIsFree(
   planned: Planned<GroupSettings>,
   { database, group }: GroupFacts,
 ): Diagnostic | undefined {
-  const gid = isDesiredAbsent(planned) ? undefined : newGid(planned, group);
+  const gid = isDesiredAbsent(planned) ? undefined : getChangedGid(planned, group);
   const holder = gid === undefined ? undefined : findGroupById(database, gid);
   return (
     holder &&
@@ -149,13 +156,13 @@ function checkNotPrimary(
 
 function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings, GroupFacts>): Problems {
   const user = context?.login?.user;
-  const leaves = user !== undefined && memberChanges(planned, facts.group).leaving.includes(user);
+  const leaves = user !== undefined && diffMembers(planned, facts.group).leaving.includes(user);
   // When a group's step is removed, the step of its user is usually removed first, so the check would be a false alarm.
   const primary =
     planned.on_remove === "delete" || context?.hasOtherChanges ? undefined : checkNotPrimary(planned, facts);
-  const taken = checkGidIsFree(planned, facts);
+  const gidConflict = checkGidIsFree(planned, facts);
   return [
-    ...(taken ? [markPersistent(taken)] : []),
+    ...(gidConflict ? [markPersistent(gidConflict)] : []),
     ...(primary ? [primary] : []),
     ...(leaves
       ? [
@@ -170,10 +177,12 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
 
 function describeSideEffects(planned: Planned<GroupSettings>, { group }: GroupFacts): readonly string[] {
   if (group === undefined || isDesiredAbsent(planned)) return [];
-  const { leaving } = memberChanges(planned, group);
+  const { leaving } = diffMembers(planned, group);
   return [
     ...(leaving.length === 0 ? [] : [`removes ${leaving.join(", ")} from the group`]),
-    ...(newGid(planned, group) === undefined ? [] : [`leaves existing files with the old GID ${group.gid}`]),
+    ...(getChangedGid(planned, group) === undefined
+      ? []
+      : [`leaves existing files with the old GID ${group.gid}`]),
   ];
 }
 
@@ -182,16 +191,16 @@ function applyGroup(desired: Desired<GroupSettings>, facts: GroupFacts): readonl
   const problem = checkGidIsFree(desired, facts) ?? checkNotPrimary(desired, facts);
   if (problem !== undefined) return [asRefusal(problem)];
   const { database, group } = facts;
-  const tools = toolsFor(database);
-  const { joining, leaving } = memberChanges(desired, group);
+  const tools = selectAccountTools(database);
+  const { joining, leaving } = diffMembers(desired, group);
   const renewals = [...joining, ...leaving].map((user): Operation => ({ do: "renew_logins", user }));
   if (isDesiredAbsent(desired))
     return group
-      ? [...accountOperations(tools, `delete the group ${name}`, [tools.deleteGroup(name)]), ...renewals]
+      ? [...buildAccountOperations(tools, `delete the group ${name}`, [tools.deleteGroup(name)]), ...renewals]
       : [];
-  const gid = newGid(desired, group);
+  const gid = getChangedGid(desired, group);
   const isRenumbered = group !== undefined && gid !== undefined;
-  const changes = accountOperations(tools, `${group ? "change" : "create"} the group ${name}`, [
+  const changes = buildAccountOperations(tools, `${group ? "change" : "create"} the group ${name}`, [
     ...(group ? [] : [tools.addGroup(name, gid, desired.system === true, database)]),
     ...(isRenumbered ? [tools.changeGroupId(group, gid, database)] : []),
     ...joining.map((user) => tools.setMember(name, user, true)),

@@ -5,20 +5,21 @@
 import { randomBytes } from "node:crypto";
 import { hashHostName, isHashOf, newLine, subtractStrings, type TextLine } from "../../framework/index.ts";
 import { formatKeyLine, type KeyLine, parseKeyLine, parseKeyLines } from "../shared/openssh/public-key.ts";
-import { withLines } from "../shared/openssh/ssh-file.ts";
+import { insertLines } from "../shared/openssh/ssh-file.ts";
 
-const authority = "@cert-authority";
+const authorityMarker = "@cert-authority";
 
-const markedKey = ({ before, key }: KeyLine): string =>
-  before[0] === authority ? `${authority} ${key}` : key;
+const formatMarkedKey = ({ before, key }: KeyLine): string =>
+  before[0] === authorityMarker ? `${authorityMarker} ${key}` : key;
 
-export const wantedKeys = (text: string | undefined): readonly string[] => parseKeyLines(text).map(markedKey);
+export const parseHostKeys = (text: string | undefined): readonly string[] =>
+  parseKeyLines(text).map(formatMarkedKey);
 
 /**
  * Parses a line that lists the host name explicitly, and returns the entry with the other names on that line. Returns
  * undefined for all other lines, including those that match only through a wildcard.
  */
-function entryOf({ text }: TextLine, name: string) {
+function parseHostEntry({ text }: TextLine, name: string) {
   const entry = parseKeyLine(text);
   if (entry === undefined || entry.before[0] === "@revoked") return undefined;
   const names = entry.before.at(-1)?.split(",") ?? [];
@@ -27,31 +28,31 @@ function entryOf({ text }: TextLine, name: string) {
 }
 
 /** Returns the keys that a `known_hosts` file lists for a host name, which must be in lower case. */
-export const knownKeys = (lines: readonly TextLine[], name: string): readonly string[] =>
-  lines.flatMap((line) => entryOf(line, name) ?? []).map(markedKey);
+export const findHostKeys = (lines: readonly TextLine[], name: string): readonly string[] =>
+  lines.flatMap((line) => parseHostEntry(line, name) ?? []).map(formatMarkedKey);
 
 /**
  * Returns the file's lines, edited so that the host name has exactly the given keys. The name must be in lower case.
  */
-export function withKeys(
+export function setHostKeys(
   lines: readonly TextLine[],
   name: string,
   keys: readonly string[],
   hashes: boolean,
 ): readonly TextLine[] {
-  const kept = lines.flatMap((line) => {
-    const entry = entryOf(line, name);
-    if (entry === undefined || keys.includes(markedKey(entry))) return [line];
+  const remainingLines = lines.flatMap((line) => {
+    const entry = parseHostEntry(line, name);
+    if (entry === undefined || keys.includes(formatMarkedKey(entry))) return [line];
     if (entry.others.length === 0) return [];
     return [
       newLine(formatKeyLine({ ...entry, before: entry.before.with(-1, entry.others.join(",")) }), lines),
     ];
   });
-  const added = subtractStrings(keys, knownKeys(kept, name)).map((key) =>
+  const added = subtractStrings(keys, findHostKeys(remainingLines, name)).map((key) =>
     key
       .split(" ")
       .toSpliced(-2, 0, hashes ? hashHostName(name, randomBytes(20)) : name)
       .join(" "),
   );
-  return withLines(kept, added);
+  return insertLines(remainingLines, added);
 }

@@ -6,7 +6,7 @@ import { sshFile, summarize, testKey } from "../shared/openssh/ssh-file.test-hel
 import { knownHostKind as kind } from "./known-host.ts";
 
 const [a, b] = [testKey("A"), testKey("B")];
-const object = (values: PlainObject = {}) => testObject(kind, { name: "Git", key: a, ...values });
+const knownHostStep = (values: PlainObject = {}) => testObject(kind, { name: "Git", key: a, ...values });
 const file = (text: string) => sshFile("/etc/ssh/ssh_known_hosts", text);
 
 test.each<[string, string, PlainObject, PlainObject]>([
@@ -15,7 +15,7 @@ test.each<[string, string, PlainObject, PlainObject]>([
   ["an entry that should be absent", `git ${b}\n`, { key: null, state: "absent" }, { state: "present" }],
   ["the key of an imported entry", `git ${b}\n`, { key: null, id: null }, { key: b }],
 ])("reports %s", (_, text, values, observed) => {
-  expect(kind.observe(file(text), object(values))).toMatchObject(observed);
+  expect(kind.observe(file(text), knownHostStep(values))).toMatchObject(observed);
 });
 
 test.each<[string, string, PlainObject, string[]]>([
@@ -24,16 +24,20 @@ test.each<[string, string, PlainObject, string[]]>([
   ["removes a name that is declared absent", `web,git ${b}\n`, { state: "absent" }, [`web ${b}\n`]],
   ["keeps an externally managed entry", `git ${b}\n`, { key: null, drift: { ignore: ["state"] } }, []],
 ])("%s", (_, text, values, operations) => {
-  expect(summarize(kind.operate(object(values), present(file(text))))).toEqual(operations);
+  expect(summarize(kind.operate(knownHostStep(values), present(file(text))))).toEqual(operations);
 });
 
 test("fails if the user has no home directory", () => {
   const [found] = kind.facts.parse(encodeResponse({ missing: "" }), ["~bob/.ssh/known_hosts"]);
-  expect(summarize(kind.operate(object({ user: "bob" }), found!))).toEqual(["home-directory-not-found"]);
+  expect(summarize(kind.operate(knownHostStep({ user: "bob" }), found!))).toEqual([
+    "home-directory-not-found",
+  ]);
 });
 
 test("deletes only the declared key", () => {
-  expect(summarize(kind.remove(object(), present(file(`git ${a}\ngit ${b}\n`))))).toEqual([`git ${b}\n`]);
+  expect(summarize(kind.remove(knownHostStep(), present(file(`git ${a}\ngit ${b}\n`))))).toEqual([
+    `git ${b}\n`,
+  ]);
 });
 
 test("does not read the host again to plan an update", () => expect(kind.planCheck).toBeUndefined());

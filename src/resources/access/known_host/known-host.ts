@@ -25,24 +25,24 @@ import {
   subtractStrings,
 } from "../../framework/index.ts";
 import {
+  createLocator,
   editSshFile,
   expandHome,
   isExternalEntry,
-  locator,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
-import { knownKeys, wantedKeys, withKeys } from "./edit.ts";
+import { findHostKeys, parseHostKeys, setHostKeys } from "./edit.ts";
 import { type KnownHostSettings, knownHostSettings, systemFile } from "./schema.ts";
 
-const locate = locator("known_hosts", systemFile);
+const locate = createLocator("known_hosts", systemFile);
 
 type KnownHost = Planned<KnownHostSettings>;
 
-const hostName = ({ name }: KnownHost): string => name.toLowerCase();
-const formatId = (settings: KnownHost): string => `${locate(settings)}:${hostName(settings)}`;
-const declaredKeys = ({ state, key }: KnownHost): readonly string[] =>
-  state === "absent" ? [] : wantedKeys(definiteValue(key));
+const getHostName = ({ name }: KnownHost): string => name.toLowerCase();
+const formatId = (settings: KnownHost): string => `${locate(settings)}:${getHostName(settings)}`;
+const listDeclaredKeys = ({ state, key }: KnownHost): readonly string[] =>
+  state === "absent" ? [] : parseHostKeys(definiteValue(key));
 
 export const knownHostKind = defineStep({
   name: "known_host",
@@ -68,12 +68,12 @@ export const knownHostKind = defineStep({
   read: {
     query: sshFileFacts(locate),
     exists: ({ settings, facts }) =>
-      settings.state === "absent" || knownKeys(facts.lines, hostName(settings)).length > 0,
+      settings.state === "absent" || findHostKeys(facts.lines, getHostName(settings)).length > 0,
     values({ settings, facts, isImport }) {
-      const found = knownKeys(facts.lines, hostName(settings));
+      const found = findHostKeys(facts.lines, getHostName(settings));
       if (
         (!isImport && isExternalEntry(settings.state, settings.key)) ||
-        isSameSet(found, declaredKeys(settings))
+        isSameSet(found, listDeclaredKeys(settings))
       )
         return {};
       return settings.state === "absent" ? { state: "present" } : { key: found.join("\n") };
@@ -88,14 +88,15 @@ export const knownHostKind = defineStep({
     isExternalEntry(desired.state, desired.key)
       ? []
       : editSshFile(locate(desired), facts, (lines) =>
-          withKeys(lines, hostName(desired), declaredKeys(desired), desired.hash === true),
+          setHostKeys(lines, getHostName(desired), listDeclaredKeys(desired), desired.hash === true),
         ),
   delete({ prior, facts, createdContainer }) {
-    const name = hostName(prior);
+    const name = getHostName(prior);
     return editSshFile(
       locate(prior),
       facts,
-      (lines) => withKeys(lines, name, subtractStrings(knownKeys(lines, name), declaredKeys(prior)), false),
+      (lines) =>
+        setHostKeys(lines, name, subtractStrings(findHostKeys(lines, name), listDeclaredKeys(prior)), false),
       createdContainer,
     );
   },

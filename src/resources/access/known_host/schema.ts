@@ -3,13 +3,13 @@
  */
 
 import { bool, canonicalHostName, isSameSet, onRemove, partPresence, string } from "../../framework/index.ts";
-import { badKeys } from "../shared/openssh/public-key.ts";
+import { validatePublicKeys } from "../shared/openssh/public-key.ts";
 import { locationSettings } from "../shared/openssh/ssh-file.ts";
-import { wantedKeys } from "./edit.ts";
+import { parseHostKeys } from "./edit.ts";
 
 export const systemFile = "/etc/ssh/ssh_known_hosts";
 
-function badName(name: string): string | undefined {
+function validateHostName(name: string): string | undefined {
   if (/^[^:[]+:\d+$|\]:22$/.test(name))
     return 'must use the format that ssh looks up: "[host]:2222" for a custom port, or only the host name for port 22';
   const canonical = canonicalHostName(name);
@@ -27,7 +27,7 @@ export const knownHostSettings = {
     identity: true,
     description:
       "The name or address of the remote host, or a pattern. For a port other than 22, use the form `[name]:2222`.",
-    check: badName,
+    check: validateHostName,
     equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   }),
   key: string({
@@ -37,11 +37,11 @@ export const knownHostSettings = {
     description:
       "All public keys of the remote host, one per line, in the format of a `.pub` file or of `ssh-keyscan` output. Prefix a key with `@cert-authority` if it signs the host's certificate. Any other keys for this name are removed. Required unless `state` is `absent`.",
     check: (text) =>
-      badKeys(text) ??
+      validatePublicKeys(text) ??
       (/^\s*@(?!cert-authority\s)/m.test(text)
         ? "must not contain a marker other than @cert-authority"
         : undefined),
-    equivalent: (a, b) => isSameSet(wantedKeys(a), wantedKeys(b)),
+    equivalent: (a, b) => isSameSet(parseHostKeys(a), parseHostKeys(b)),
   }),
   state: partPresence("all keys for this name are removed."),
   hash: bool({

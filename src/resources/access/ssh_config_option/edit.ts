@@ -4,7 +4,7 @@
 
 import type { TextLine } from "../../framework/index.ts";
 import { parseOption, startsBlock } from "../shared/openssh/config-line.ts";
-import { withLines } from "../shared/openssh/ssh-file.ts";
+import { insertLines } from "../shared/openssh/ssh-file.ts";
 
 interface Block {
   /**
@@ -15,7 +15,7 @@ interface Block {
   readonly lines: TextLine[];
 }
 
-function blocksOf(lines: readonly TextLine[]): readonly Block[] {
+function splitBlocks(lines: readonly TextLine[]): readonly Block[] {
   const blocks: Block[] = [{ host: "", lines: [] }];
   for (const line of lines) {
     const option = parseOption(line.text);
@@ -28,48 +28,49 @@ function blocksOf(lines: readonly TextLine[]): readonly Block[] {
   return blocks;
 }
 
-const sets = ({ text }: TextLine, name: string): boolean => parseOption(text)?.keyword === name.toLowerCase();
+const setsOption = ({ text }: TextLine, name: string): boolean =>
+  parseOption(text)?.keyword === name.toLowerCase();
 
-const linesOf = (blocks: readonly Block[]): readonly TextLine[] => blocks.flatMap(({ lines }) => lines);
+const flattenBlocks = (blocks: readonly Block[]): readonly TextLine[] => blocks.flatMap(({ lines }) => lines);
 
 /** Returns the values of an option in all blocks whose `Host` patterns are exactly `host`. */
-export const optionValues = (lines: readonly TextLine[], host: string, name: string): readonly string[] =>
-  linesOf(blocksOf(lines).filter((block) => block.host === host))
-    .filter((line) => sets(line, name))
+export const findOptionValues = (lines: readonly TextLine[], host: string, name: string): readonly string[] =>
+  flattenBlocks(splitBlocks(lines).filter((block) => block.host === host))
+    .filter((line) => setsOption(line, name))
     .map(({ text }) => parseOption(text)!.value);
 
 /**
  * Matches the keywords whose values accumulate when they are repeated. For all other keywords, ssh uses the first
  * value.
  */
-const repeatable = /^(certificatefile|identityfile|sendenv|(local|remote|dynamic)forward)$/i;
+const repeatableKeywords = /^(certificatefile|identityfile|sendenv|(local|remote|dynamic)forward)$/i;
 
 /** Checks whether an earlier line that applies to all hosts overrides the option in the host's block. */
 export function isOverridden(lines: readonly TextLine[], host: string, name: string): boolean {
-  const first = blocksOf(lines).find(
+  const first = splitBlocks(lines).find(
     (block) =>
-      [host, "", "*"].some((one) => one === block.host) && block.lines.some((line) => sets(line, name)),
+      [host, "", "*"].some((one) => one === block.host) && block.lines.some((line) => setsOption(line, name)),
   );
-  return first !== undefined && first.host !== host && !repeatable.test(name);
+  return first !== undefined && first.host !== host && !repeatableKeywords.test(name);
 }
 
 /**
  * Returns the file's lines, edited so that the option has exactly the given values. An empty list removes the option.
  */
-export function withOption(
+export function setOption(
   lines: readonly TextLine[],
   host: string,
   name: string,
   values: readonly string[],
 ): readonly TextLine[] {
-  if (optionValues(lines, host, name).join("\n") === values.join("\n")) return lines;
-  const blocks = blocksOf(lines);
+  if (findOptionValues(lines, host, name).join("\n") === values.join("\n")) return lines;
+  const blocks = splitBlocks(lines);
   const first = blocks.find((block) => block.host === host);
   if (first === undefined)
-    return withLines(
+    return insertLines(
       lines,
       [`Host ${host}`, ...values.map((value) => `    ${name} ${value}`)],
-      newBlockIndex(lines, blocks, host),
+      findNewBlockIndex(lines, blocks, host),
     );
   return blocks.flatMap((block) =>
     block.host === host ? editBlock(block.lines, name, block === first ? values : []) : block.lines,
@@ -77,16 +78,16 @@ export function withOption(
 }
 
 function editBlock(lines: readonly TextLine[], name: string, values: readonly string[]): readonly TextLine[] {
-  const own = lines.findIndex((line) => sets(line, name));
+  const optionIndex = lines.findIndex((line) => setsOption(line, name));
   const last = lines.findLastIndex(({ text }) => parseOption(text) !== undefined);
   const indent = last === 0 ? "    " : /^\s*/.exec(lines[last]!.text)![0];
-  const others = lines.filter((line) => !sets(line, name));
-  const edited = withLines(
+  const others = lines.filter((line) => !setsOption(line, name));
+  const edited = insertLines(
     others,
     values.map((value) => `${indent}${name} ${value}`),
-    own < 0 ? last + 1 : own,
+    optionIndex < 0 ? last + 1 : optionIndex,
   );
-  const isEmptied = own >= 0 && edited.slice(1).every(({ text }) => parseOption(text) === undefined);
+  const isEmptied = optionIndex >= 0 && edited.slice(1).every(({ text }) => parseOption(text) === undefined);
   return isEmptied ? edited.slice(1) : edited;
 }
 
@@ -94,7 +95,7 @@ function editBlock(lines: readonly TextLine[], name: string, values: readonly st
  * Returns the line index for a new `Host` block. It is placed before the first wildcard or `Match` block, and before
  * that block's comment.
  */
-function newBlockIndex(lines: readonly TextLine[], blocks: readonly Block[], host: string): number {
+function findNewBlockIndex(lines: readonly TextLine[], blocks: readonly Block[], host: string): number {
   const general = blocks.find((block) => block.host === undefined || /[*?]/.test(block.host));
   if (host === "*" || general === undefined) return lines.length;
   let index = lines.indexOf(general.lines[0]!);

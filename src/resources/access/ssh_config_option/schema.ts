@@ -3,7 +3,7 @@
  */
 
 import { hasLineBreak, onRemove, partPresence, string } from "../../framework/index.ts";
-import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
+import { splitOptionValues, validateKeyword, validateOptionValue } from "../shared/openssh/config-line.ts";
 import { locationSettings } from "../shared/openssh/ssh-file.ts";
 
 export const systemFile = "/etc/ssh/ssh_config";
@@ -25,7 +25,7 @@ export const sshConfigOptionSettings = {
     required: true,
     identity: true,
     description: "The keyword of the option, such as `IdentityFile`. It is case-insensitive.",
-    check: badKeyword,
+    check: validateKeyword,
     equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
   }),
   value: string({
@@ -34,8 +34,8 @@ export const sshConfigOptionSettings = {
     inheritsHostValue: true,
     description:
       "The value of the option. To repeat the keyword, put each value on its own line. Required unless `state` is `absent`.",
-    check: badValue,
-    equivalent: (a, b) => valuesOf(a).join("\n") === valuesOf(b).join("\n"),
+    check: validateOptionValue,
+    equivalent: (a, b) => splitOptionValues(a).join("\n") === splitOptionValues(b).join("\n"),
   }),
   state: partPresence(
     "the option is removed from the block. The block is also removed if it has no other options.",

@@ -5,7 +5,7 @@ import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sshFile, summarize } from "../shared/openssh/ssh-file.test-helper.ts";
 import { sshConfigOptionKind as kind } from "./ssh-config-option.ts";
 
-const object = (values: PlainObject = {}) =>
+const optionStep = (values: PlainObject = {}) =>
   testObject(kind, { host: "git", name: "Compression", value: "true", ...values });
 const file = (text: string) => sshFile("/etc/ssh/ssh_config", text);
 const disabled = "Host git\n  Compression no\n";
@@ -15,7 +15,7 @@ test.each<[string, string, PlainObject, PlainObject]>([
   ["a different value as drift", disabled, {}, { value: "no" }],
   ["an option that should be absent", disabled, { value: null, state: "absent" }, { state: "present" }],
 ])("reports %s", (_, text, values, observed) => {
-  expect(kind.observe(file(text), object(values))).toMatchObject(observed);
+  expect(kind.observe(file(text), optionStep(values))).toMatchObject(observed);
 });
 
 test.each<[string, string, PlainObject, string[]]>([
@@ -23,21 +23,21 @@ test.each<[string, string, PlainObject, string[]]>([
   ["leaves an up-to-date file alone", disabled, { value: "no" }, []],
   ["keeps an externally managed option", disabled, { value: null, drift: { ignore: ["state"] } }, []],
 ])("%s", (_, text, values, operations) => {
-  expect(summarize(kind.operate(object(values), present(file(text))))).toEqual(operations);
+  expect(summarize(kind.operate(optionStep(values), present(file(text))))).toEqual(operations);
 });
 
 test("fails if ssh rejects the option", () => {
   const found = present({ ...file(disabled), objection: "Bad configuration option: compresion." });
-  expect(kind.planCheck!(object(), found).map(({ code }) => code)).toEqual(["ssh-option-rejected"]);
-  expect(summarize(kind.operate(object(), found))).toEqual(["ssh-option-rejected"]);
+  expect(kind.planCheck!(optionStep(), found).map(({ code }) => code)).toEqual(["ssh-option-rejected"]);
+  expect(summarize(kind.operate(optionStep(), found))).toEqual(["ssh-option-rejected"]);
 });
 
 test("fails if the user cannot be looked up", () => {
   const [found] = kind.facts.parse(encodeResponse({ failed: "" }), ["~bob/.ssh/config"]);
-  expect(summarize(kind.operate(object({ user: "bob" }), found!))).toEqual(["file-edit-blocked"]);
+  expect(summarize(kind.operate(optionStep({ user: "bob" }), found!))).toEqual(["file-edit-blocked"]);
 });
 
 test("deletes the option and keeps the rest of its block", () => {
   const found = present(file("Host git\n  Compression yes\n  Port 2\n"));
-  expect(summarize(kind.remove(object(), found))).toEqual(["Host git\n  Port 2\n"]);
+  expect(summarize(kind.remove(optionStep(), found))).toEqual(["Host git\n  Port 2\n"]);
 });

@@ -28,17 +28,21 @@ import {
   type TextLine,
   warningAt,
 } from "../../framework/index.ts";
-import { askVerdict, parseVerdict, valuesOf } from "../shared/openssh/config-line.ts";
 import {
+  buildConfigCheckScript,
+  parseConfigErrors,
+  splitOptionValues,
+} from "../shared/openssh/config-line.ts";
+import {
+  createLocator,
   editSshFile,
   expandHome,
   isExternalEntry,
-  locator,
   type SshFile,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
-import { isOverridden, optionValues, withOption } from "./edit.ts";
+import { findOptionValues, isOverridden, setOption } from "./edit.ts";
 import { type SshConfigOptionSettings, sshConfigOptionSettings, systemFile } from "./schema.ts";
 
 export interface OptionFacts extends SshFile {
@@ -46,17 +50,17 @@ export interface OptionFacts extends SshFile {
   readonly objection?: string | undefined;
 }
 
-const locate = locator("config", systemFile);
+const locate = createLocator("config", systemFile);
 const query: FactQuery<OptionFacts, string, ConfigOption> = sshFileFacts(locate);
 
 type ConfigOption = Planned<SshConfigOptionSettings>;
 
-const declaredValues = ({ state, value }: ConfigOption): readonly string[] =>
-  state === "absent" ? [] : valuesOf(definiteValue(value) ?? "");
-const foundValues = (lines: readonly TextLine[], { host, name }: ConfigOption) =>
-  optionValues(lines, host, name);
-const editLines = (lines: readonly TextLine[], option: ConfigOption, values = declaredValues(option)) =>
-  withOption(lines, option.host, option.name, values);
+const listDeclaredValues = ({ state, value }: ConfigOption): readonly string[] =>
+  state === "absent" ? [] : splitOptionValues(definiteValue(value) ?? "");
+const listActualValues = (lines: readonly TextLine[], { host, name }: ConfigOption) =>
+  findOptionValues(lines, host, name);
+const editLines = (lines: readonly TextLine[], option: ConfigOption, values = listDeclaredValues(option)) =>
+  setOption(lines, option.host, option.name, values);
 
 const formatId = (option: ConfigOption): string =>
   `${locate(option)}:${option.host}:${option.name.toLowerCase()}`;
@@ -98,28 +102,28 @@ export const sshConfigOptionKind = defineStep({
     query,
     followUp: {
       buildProbe({ settings, facts: { lines }, purpose }) {
-        const options = declaredValues(settings).map((value) => `${settings.name} ${value}`);
+        const options = listDeclaredValues(settings).map((value) => `${settings.name} ${value}`);
         if (purpose === "refresh" || options.length === 0 || editLines(lines, settings) === lines)
           return undefined;
         // The options go in a block that does not match, so that ssh parses them without acting on them.
-        const verdict = askVerdict(
+        const checkScript = buildConfigCheckScript(
           ["Host other", ...options].join("\n"),
           script`ssh -G -T -F /dev/stdin localhost`,
         );
-        return { type: "script", script: verdict, hidesResponse: true };
+        return { type: "script", script: checkScript, hidesResponse: true };
       },
       parse: ({ response, facts }) => ({
         ...facts,
-        objection: parseVerdict(response.stdout.toString("utf8")),
+        objection: parseConfigErrors(response.stdout.toString("utf8")),
       }),
     },
     exists: ({ settings, facts }) =>
-      settings.state === "absent" || foundValues(facts.lines, settings).length > 0,
+      settings.state === "absent" || listActualValues(facts.lines, settings).length > 0,
     values({ settings, facts, isImport }) {
-      const value = foundValues(facts.lines, settings).join("\n");
+      const value = listActualValues(facts.lines, settings).join("\n");
       if (
         (!isImport && isExternalEntry(settings.state, settings.value)) ||
-        value === declaredValues(settings).join("\n")
+        value === listDeclaredValues(settings).join("\n")
       )
         return {};
       return settings.state === "absent" ? { state: "present" } : { value };
@@ -131,7 +135,7 @@ export const sshConfigOptionKind = defineStep({
   },
   plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user"), check: checkPlan },
   apply({ desired, facts }) {
-    const refusals = checkVerdict(facts).map(asRefusal);
+    const refusals = reportRejectedOption(facts).map(asRefusal);
     if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;
     return editSshFile(locate(desired), facts, (lines) => editLines(lines, desired));
   },
@@ -139,7 +143,8 @@ export const sshConfigOptionKind = defineStep({
     editSshFile(
       locate(prior),
       facts,
-      (lines) => editLines(lines, prior, subtractStrings(foundValues(lines, prior), declaredValues(prior))),
+      (lines) =>
+        editLines(lines, prior, subtractStrings(listActualValues(lines, prior), listDeclaredValues(prior))),
       createdContainer,
     ),
   import: {
@@ -152,7 +157,7 @@ export const sshConfigOptionKind = defineStep({
   display: { title: ({ settings }) => `${settings.name} for ${settings.host} in ${locate(settings)}` },
 });
 
-const checkVerdict = ({ objection }: OptionFacts): readonly Diagnostic[] =>
+const reportRejectedOption = ({ objection }: OptionFacts): readonly Diagnostic[] =>
   objection === undefined
     ? []
     : [
@@ -168,10 +173,10 @@ function checkPlan({
   planned,
   facts,
 }: CheckRequest<SshConfigOptionSettings, OptionFacts>): readonly Diagnostic[] {
-  if (declaredValues(planned).length === 0) return [];
+  if (listDeclaredValues(planned).length === 0) return [];
   const detail = `${locate(planned)} sets ${planned.name} for all hosts before this block, and ssh uses the first value that it finds. Move that line to a "Host *" block at the end of the file.`;
   return [
-    ...checkVerdict(facts),
+    ...reportRejectedOption(facts),
     ...(isOverridden(editLines(facts.lines, planned), planned.host, planned.name)
       ? [warningAt("name", "ssh-option-ineffective", "SSH option has no effect", detail)]
       : []),

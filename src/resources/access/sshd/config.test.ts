@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { listeningPorts, mainFile } from "./config.ts";
-import { refusingKeywords } from "./lockout.ts";
+import { getListeningPorts, mainFile } from "./config.ts";
+import { findBlockingKeywords } from "./lockout.ts";
 
 const config = (text: string) => new Map([[mainFile, text.split("\n")]]);
 
@@ -10,7 +10,7 @@ test.each([
   ["Port 2\nListenAddress [::1]:4\nListenAddress 10.0.0.1:5", [4, 5]],
   ["Port 2\nListenAddress ::1", [2]],
 ])("finds that the configuration %j listens on the ports %j", (text, ports) =>
-  expect(listeningPorts(config(text))).toEqual(ports),
+  expect(getListeningPorts(config(text))).toEqual(ports),
 );
 
 test.each([
@@ -27,6 +27,6 @@ test.each([
 ])(
   "finds that the configuration %j blocks a root login (key: %s) through the keywords %j",
   (text, key, keywords) => {
-    expect(refusingKeywords(config(text), { user: "root", port: 22, key }, ["wheel"])).toEqual(keywords);
+    expect(findBlockingKeywords(config(text), { user: "root", port: 22, key }, ["wheel"])).toEqual(keywords);
   },
 );

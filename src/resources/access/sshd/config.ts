@@ -4,21 +4,21 @@
  */
 
 import { groupBy, type PartialValues, type Planned, Unknown } from "../../framework/index.ts";
-import { type Option, parseOption, valuesOf } from "../shared/openssh/config-line.ts";
+import { type Option, parseOption, splitOptionValues } from "../shared/openssh/config-line.ts";
 import type { SshdSettings } from "./schema.ts";
 
 export const mainFile = "/etc/ssh/sshd_config";
-const dropIns = "/etc/ssh/sshd_config.d/*.conf";
+const dropInPattern = "/etc/ssh/sshd_config.d/*.conf";
 
 /** The settings that determine the path and content of a step's drop-in file. */
 export type DropIn = Pick<Planned<SshdSettings>, "name" | "settings" | "match">;
 
-export const fileOf = ({ name }: DropIn): string => dropIns.replace("*", `00-${name}`);
+export const getDropInPath = ({ name }: DropIn): string => dropInPattern.replace("*", `00-${name}`);
 
 /** The lines of each sshd configuration file, keyed by the file's path. */
 export type ConfigFiles = ReadonlyMap<string, readonly string[]>;
 
-const settingsOf = ({ settings }: DropIn): readonly (readonly [name: string, text: string])[] =>
+const listSettings = ({ settings }: DropIn): readonly (readonly [name: string, text: string])[] =>
   settings === null || settings instanceof Unknown
     ? []
     : Object.entries(settings).map(([name, text]) => [name, String(text)]);
@@ -28,8 +28,8 @@ const settingsOf = ({ settings }: DropIn): readonly (readonly [name: string, tex
  * not exist.
  */
 export function renderConfig(dropIn: DropIn): readonly string[] | undefined {
-  const options = settingsOf(dropIn).flatMap(([name, text]) =>
-    valuesOf(text).map((value) => `${name} ${value}`),
+  const options = listSettings(dropIn).flatMap(([name, text]) =>
+    splitOptionValues(text).map((value) => `${name} ${value}`),
   );
   if (options.length === 0) return undefined;
   return typeof dropIn.match === "string"
@@ -43,13 +43,13 @@ export interface LocatedOption extends Option {
   readonly line: number;
 }
 
-const optionsIn = (files: ConfigFiles, file: string): readonly LocatedOption[] =>
+const parseFileOptions = (files: ConfigFiles, file: string): readonly LocatedOption[] =>
   (files.get(file) ?? []).flatMap((text, i) => {
     const option = parseOption(text);
     return option ? [{ ...option, file, line: i + 1 }] : [];
   });
 
-function beforeMatch(options: readonly LocatedOption[]): readonly LocatedOption[] {
+function takeUntilMatchBlock(options: readonly LocatedOption[]): readonly LocatedOption[] {
   const match = options.findIndex(({ keyword }) => keyword === "match");
   return match < 0 ? options : options.slice(0, match);
 }
@@ -62,56 +62,58 @@ const includesDropIns = ({ keyword, value }: Option): boolean =>
  * sshd uses the distribution's default file, which does include them.
  */
 export const lacksInclude = (files: ConfigFiles): boolean =>
-  files.has(mainFile) && !beforeMatch(optionsIn(files, mainFile)).some(includesDropIns);
+  files.has(mainFile) && !takeUntilMatchBlock(parseFileOptions(files, mainFile)).some(includesDropIns);
 
-export const includeLine = `Include ${dropIns}`;
+export const includeLine = `Include ${dropInPattern}`;
 
 /** Returns the options that apply to all connections, grouped by keyword, in the order in which sshd reads them. */
-export function globalOptions(files: ConfigFiles): ReadonlyMap<string, readonly LocatedOption[]> {
+export function collectGlobalOptions(files: ConfigFiles): ReadonlyMap<string, readonly LocatedOption[]> {
   const included = [...files.keys()]
     .filter((file) => file !== mainFile)
     .sort()
-    .flatMap((file) => beforeMatch(optionsIn(files, file)));
-  const main = beforeMatch(optionsIn(files, mainFile)).flatMap((option) =>
+    .flatMap((file) => takeUntilMatchBlock(parseFileOptions(files, file)));
+  const main = takeUntilMatchBlock(parseFileOptions(files, mainFile)).flatMap((option) =>
     includesDropIns(option) ? included : [option],
   );
   return groupBy(files.has(mainFile) ? main : included, ({ keyword }) => keyword);
 }
 
 /** Returns the configuration files as they will be after the drop-in has been applied. */
-export function filesWith(files: ConfigFiles, dropIn: DropIn): ConfigFiles {
+export function withDropIn(files: ConfigFiles, dropIn: DropIn): ConfigFiles {
   const after = new Map(files);
   const lines = renderConfig(dropIn);
-  after.delete(fileOf(dropIn));
+  after.delete(getDropInPath(dropIn));
   if (lines === undefined) return after;
   if (lacksInclude(files)) after.set(mainFile, [includeLine, ...files.get(mainFile)!]);
-  return after.set(fileOf(dropIn), lines);
+  return after.set(getDropInPath(dropIn), lines);
 }
 
 /** Matches the keywords whose values accumulate when they are repeated. */
-const repeatable =
+const repeatableKeywords =
   /^(acceptenv|(allow|deny)(users|groups)|hostcertificate|hostkey|listenaddress|port|subsystem)$/;
 
 /**
  * Returns the options in other files that override an option in `file`, because sshd reads them first and their value
  * differs.
  */
-export const overriding = (files: ConfigFiles, file: string): readonly LocatedOption[] =>
-  [...globalOptions(files)].flatMap(([keyword, options]) => {
-    const own = options.find((option) => option.file === file);
-    return own === undefined || repeatable.test(keyword) || own.value === options[0]!.value
+export const findOverridingOptions = (files: ConfigFiles, file: string): readonly LocatedOption[] =>
+  [...collectGlobalOptions(files)].flatMap(([keyword, options]) => {
+    const optionInFile = options.find((option) => option.file === file);
+    return optionInFile === undefined ||
+      repeatableKeywords.test(keyword) ||
+      optionInFile.value === options[0]!.value
       ? []
       : [options[0]!];
   });
 
-export function listeningPorts(files: ConfigFiles): readonly number[] {
-  const options = globalOptions(files);
+export function getListeningPorts(files: ConfigFiles): readonly number[] {
+  const options = collectGlobalOptions(files);
   const ports = options.get("port")?.map(({ value }) => Number.parseInt(value, 10)) ?? [22];
-  const ofAddress = ({ value }: Option): readonly number[] => {
+  const getAddressPorts = ({ value }: Option): readonly number[] => {
     const port = /^(?:\[.*\]|[^:]*):(\d+)(\s|$)/.exec(value)?.[1];
     return port === undefined ? ports : [Number(port)];
   };
-  return [...new Set(options.get("listenaddress")?.flatMap(ofAddress) ?? ports)];
+  return [...new Set(options.get("listenaddress")?.flatMap(getAddressPorts) ?? ports)];
 }
 
 /**
@@ -119,20 +121,20 @@ export function listeningPorts(files: ConfigFiles): readonly number[] {
  * configuration.
  */
 export function readConfig(files: ConfigFiles, dropIn: DropIn): PartialValues<SshdSettings> {
-  const file = fileOf(dropIn);
+  const file = getDropInPath(dropIn);
   if (lacksInclude(files)) return { settings: {} };
-  const options = optionsIn(files, file);
+  const options = parseFileOptions(files, file);
   const match = options[0]?.keyword === "match" ? options[0].value : null;
-  const winners = new Map(overriding(files, file).map((option) => [option.keyword, [option]]));
-  const wanted = new Map(settingsOf(dropIn).map((entry) => [entry[0].toLowerCase(), entry]));
+  const winners = new Map(findOverridingOptions(files, file).map((option) => [option.keyword, [option]]));
+  const declared = new Map(listSettings(dropIn).map((entry) => [entry[0].toLowerCase(), entry]));
   const settings = [...groupBy(options.slice(match === null ? 0 : 1), ({ keyword }) => keyword)].map(
-    ([keyword, own]) => {
-      const found = (winners.get(keyword) ?? own).map(({ value }) => value).join("\n");
-      const [name, text] = wanted.get(keyword) ?? [
-        /\w+/.exec(files.get(file)![own[0]!.line - 1]!)![0],
+    ([keyword, optionsInFile]) => {
+      const found = (winners.get(keyword) ?? optionsInFile).map(({ value }) => value).join("\n");
+      const [name, text] = declared.get(keyword) ?? [
+        /\w+/.exec(files.get(file)![optionsInFile[0]!.line - 1]!)![0],
         found,
       ];
-      return [name, valuesOf(text).join("\n") === found ? text : found];
+      return [name, splitOptionValues(text).join("\n") === found ? text : found];
     },
   );
   return { match, settings: Object.fromEntries(settings) };

@@ -22,7 +22,7 @@ import {
   type SshConnection,
   script,
 } from "../../framework/index.ts";
-import { askVerdict, parseVerdict } from "../shared/openssh/config-line.ts";
+import { buildConfigCheckScript, parseConfigErrors } from "../shared/openssh/config-line.ts";
 import { type ConfigFiles, renderConfig } from "./config.ts";
 import configQuery from "./facts.sh";
 import type { SshdSettings } from "./schema.ts";
@@ -44,7 +44,8 @@ export interface SshdFacts {
 export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
   hidesResponse: true,
   subject: () => "sshd",
-  buildScript: (_, acts) => buildSectionsScript(buildUnconfirmedChangeScript(acts), raw(configQuery)),
+  buildScript: (_, isApplying) =>
+    buildSectionsScript(buildUnconfirmedChangeScript(isApplying), raw(configQuery)),
   parse(stdout) {
     const sections = parseSections(stdout);
     const [unreadable] = sections.lines("unreadable");
@@ -66,20 +67,23 @@ export const sshdFacts: FactQuery<SshdFacts, string, Planned<SshdSettings>> = {
 export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
   buildProbe({ settings, purpose }) {
     if (!isPlanRead(purpose) || knownSettings(settings, ["settings", "match"]) === null) return undefined;
-    const verdict = askVerdict(renderConfig(settings)?.join("\n") ?? "", script`sshd -T -f /dev/stdin`);
+    const checkScript = buildConfigCheckScript(
+      renderConfig(settings)?.join("\n") ?? "",
+      script`sshd -T -f /dev/stdin`,
+    );
     return {
       type: "script",
       hidesResponse: true,
       script: buildSectionsScript(
         buildAccountsScript([], []),
         connectionScript,
-        script`c3x_section verdict; ${verdict}`,
+        script`c3x_section verdict; ${checkScript}`,
       ),
     };
   },
   parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
-    const objection = parseVerdict(sections.get("verdict") ?? "");
+    const objection = parseConfigErrors(sections.get("verdict") ?? "");
     return {
       ...facts,
       plan: { database: parseAccounts(sections), connection: parseConnection(sections), objection },

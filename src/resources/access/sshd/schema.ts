@@ -12,23 +12,23 @@ import {
   string,
   stringMap,
 } from "../../framework/index.ts";
-import { badKeyword, badValue, valuesOf } from "../shared/openssh/config-line.ts";
+import { splitOptionValues, validateKeyword, validateOptionValue } from "../shared/openssh/config-line.ts";
 
-function badSettings(settings: Readonly<Record<string, string>>, show: Show): string | undefined {
+function validateSettings(settings: Readonly<Record<string, string>>, show: Show): string | undefined {
   const names = Object.keys(settings);
   if (names.length === 0) return "must not be empty";
   if (new Set(names.map((name) => name.toLowerCase())).size < names.length)
     return "must not contain the same keyword twice (keywords are case-insensitive)";
   for (const name of names) {
-    const [keyword, value] = [badKeyword(name, show), badValue(settings[name]!)];
+    const [keyword, value] = [validateKeyword(name, show), validateOptionValue(settings[name]!)];
     if (keyword !== undefined) return `has a key that ${keyword}`;
     if (value !== undefined) return `has a value${show(` for ${name}`)} that ${value}`;
   }
   return undefined;
 }
 
-const meaningOf = (settings: Readonly<Record<string, string>>): readonly string[] =>
-  Object.entries(settings).map(([name, text]) => [name.toLowerCase(), ...valuesOf(text)].join("\n"));
+const normaliseSettings = (settings: Readonly<Record<string, string>>): readonly string[] =>
+  Object.entries(settings).map(([name, text]) => [name.toLowerCase(), ...splitOptionValues(text)].join("\n"));
 
 export type SshdSettings = typeof sshdSettings;
 
@@ -47,8 +47,8 @@ export const sshdSettings = {
     inheritsHostValue: true,
     description:
       'A map of sshd_config(5) keywords to their values. To repeat a keyword, put each value on its own line, as in `Port = "22\\n2222"`. The values `true` and `false` are written as `yes` and `no`. A value that is overridden by an earlier line in another file is reported as drift.',
-    check: allOf(rejectNullValues, badSettings),
-    equivalent: (a, b) => isSameSet(meaningOf(a), meaningOf(b)),
+    check: allOf(rejectNullValues, validateSettings),
+    equivalent: (a, b) => isSameSet(normaliseSettings(a), normaliseSettings(b)),
   }),
   match: string({
     optional: true,

@@ -19,24 +19,24 @@ import {
 } from "../../framework/index.ts";
 import {
   type ConfigFiles,
+  collectGlobalOptions,
   type DropIn,
-  fileOf,
-  filesWith,
-  globalOptions,
+  findOverridingOptions,
+  getDropInPath,
+  getListeningPorts,
   includeLine,
   lacksInclude,
-  listeningPorts,
   mainFile,
-  overriding,
   readConfig,
   renderConfig,
+  withDropIn,
 } from "./config.ts";
 import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
-import { refusingKeywords } from "./lockout.ts";
+import { findBlockingKeywords } from "./lockout.ts";
 import { type SshdSettings, sshdSettings } from "./schema.ts";
-import { sshdTrial } from "./trial.ts";
+import { buildUnconfirmedChange } from "./trial.ts";
 
-const addsInclude = `adds "${includeLine}" at the top of ${mainFile}`;
+const includeSideEffect = `adds "${includeLine}" at the top of ${mainFile}`;
 
 export const sshdKind = defineStep({
   name: "sshd",
@@ -58,14 +58,14 @@ export const sshdKind = defineStep({
     lock: unconfirmedChangeLock,
     // Later firewall rules must keep the new ports open instead of the current port.
     provides: ({ settings }) =>
-      globalOptions(filesWith(new Map(), settings))
+      collectGlobalOptions(withDropIn(new Map(), settings))
         .get("port")
         ?.map(({ value }) => value) ?? [],
   },
   read: {
     query: sshdFacts,
     followUp: sshdFollowUp,
-    exists: ({ settings, facts }) => facts.files.has(fileOf(settings)),
+    exists: ({ settings, facts }) => facts.files.has(getDropInPath(settings)),
     isUnconfirmed: ({ facts }) => facts.isChangeUnconfirmed === true,
     values: ({ settings, facts }) => readConfig(facts.files, settings),
     differences: {
@@ -75,18 +75,18 @@ export const sshdKind = defineStep({
               {
                 text: "sshd_config does not include the drop-in directory, so sshd ignores these settings.",
                 remedy: "The Include line will be added.",
-                sideEffect: addsInclude,
+                sideEffect: includeSideEffect,
               },
             ]
           : undefined,
     },
     onFailure: ({ settings, failure, phase }) =>
-      phase === "plan" ? [] : [readFailureRefusal(fileOf(settings), failure)],
+      phase === "plan" ? [] : [readFailureRefusal(getDropInPath(settings), failure)],
   },
   plan: {
     check: checkSshdPlan,
     sideEffects: ({ planned, facts }) =>
-      lacksInclude(facts.files) && renderConfig(planned) ? { text: [addsInclude] } : undefined,
+      lacksInclude(facts.files) && renderConfig(planned) ? { text: [includeSideEffect] } : undefined,
   },
   apply: ({ desired, facts }) => applyDropIn(desired, facts),
   delete: ({ prior, facts }) => applyDropIn({ ...prior, settings: {} }, facts),
@@ -96,15 +96,15 @@ export const sshdKind = defineStep({
 
 /** Returns the operation that writes the step's file, or that deletes it if there are no settings. */
 function applyDropIn(desired: DropIn, facts: SshdFacts): readonly Operation[] {
-  const file = fileOf(desired);
+  const file = getDropInPath(desired);
   const { files } = facts;
-  const after = filesWith(files, desired);
+  const after = withDropIn(files, desired);
   const isUpToDate = after.has(file)
     ? isDeepStrictEqual(readConfig(files, desired), { match: desired.match, settings: desired.settings })
     : !files.has(file);
   if (isUpToDate) return [];
   const problem = checkTakesEffect(file, facts, after);
-  return [problem ? asRefusal(problem) : sshdTrial(file, files, after)];
+  return [problem ? asRefusal(problem) : buildUnconfirmedChange(file, files, after)];
 }
 
 function checkTakesEffect(
@@ -114,12 +114,16 @@ function checkTakesEffect(
 ): Diagnostic | undefined {
   const problem = (detail: string): Diagnostic =>
     errorAt("settings", "sshd-setting-ineffective", "SSH server setting would have no effect", detail);
-  const [first] = overriding(after, file);
+  const [first] = findOverridingOptions(after, file);
   if (first !== undefined)
     return problem(
       `${first.file}:${first.line} sets ${first.keyword} before ${file} does, and sshd uses the first value that it finds. Remove that line.`,
     );
-  if (hasFixedSocket && after.has(file) && !isDeepStrictEqual(listeningPorts(files), listeningPorts(after)))
+  if (
+    hasFixedSocket &&
+    after.has(file) &&
+    !isDeepStrictEqual(getListeningPorts(files), getListeningPorts(after))
+  )
     return problem(
       "On this host, a systemd socket unit listens on behalf of sshd, so Port is ignored. Set ListenStream in the socket unit, or disable the socket unit and enable the service.",
     );
@@ -129,10 +133,10 @@ function checkTakesEffect(
 function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, SshdFacts>): Problems {
   const { files, plan } = facts;
   if (plan === undefined) return [];
-  const after = filesWith(files, planned);
+  const after = withDropIn(files, planned);
   const problem =
     plan.objection === undefined
-      ? checkTakesEffect(fileOf(planned), facts, after)
+      ? checkTakesEffect(getDropInPath(planned), facts, after)
       : errorAt(
           "settings",
           "sshd-settings-rejected",
@@ -153,15 +157,15 @@ function describeLockouts(
   after: ConfigFiles,
 ): readonly string[] {
   const groups = listUserGroups(database, login.user);
-  const refusing = subtractStrings(
-    refusingKeywords(after, login, groups),
-    refusingKeywords(before, login, groups),
+  const blockingKeywords = subtractStrings(
+    findBlockingKeywords(after, login, groups),
+    findBlockingKeywords(before, login, groups),
   );
   const port = connection?.serverPort ?? login.port;
-  const ports = listeningPorts(after);
-  const isMoving = listeningPorts(before).includes(port) && !ports.includes(port);
+  const ports = getListeningPorts(after);
+  const isMoving = getListeningPorts(before).includes(port) && !ports.includes(port);
   return [
-    ...refusing.map(
+    ...blockingKeywords.map(
       (keyword) =>
         `This run logs in as ${login.user}, and ${keyword} would block that login in the host's current state. If the login fails after the change, the change is rolled back and the step fails.`,
     ),

@@ -11,7 +11,7 @@ import {
   script,
   type UnconfirmedChangeOperation,
 } from "../../framework/index.ts";
-import { type ConfigFiles, includeLine, listeningPorts, mainFile } from "./config.ts";
+import { type ConfigFiles, getListeningPorts, includeLine, mainFile } from "./config.ts";
 import trialLibrary from "./trial.sh";
 
 const functions = lines([script`PATH=$PATH:/usr/sbin:/sbin`, cloneFile, raw(trialLibrary)]);
@@ -26,23 +26,27 @@ const write = (file: string, content: readonly string[] | undefined): Script =>
  *
  * @param file the drop-in file that changes. The only possible change to the main file is a new `Include` line.
  */
-export function sshdTrial(file: string, before: ConfigFiles, after: ConfigFiles): UnconfirmedChangeOperation {
-  const ifIncluding = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
+export function buildUnconfirmedChange(
+  file: string,
+  before: ConfigFiles,
+  after: ConfigFiles,
+): UnconfirmedChangeOperation {
+  const ifAddingInclude = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
   return {
     do: "trial",
     purpose: "change the sshd settings",
-    ports: listeningPorts(after),
+    ports: getListeningPorts(after),
     change: lines([
       functions,
       script`${write(file, after.get(file))} || exit`,
-      ...ifIncluding(
+      ...ifAddingInclude(
         script`printf '%s\n' ${includeLine} | c3x_replace ${mainFile} cat - ${mainFile} || exit`,
       ),
       script`c3x_restart`,
     ]),
     undo: lines([
       functions,
-      ...ifIncluding(
+      ...ifAddingInclude(
         script`read -r first <${mainFile}; [ "$first" != ${includeLine} ] || c3x_replace ${mainFile} sed 1d ${mainFile}`,
       ),
       script`${write(file, before.get(file))} || exit`,

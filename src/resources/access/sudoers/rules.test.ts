@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { accountsOfRule, renderSudoers } from "./rules.ts";
+import { listRuleAccounts, renderSudoers } from "./rules.ts";
 
 const unset = {
   users: null,
@@ -31,6 +31,6 @@ test.each<[{ users?: string[]; run_as?: string }, string[]]>([
   [{ run_as: "ALL:ALL" }, []],
 ])("finds that the rule %j refers to the accounts %j", (settings, accounts) =>
   expect(
-    accountsOfRule(settings.users ?? null, settings.run_as).map(({ what, name }) => `${what} ${name}`),
+    listRuleAccounts(settings.users ?? null, settings.run_as).map(({ what, name }) => `${what} ${name}`),
   ).toEqual(accounts),
 );

@@ -27,19 +27,23 @@ export function renderSudoers(
 /**
  * Returns the users and groups that a rule refers to by name. Aliases, `ALL`, numeric IDs and netgroups are skipped.
  */
-export function accountsOfRule(
+export function listRuleAccounts(
   users: Planned<SudoersSettings>["users"],
   runAs: string | undefined,
 ): readonly AccountRequirement[] {
   const [asUsers = "", asGroups = ""] = runAs?.split(":") ?? [];
-  const named = (attribute: string, plain: AccountRequirement["what"], members: readonly string[]) =>
+  const toRequirements = (
+    attribute: string,
+    defaultType: AccountRequirement["what"],
+    members: readonly string[],
+  ) =>
     members.flatMap((member): AccountRequirement[] => {
       const [, sign, name] = /^!?(%?)([a-z_][\w.@$ -]*)$/.exec(member.trim()) ?? [];
-      return name === undefined ? [] : [{ what: sign ? "group" : plain, name, attribute }];
+      return name === undefined ? [] : [{ what: sign ? "group" : defaultType, name, attribute }];
     });
   return [
-    ...named("users", "user", knownStrings(users)),
-    ...named("run_as", "user", asUsers.split(",")),
-    ...named("run_as", "group", asGroups.split(",")),
+    ...toRequirements("users", "user", knownStrings(users)),
+    ...toRequirements("run_as", "user", asUsers.split(",")),
+    ...toRequirements("run_as", "group", asGroups.split(",")),
   ];
 }

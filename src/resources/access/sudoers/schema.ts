@@ -21,7 +21,7 @@ export const renderedFrom = [...ruleSettings, "content"] as const;
  * Validates that a value is a single sudoers line. A trailing backslash would continue the line, even if spaces follow
  * it.
  */
-const badLine = (text: string): string | undefined =>
+const validateLine = (text: string): string | undefined =>
   text.trim() === "" || hasLineBreak(text) || /\p{Cc}|\\ *$/u.test(text)
     ? "must be a single non-empty line that does not end in a backslash"
     : undefined;
@@ -31,14 +31,14 @@ const badLine = (text: string): string | undefined =>
  * regular expression (sudoers(5), "Regular expressions"). It extends to the next unescaped `$`, even if that is in a
  * later command of the rule.
  */
-const badRegexpArguments = (command: string): string | undefined =>
+const validateRegexpArguments = (command: string): string | undefined =>
   /^(?:\\.|[^\\ ])+ +\^(?:\\.|[^\\$])*$/.test(command)
     ? 'must end with "$" if its arguments start with "^", because sudo reads them as a regular expression. For a literal "^", put a backslash before it'
     : undefined;
 
-const badCommand = (command: string, show: Show): string | undefined =>
-  badLine(command) ??
-  badRegexpArguments(command) ??
+const validateCommand = (command: string, show: Show): string | undefined =>
+  validateLine(command) ??
+  validateRegexpArguments(command) ??
   (/^!?(\/|sudoedit |[A-Z][A-Z0-9_]*$)/.test(command)
     ? undefined
     : `must be "ALL" or an alias, or start with the absolute path of a program${show(`, but it is ${JSON.stringify(command)}`)}`);
@@ -47,13 +47,13 @@ const badCommand = (command: string, show: Show): string | undefined =>
  * Validates that a value is a single `Defaults` option. An unquoted comma could inject another option, such as
  * `!authenticate`.
  */
-const badDefault = (text: string): string | undefined =>
-  badLine(text) ??
+const validateDefault = (text: string): string | undefined =>
+  validateLine(text) ??
   (text.replace(/\\.|"(?:\\.|[^\\"])*"/g, "").includes(",")
     ? "must be a single option. Use a separate element for each option, and put double quotes around a value that contains a comma"
     : undefined);
 
-const nonEmptyList = (description: string, check: typeof badCommand) =>
+const nonEmptyList = (description: string, check: typeof validateCommand) =>
   stringList({
     optional: true,
     description,
@@ -73,10 +73,10 @@ export const sudoersSettings = {
         ? undefined
         : 'must contain only letters, digits, "_", "@" and "-", because sudo skips files with a "." in their name',
   }),
-  users: nonEmptyList("The users who may run the commands. Use `%name` for a group.", badLine),
+  users: nonEmptyList("The users who may run the commands. Use `%name` for a group.", validateLine),
   commands: nonEmptyList(
     "The commands that the users may run. Each element is `ALL`, or the absolute path of a program followed by the allowed arguments. Special characters such as commas and colons are escaped automatically, and `*` is a wildcard.",
-    badCommand,
+    validateCommand,
   ),
   run_as: string({
     optional: true,
@@ -100,7 +100,7 @@ export const sudoersSettings = {
   }),
   defaults: nonEmptyList(
     "The sudo `Defaults` options, one per element, such as `!requiretty`. They apply to `users`, or to all users if `users` is omitted.",
-    badDefault,
+    validateDefault,
   ),
   content: string({
     optional: true,

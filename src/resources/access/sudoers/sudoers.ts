@@ -53,7 +53,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { findGrant } from "./grant.ts";
-import { accountsOfRule, renderSudoers } from "./rules.ts";
+import { listRuleAccounts, renderSudoers } from "./rules.ts";
 import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } from "./schema.ts";
 
 export interface SudoersFacts extends TextFile {
@@ -68,12 +68,12 @@ export interface SudoersFacts extends TextFile {
   };
 }
 
-const pathOf = ({ name }: { readonly name: string }): string => `/etc/sudoers.d/${name}`;
+const getSudoersPath = ({ name }: { readonly name: string }): string => `/etc/sudoers.d/${name}`;
 
-const file = renderedFileHooks({
+const fileHooks = renderedFileHooks({
   render: renderSudoers,
   target: (settings: { readonly name: string }) => ({
-    path: pathOf(settings),
+    path: getSudoersPath(settings),
     follow: true,
     mode: "0440",
     owner: "0",
@@ -84,12 +84,12 @@ const file = renderedFileHooks({
   }),
 });
 
-const query: FactQuery<SudoersFacts, PathSubject, Planned<SudoersSettings>> = file.read.query;
+const query: FactQuery<SudoersFacts, PathSubject, Planned<SudoersSettings>> = fileHooks.read.query;
 
 const followUp: FollowUpHooks<SudoersSettings, SudoersFacts> = {
   buildProbe({ settings, purpose }) {
     if (!isPlanRead(purpose)) return undefined;
-    const question = script`c3x_show_as main /etc/sudoers
+    const probeScript = script`c3x_show_as main /etc/sudoers
 c3x_programs visudo
 if c3x_has visudo; then
   verdict=$(printf %s ${definiteValue(settings.rendered) ?? ""} | visudo -cf - 2>&1) || c3x_section objection "$verdict"
@@ -97,7 +97,7 @@ fi`;
     return {
       type: "script",
       hidesResponse: true,
-      script: buildSectionsScript(buildAccountsScript([], []), question),
+      script: buildSectionsScript(buildAccountsScript([], []), probeScript),
     };
   },
   parse({ response: { stdout }, facts }) {
@@ -131,7 +131,7 @@ export const sudoersKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [{ pattern: "/etc/sudoers.d/{name}", occupies: fileUnlessAbsent({ whole: {} }) }],
-    lock: file.lock,
+    lock: fileHooks.lock,
   },
   read: {
     query,
@@ -148,20 +148,22 @@ export const sudoersKind = defineStep({
     needs: ({ planned, isSet }) =>
       isDesiredAbsent(planned)
         ? []
-        : accountsOfRule(planned.users, isSet("run_as") ? definiteValue(planned.run_as) : undefined).map(
+        : listRuleAccounts(planned.users, isSet("run_as") ? definiteValue(planned.run_as) : undefined).map(
             asOptional,
           ),
   },
   apply({ desired, facts }) {
     if (isExternallyManaged(desired)) return [];
     return withLoginRenewal(
-      isDesiredAbsent(desired) ? file.delete({ prior: desired, facts }) : file.apply({ desired, facts }),
+      isDesiredAbsent(desired)
+        ? fileHooks.delete({ prior: desired, facts })
+        : fileHooks.apply({ desired, facts }),
     );
   },
-  delete: (request) => (isDesiredAbsent(request.prior) ? [] : withLoginRenewal(file.delete(request))),
+  delete: (request) => (isDesiredAbsent(request.prior) ? [] : withLoginRenewal(fileHooks.delete(request))),
   removal: { asSettings: () => ({ state: "absent" as const }) },
   import: nameImport,
-  execution: { batch: file.batch },
+  execution: { batch: fileHooks.batch },
 });
 
 const withLoginRenewal = (operations: readonly Operation[]): readonly Operation[] =>
@@ -179,7 +181,7 @@ const isExternallyManaged = (settings: Planned<SudoersSettings>): boolean =>
 function refuseUnreadable(request: ReadFailureRequest<SudoersSettings>): readonly Refusal[] {
   const { settings, phase } = request;
   const changesNothing = phase === "delete" ? isDesiredAbsent(settings) : isExternallyManaged(settings);
-  return changesNothing ? [] : file.read.onFailure(request);
+  return changesNothing ? [] : fileHooks.read.onFailure(request);
 }
 
 /**
@@ -231,8 +233,8 @@ function checkSudoersPlan({
 }: CheckRequest<SudoersSettings, SudoersFacts>): Problems {
   if (facts.host === undefined) return [];
   const { database, hasSudo, isIncluded, objections } = facts.host;
-  const ownRule = ownRuleWarning(planned, getFileText(facts), database, context);
-  if (isDesiredAbsent(planned)) return ownRule;
+  const lockoutWarnings = warnAboutSudoLockout(planned, getFileText(facts), database, context);
+  if (isDesiredAbsent(planned)) return lockoutWarnings;
 
   return [
     ...(hasSudo ? [] : [missingProgramError("name", "visudo", "the package sudo")]),
@@ -251,14 +253,14 @@ function checkSudoersPlan({
         "name",
         "sudoers-rule-rejected",
         "Invalid sudoers rule",
-        `visudo rejected ${pathOf(planned)}:${objection}`,
+        `visudo rejected ${getSudoersPath(planned)}:${objection}`,
       ),
     ),
-    ...ownRule,
+    ...lockoutWarnings,
   ];
 }
 
-function ownRuleWarning(
+function warnAboutSudoLockout(
   planned: Planned<SudoersSettings>,
   old: string,
   database: AccountDatabase,
@@ -285,7 +287,7 @@ function ownRuleWarning(
   return [
     lockoutWarning(
       "name",
-      `This run uses sudo as ${login.user}, but ${pathOf(planned)} ${loss}, later steps and runs will fail.`,
+      `This run uses sudo as ${login.user}, but ${getSudoersPath(planned)} ${loss}, later steps and runs will fail.`,
     ),
   ];
 }

@@ -18,15 +18,15 @@ import {
   type Stored,
   warningAt,
 } from "../../framework/index.ts";
-import { changedFields, changedGroups, hasAny, needsNoProcesses } from "./differences.ts";
+import { diffUserFields, diffUserGroups, hasAnyField, isBlockedByProcesses } from "./differences.ts";
 import type { UserFacts } from "./facts.ts";
-import { expiryDay, hasPassed, type UserSettings } from "./schema.ts";
+import { hasPassed, parseExpiryDay, type UserSettings } from "./schema.ts";
 
 /** Returns an error if the user is not a local account, the UID is in use, or running processes block the change. */
 export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts): Diagnostic | undefined {
   const { database, user, process } = facts;
-  const fields = changedFields(planned, facts);
-  if (user?.isLocal === false && (isDesiredAbsent(planned) || hasAny(fields))) {
+  const fields = diffUserFields(planned, facts);
+  if (user?.isLocal === false && (isDesiredAbsent(planned) || hasAnyField(fields))) {
     const detail = `The user ${user.name} comes from a directory service and must be changed there. Conn3x can only manage its membership in local groups.`;
     return errorAt("name", "user-not-local", "User is not a local account", detail);
   }
@@ -39,7 +39,7 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
       "UID is already in use",
       `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID.`,
     );
-  if (process === undefined || !needsNoProcesses(planned, facts)) return undefined;
+  if (process === undefined || !isBlockedByProcesses(planned, facts)) return undefined;
   const attribute = isDesiredAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
   const change = { name: "delete", home: "change the home directory of", uid: "change the UID of" }[
     attribute
@@ -79,33 +79,33 @@ export function checkUserPlan({
     ...(problem
       ? downgradePersistentErrors([markPersistent(problem)], isRemoval || context?.hasOtherChanges === true)
       : []),
-    ...missingShell(planned, facts, context),
+    ...warnAboutMissingShell(planned, facts, context),
     ...(context && context.login?.user === planned.name
-      ? ownLoginWarnings(planned, facts, context, prior)
+      ? warnAboutLoginLockout(planned, facts, context, prior)
       : []),
   ];
 }
 
-function missingShell(
+function warnAboutMissingShell(
   planned: Planned<UserSettings>,
   facts: UserFacts,
   context?: PlanContext,
 ): readonly Diagnostic[] {
-  const { shell } = changedFields(planned, facts);
+  const { shell } = diffUserFields(planned, facts);
   if (!facts.lacksShell || shell === undefined || isDesiredAbsent(planned) || context?.hasOtherChanges)
     return [];
   const detail = `The shell ${shell} is missing or not executable on the host, so ${planned.name} will not be able to log in.${didYouMean(shell, facts.shells)}`;
   return [warningAt("shell", "login-shell-not-found", "Login shell not found", detail)];
 }
 
-function ownLoginWarnings(
+function warnAboutLoginLockout(
   planned: Planned<UserSettings>,
   facts: UserFacts,
   { login }: PlanContext,
   prior: Stored<UserSettings> | undefined,
 ): readonly Diagnostic[] {
-  const { shell } = changedFields(planned, facts);
-  const { leaving } = changedGroups(planned, facts, prior);
+  const { shell } = diffUserFields(planned, facts);
+  const { leaving } = diffUserGroups(planned, facts, prior);
   const hash = definiteValue(planned.password_hash);
   const usesPassword = login?.key === null || login?.sudo?.hasPassword === true;
   const losses: readonly (readonly [attribute: string, applies: boolean, text: string])[] = [
@@ -121,7 +121,7 @@ function ownLoginWarnings(
     ],
     [
       "expires",
-      hasPassed(expiryDay(definiteValue(planned.expires) ?? "never")),
+      hasPassed(parseExpiryDay(definiteValue(planned.expires) ?? "never")),
       "and this step expires that account",
     ],
     ["locked", usesPassword && planned.locked === true, "and this step locks the password that the run uses"],
@@ -148,9 +148,9 @@ export function describeSideEffects(planned: Planned<UserSettings>, facts: UserF
     return [
       planned.remove_home === true ? `removes ${user.home} and all of its contents` : `keeps ${user.home}`,
     ];
-  const { uid, home } = changedFields(planned, facts);
+  const { uid, home } = diffUserFields(planned, facts);
   // The removed groups are listed here, because the diff shows only the new list if `groups` was previously unset.
-  const { leaving } = changedGroups(planned, facts);
+  const { leaving } = diffUserGroups(planned, facts);
   return [
     ...(leaving.length === 0 ? [] : [`removes the user from ${leaving.join(", ")}`]),
     ...(uid === undefined

@@ -20,25 +20,25 @@ interface Account {
   readonly user: User | undefined;
 }
 
-const ifOther = <T>(wanted: T | undefined, found: T | undefined): T | undefined =>
-  wanted === found ? undefined : wanted;
+const ifDifferent = <T>(desired: T | undefined, found: T | undefined): T | undefined =>
+  desired === found ? undefined : desired;
 
 /** Returns the passwd fields that must change. Fields that are already up to date are undefined. */
-export function changedFields(planned: Planned<UserSettings>, { database, user }: Account): UserFields {
+export function diffUserFields(planned: Planned<UserSettings>, { database, user }: Account): UserFields {
   const home = definiteValue(planned.home);
   // A new user joins an existing group with the same name, because useradd would fail when it tries to create that
   // group.
   const group = definiteValue(planned.group) ?? (user ? undefined : planned.name);
   return {
-    uid: ifOther(definiteValue(planned.uid), user?.uid),
-    gid: ifOther(group === undefined ? undefined : database.groups.get(group)?.gid, user?.gid),
-    comment: ifOther(definiteValue(planned.comment), user?.comment),
-    home: ifOther(home && normalizeSlashes(home), user && normalizeSlashes(user.home)),
-    shell: ifOther(definiteValue(planned.shell), user?.shell),
+    uid: ifDifferent(definiteValue(planned.uid), user?.uid),
+    gid: ifDifferent(group === undefined ? undefined : database.groups.get(group)?.gid, user?.gid),
+    comment: ifDifferent(definiteValue(planned.comment), user?.comment),
+    home: ifDifferent(home && normalizeSlashes(home), user && normalizeSlashes(user.home)),
+    shell: ifDifferent(definiteValue(planned.shell), user?.shell),
   };
 }
 
-export const hasAny = (fields: UserFields): boolean =>
+export const hasAnyField = (fields: UserFields): boolean =>
   Object.values(fields).some((value) => value !== undefined);
 
 /**
@@ -46,23 +46,26 @@ export const hasAny = (fields: UserFields): boolean =>
  *
  * @param prior the prior state. With `append`, the user leaves only the groups that were removed from `groups`.
  */
-export function changedGroups(
+export function diffUserGroups(
   planned: Planned<UserSettings>,
   { database }: Account,
   prior?: Stored<UserSettings>,
 ) {
-  const [wanted, append] = [definiteValue(planned.groups), definiteValue(planned.append)];
-  if (wanted === undefined || append === undefined) return { joining: [], leaving: [] };
-  const now = database.groupsOf(planned.name);
+  const [desiredGroups, append] = [definiteValue(planned.groups), definiteValue(planned.append)];
+  if (desiredGroups === undefined || append === undefined) return { joining: [], leaving: [] };
+  const currentGroups = database.groupsOf(planned.name);
   const appended = prior?.append ? (prior.groups ?? []) : [];
-  const managed = append ? now.filter((group) => appended.includes(group)) : now;
-  return { joining: subtractStrings(wanted, now), leaving: subtractStrings(managed, wanted) };
+  const managed = append ? currentGroups.filter((group) => appended.includes(group)) : currentGroups;
+  return {
+    joining: subtractStrings(desiredGroups, currentGroups),
+    leaving: subtractStrings(managed, desiredGroups),
+  };
 }
 
 /**
  * Checks whether the planned change fails if the user has running processes. See CAVEATS in usermod(8) and userdel(8).
  */
-export function needsNoProcesses(planned: Planned<UserSettings>, account: Account): boolean {
-  const { uid, home } = changedFields(planned, account);
+export function isBlockedByProcesses(planned: Planned<UserSettings>, account: Account): boolean {
+  const { uid, home } = diffUserFields(planned, account);
   return isDesiredAbsent(planned) || uid !== undefined || home !== undefined;
 }

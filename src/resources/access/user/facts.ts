@@ -21,11 +21,11 @@ import {
   tidy,
   type User,
 } from "../../framework/index.ts";
-import { needsNoProcesses } from "./differences.ts";
+import { isBlockedByProcesses } from "./differences.ts";
 import type { UserSettings } from "./schema.ts";
 import shadowLibrary from "./shadow.sh";
 
-export interface Shadow {
+export interface ShadowEntry {
   /**
    * The password hash without the `!` lock prefix. It is empty if there is no hash, and `x` if the step does not manage
    * the password.
@@ -40,7 +40,7 @@ export interface UserFacts {
   readonly database: AccountDatabase;
   readonly user: User | undefined;
   /** The user's shadow(5) entry. It is only read if a setting depends on it. */
-  readonly shadow: Shadow | undefined;
+  readonly shadow: ShadowEntry | undefined;
   /** Whether the desired login shell is missing or not executable on the host. */
   readonly lacksShell: boolean;
   /** The shells that /etc/shells lists. They are only read if the desired shell is missing. */
@@ -64,7 +64,7 @@ export type UserSubject = {
   readonly shadow: "nothing" | "status" | "hash";
 };
 
-function shadowNeeded({
+function getShadowDetail({
   password_hash,
   password_intact,
   locked,
@@ -80,7 +80,7 @@ export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>>
     name: settings.name,
     groups: knownStrings([settings.group, ...knownStrings(settings.groups)]),
     shell: definiteValue(settings.shell) ?? null,
-    shadow: shadowNeeded(settings),
+    shadow: getShadowDetail(settings),
   }),
   buildScript(subjects) {
     const names = (some: readonly UserSubject[]) => some.map(({ name }) => name);
@@ -125,7 +125,7 @@ export const userFacts: FactQuery<UserFacts, UserSubject, Planned<UserSettings>>
   },
 };
 
-function parseShadow(line: string): readonly [string, Shadow] {
+function parseShadow(line: string): readonly [string, ShadowEntry] {
   const [name = "", field = "", expiry = ""] = line.split(":");
   return [
     name,
@@ -141,12 +141,12 @@ function parseShadow(line: string): readonly [string, Shadow] {
  * Finds a running process of the user. Like usermod(8), it skips processes with a different root directory, because a
  * UID in a container does not refer to the host's user.
  */
-const userProcesses: FollowUpHooks<UserSettings, UserFacts> = {
+const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe({ facts, settings, purpose }) {
     // The read that precedes an operation cannot distinguish an update from a removal.
     const mayBeRemoved = purpose === "act" && settings.on_remove === "delete";
     if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
-    if (!mayBeRemoved && !needsNoProcesses(settings, facts)) return undefined;
+    if (!mayBeRemoved && !isBlockedByProcesses(settings, facts)) return undefined;
     return {
       type: "script",
       script: script`# shellcheck disable=SC2013 # Paths in /proc contain no white space.
@@ -161,27 +161,27 @@ done`,
     stdout.length === 0 ? facts : { ...facts, process: stdout.toString("utf8").replace(/\p{Cc}/gu, "?") },
 };
 
-const noPam = "no PAM\n";
+const noPamMarker = "no PAM\n";
 
 /**
  * A script that prints a marker if sshd does not use PAM. An sshd that was built without PAM omits `UsePAM` from its
  * settings.
  */
-const askPam = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
-  case $settings in *'usepam yes'*) ;; *) printf %s ${noPam} ;; esac
+const pamQuery = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
+  case $settings in *'usepam yes'*) ;; *) printf %s ${noPamMarker} ;; esac
 fi`;
 
 /** Queries the user's running processes or, if the plan locks the password, whether sshd uses PAM. */
-export const userDetails: FollowUpHooks<UserSettings, UserFacts> = {
+export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe(request) {
     const { facts, settings, purpose } = request;
     const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
     // One probe is enough. The PAM check only matters for the login user, whose processes would block the change
     // anyway.
-    return userProcesses.buildProbe(request) ?? (locks ? { type: "script", script: askPam } : undefined);
+    return processFollowUp.buildProbe(request) ?? (locks ? { type: "script", script: pamQuery } : undefined);
   },
   parse: ({ response, facts }) =>
-    response.stdout.toString("utf8") === noPam
+    response.stdout.toString("utf8") === noPamMarker
       ? { ...facts, sshdLacksPam: true }
-      : userProcesses.parse({ response, facts }),
+      : processFollowUp.parse({ response, facts }),
 };

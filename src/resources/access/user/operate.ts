@@ -12,13 +12,13 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import { toolsFor } from "../shared/accounts/hooks.ts";
-import { type AccountTools, accountOperations } from "../shared/accounts/tools.ts";
+import { selectAccountTools } from "../shared/accounts/hooks.ts";
+import { type AccountTools, buildAccountOperations } from "../shared/accounts/tools.ts";
 import { findMissingGroup, findUserProblem } from "./check.ts";
-import { changedFields, changedGroups, hasAny } from "./differences.ts";
-import type { Shadow, UserFacts } from "./facts.ts";
+import { diffUserFields, diffUserGroups, hasAnyField } from "./differences.ts";
+import type { ShadowEntry, UserFacts } from "./facts.ts";
 import { requirePrivateHome, requireUnsharedHome } from "./home-check.ts";
-import { expiryDay, type UserSettings } from "./schema.ts";
+import { parseExpiryDay, type UserSettings } from "./schema.ts";
 
 /** Returns the operations that create, change or delete the user. */
 export function applyUser(
@@ -30,10 +30,10 @@ export function applyUser(
   const problem = findUserProblem(desired, facts) ?? findMissingGroup(desired, facts);
   if (problem !== undefined) return [asRefusal(problem)];
   const { database, user, shadow } = facts;
-  const tools = toolsFor(database);
+  const tools = selectAccountTools(database);
   if (isDesiredAbsent(desired)) {
     const removesHome = desired.remove_home === true;
-    return accountOperations(
+    return buildAccountOperations(
       tools,
       `delete the user ${name}`,
       user
@@ -45,13 +45,13 @@ export function applyUser(
       removesHome,
     );
   }
-  const { joining, leaving } = changedGroups(desired, facts, prior);
+  const { joining, leaving } = diffUserGroups(desired, facts, prior);
   const operations = [
-    ...passwdOperations(tools, desired, facts),
-    ...accountOperations(tools, `change the user ${name}`, [
+    ...buildPasswdOperations(tools, desired, facts),
+    ...buildAccountOperations(tools, `change the user ${name}`, [
       ...joining.map((group) => tools.setMember(group, name, true)),
       ...leaving.map((group) => tools.setMember(group, name, false)),
-      ...shadowCommands(tools, desired, (user && shadow) ?? newShadow),
+      ...buildShadowCommands(tools, desired, (user && shadow) ?? initialShadowEntry),
     ]),
   ];
   return operations.length === 0 || user === undefined
@@ -59,13 +59,13 @@ export function applyUser(
     : [...operations, { do: "renew_logins", user: name }];
 }
 
-function passwdOperations(
+function buildPasswdOperations(
   tools: AccountTools,
   desired: Desired<UserSettings>,
   facts: UserFacts,
 ): readonly Operation[] {
   const { name } = desired;
-  const fields = changedFields(desired, facts);
+  const fields = diffUserFields(desired, facts);
   const home = fields.home ?? (facts.user === undefined ? script`${tools.homeBase}/${name}` : undefined);
   const checks =
     home === undefined || desired.allow_shared_home === true
@@ -74,15 +74,15 @@ function passwdOperations(
   if (facts.user === undefined) {
     const isSystem = desired.system === true;
     const createsHome = desired.create_home ?? !isSystem;
-    return accountOperations(tools, `create the user ${name}`, [
+    return buildAccountOperations(tools, `create the user ${name}`, [
       ...checks,
       tools.addUser({ ...fields, name, isSystem, createsHome }, facts.database),
     ]);
   }
-  if (!hasAny(fields)) return [];
+  if (!hasAnyField(fields)) return [];
   const movesHome = fields.home !== undefined && desired.move_home === true;
   const walksHome = movesHome || fields.uid !== undefined || fields.gid !== undefined;
-  return accountOperations(
+  return buildAccountOperations(
     tools,
     `change the user ${name}`,
     [
@@ -94,31 +94,31 @@ function passwdOperations(
   );
 }
 
-const newShadow: Shadow = { hash: "*", isLocked: false, expiry: null };
+const initialShadowEntry: ShadowEntry = { hash: "*", isLocked: false, expiry: null };
 
-function shadowCommands(
+function buildShadowCommands(
   tools: AccountTools,
   desired: Desired<UserSettings>,
-  shadow: Shadow,
+  shadow: ShadowEntry,
 ): readonly Script[] {
-  const day = desired.expires === null ? shadow.expiry : expiryDay(desired.expires);
+  const day = desired.expires === null ? shadow.expiry : parseExpiryDay(desired.expires);
   return [
-    ...passwordCommands(tools, desired, shadow),
+    ...buildPasswordCommands(tools, desired, shadow),
     ...(day === shadow.expiry ? [] : [tools.setExpiry(desired.name, day)]),
   ];
 }
 
-function passwordCommands(
+function buildPasswordCommands(
   tools: AccountTools,
   desired: Desired<UserSettings>,
-  { hash, isLocked }: Shadow,
+  { hash, isLocked }: ShadowEntry,
 ): readonly Script[] {
   const { name } = desired;
-  const wanted = desired.password_hash;
-  if (wanted !== null && wanted !== hash) {
+  const desiredHash = desired.password_hash;
+  if (desiredHash !== null && desiredHash !== hash) {
     // useradd writes a bare "!" for an account without a password, so that value is not treated as a deliberate lock.
     const staysLocked = desired.locked ?? (isLocked && hash !== "");
-    return [tools.setPassword(name, `${staysLocked ? "!" : ""}${wanted}`)];
+    return [tools.setPassword(name, `${staysLocked ? "!" : ""}${desiredHash}`)];
   }
   if (desired.locked === null || desired.locked === isLocked) return [];
   // Removing a bare "!" would leave the field empty, which allows logins without a password.

@@ -3,7 +3,7 @@ import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { userKind } from "./user.ts";
 
-const answer = encodeResponse({
+const response = encodeResponse({
   passwd: ["ann:x:1000:1000:Ann:/home/ann:/bin/sh", "+::::::"],
   "other-passwd": "remote:*:7000:7000::/net/remote:/bin/sh",
   group: ["ann:x:1000:", "adm:x:4:ann"],
@@ -11,11 +11,11 @@ const answer = encodeResponse({
   shadow: "ann:!:",
 });
 
-function commands(settings: PlainObject): readonly string[] {
+function listCommands(settings: PlainObject): readonly string[] {
   const unset = Object.fromEntries(Object.keys(userKind.schema.attributes).map((name) => [name, null]));
-  const want = { ...unset, name: "ann", ...settings };
-  const [found] = userKind.facts.parse(answer, [userKind.facts.subject(want)]);
-  return userKind.operate(want, found!).flatMap((operation) => {
+  const desired = { ...unset, name: "ann", ...settings };
+  const [found] = userKind.facts.parse(response, [userKind.facts.subject(desired)]);
+  return userKind.operate(desired, found!).flatMap((operation) => {
     if (operation.do === "refuse") return [operation.summary];
     return operation.do === "script" ? operation.script.text.split("\n").slice(2) : [];
   });
@@ -29,8 +29,8 @@ test.each<[PlainObject, string[]]>([
   [{ groups: ["wheel"] }, ["Group not found"]],
   [{ name: "remote", groups: ["adm"] }, ["gpasswd -a remote adm >/dev/null"]],
   [{ name: "remote", shell: "/bin/zsh" }, ["User is not a local account"]],
-])("applies the settings %j", (settings, expected) => expect(commands(settings)).toEqual(expected));
+])("applies the settings %j", (settings, expected) => expect(listCommands(settings)).toEqual(expected));
 
 test("fails on a truncated response instead of treating the user as deleted", () => {
-  expect(() => userKind.facts.parse(answer.subarray(0, 120), [])).toThrow("incomplete");
+  expect(() => userKind.facts.parse(response.subarray(0, 120), [])).toThrow("incomplete");
 });

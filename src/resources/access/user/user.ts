@@ -30,13 +30,13 @@ import {
   requireAccounts,
   subtractStrings,
 } from "../../framework/index.ts";
-import { planHostChoices, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
+import { planHostAssignedValues, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { accountsLock } from "../shared/accounts/tools.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
-import { changedGroups } from "./differences.ts";
-import { type UserFacts, userDetails, userFacts } from "./facts.ts";
+import { diffUserGroups } from "./differences.ts";
+import { type UserFacts, userFacts, userFollowUp } from "./facts.ts";
 import { applyUser } from "./operate.ts";
-import { expiryText, type UserSettings, userSettings } from "./schema.ts";
+import { formatExpiryDay, type UserSettings, userSettings } from "./schema.ts";
 
 export const userKind = defineStep({
   name: "user",
@@ -57,14 +57,14 @@ export const userKind = defineStep({
   },
   read: {
     query: userFacts,
-    followUp: userDetails,
+    followUp: userFollowUp,
     exists: ({ settings, facts }) => facts.user !== undefined || isDesiredAbsent(settings),
     values: readValues,
     fingerprint: ({ facts: { shadow } }) => shadow && createHash("sha256").update(shadow.hash).digest("hex"),
     onFailure: refuseUnreadableAccount("user"),
   },
   plan: {
-    modify: ({ diff }) => planHostChoices(diff, ["uid", "home"]),
+    modify: ({ diff }) => planHostAssignedValues(diff, ["uid", "home"]),
     needs: ({ planned }) => [
       ...requireAccounts(planned, "group", "group"),
       ...requireAccounts(planned, "groups", "group"),
@@ -110,7 +110,7 @@ function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): 
   if (user === undefined) return {};
   if (isDesiredAbsent(settings)) return { state: "present" };
   const { home, group, groups, password_hash } = settings;
-  const { joining, leaving } = changedGroups(settings, facts);
+  const { joining, leaving } = diffUserGroups(settings, facts);
   const ifManaged = <T>(wanted: T | null, actual: T) => (wanted === null ? undefined : actual);
   return {
     uid: user.uid,
@@ -126,7 +126,7 @@ function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): 
     comment: ifManaged(settings.comment, user.comment),
     shell: ifManaged(settings.shell, user.shell),
     locked: ifManaged(settings.locked, shadow?.isLocked ?? false),
-    expires: ifManaged(settings.expires, expiryText(shadow?.expiry ?? null)),
+    expires: ifManaged(settings.expires, formatExpiryDay(shadow?.expiry ?? null)),
     password_intact: password_hash === null ? undefined : password_hash === shadow?.hash,
   };
 }

@@ -27,40 +27,45 @@ import {
   type Stored,
   string,
 } from "../../framework/index.ts";
-import { execute, queryFacts } from "../shared/client.ts";
+import { defineSqlQuery, executeSql } from "../shared/client.ts";
 import {
   databaseDataLoss,
   droppableState,
   isDropped,
   observeDropped,
   protectSystemDatabase,
+  refuseOnProblems,
   reportUnlessDropped,
-  unlessRefused,
 } from "../shared/dropping.ts";
 import {
-  badMysqlName,
-  columnsOf,
-  identifier,
-  literal,
+  groupRowsByTag,
   mysql,
   mysqlLogin,
-  rowsByTag,
+  mysqlNameValidator,
+  parseColumns,
+  quoteIdentifier,
+  quoteLiteral,
 } from "../shared/mysql.ts";
-import { badName, idOnServer, loginNames, type ServerIdentity } from "../shared/settings.ts";
+import {
+  createServerIdHooks,
+  loginSettingNames,
+  nameValidator,
+  type ServerIdentity,
+} from "../shared/settings.ts";
 
-const spelled = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
+const normaliseCharsetName = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
 
 /**
  * Declares the `character_set` or `collation` setting. Neither is computed, because changing one also changes the
  * other.
  */
-const textRule = (description: string) =>
+const charsetSetting = (description: string) =>
   string({
     optional: true,
     observed: true,
     description,
-    equivalent: (a, b) => spelled(a) === spelled(b),
-    check: badName(64),
+    equivalent: (a, b) => normaliseCharsetName(a) === normaliseCharsetName(b),
+    check: nameValidator(64),
   });
 
 type DatabaseSettings = typeof databaseSettings;
@@ -70,12 +75,12 @@ const databaseSettings = {
     required: true,
     identity: true,
     description: "The name of the database.",
-    check: badMysqlName(64),
+    check: mysqlNameValidator(64),
   }),
-  character_set: textRule(
+  character_set: charsetSetting(
     "The default character set for new tables, such as `utf8mb4`. Existing tables are not converted. If omitted, the server chooses the character set.",
   ),
-  collation: textRule(
+  collation: charsetSetting(
     "The default collation for new tables, such as `utf8mb4_unicode_ci`. If omitted, the server chooses the collation.",
   ),
   state: droppableState(
@@ -94,28 +99,30 @@ interface DatabaseFacts extends ServerIdentity {
   readonly ignoresCase: boolean;
 }
 
-const querySettings = ["name", ...loginNames] as const;
+const querySettings = ["name", ...loginSettingNames] as const;
 
 type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 
-const databaseFacts = queryFacts(mysql, {
+const databaseFacts = defineSqlQuery(mysql, {
   subject: (settings: Planned<DatabaseSettings>) => knownSettings(settings, querySettings),
   common: `SELECT 'set', CHARACTER_SET_NAME FROM information_schema.CHARACTER_SETS;
 SELECT 'collation', COALESCE(/*M!101001 FULL_COLLATION_NAME, */ COLLATION_NAME) FROM information_schema.COLLATION_CHARACTER_SET_APPLICABILITY;
 SELECT 'case', @@lower_case_table_names;`,
   parseCommon(rows) {
-    const tagged = rowsByTag(rows);
+    const tagged = groupRowsByTag(rows);
     return {
-      characterSets: tagged("set").flat().map(spelled),
-      collations: tagged("collation").flat().map(spelled),
+      characterSets: tagged("set").flat().map(normaliseCharsetName),
+      collations: tagged("collation").flat().map(normaliseCharsetName),
       ignoresCase: tagged("case").some(([mode]) => mode !== "0"),
     };
   },
   each: ({ name }: Subject) =>
-    `SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${literal(name)};`,
+    `SELECT DEFAULT_CHARACTER_SET_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${quoteLiteral(name)};`,
   parse: (rows, server) => ({
     ...server,
-    database: rows.map(columnsOf).map(([set = "", collation = ""]) => ({ character_set: set, collation }))[0],
+    database: rows
+      .map(parseColumns)
+      .map(([set = "", collation = ""]) => ({ character_set: set, collation }))[0],
   }),
 });
 
@@ -130,7 +137,7 @@ export const mysqlDatabaseKind = defineStep({
 }`,
   settings: databaseSettings,
   occupies: {
-    id: idOnServer<DatabaseSettings, DatabaseFacts>(
+    id: createServerIdHooks<DatabaseSettings, DatabaseFacts>(
       ["name"],
       ({ name }) => name,
       ({ name }, { ignoresCase }) => (ignoresCase ? name.toLowerCase() : name),
@@ -146,11 +153,11 @@ export const mysqlDatabaseKind = defineStep({
     onFailure: reportUnlessDropped("database"),
   },
   preconditions: ({ planned, facts }) =>
-    isDropped(planned) ? checkDrop(planned, facts) : checkTextRules(planned, facts),
+    isDropped(planned) ? checkDrop(planned, facts) : checkCharsetAndCollation(planned, facts),
   apply: ({ desired, facts }) =>
     isDropped(desired) ? dropDatabase(desired, facts) : createOrAlter(desired, facts),
   delete: ({ prior, facts }) =>
-    isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropDatabase(prior, facts)),
+    isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropDatabase(prior, facts)),
   removal: { keepsByDefault: true, dataLoss: databaseDataLoss },
   import: nameImport,
 });
@@ -161,25 +168,30 @@ const checkDrop = (
 ): readonly Diagnostic[] =>
   database ? protectSystemDatabase(/^(?:mysql|sys|(?:information|performance)_schema)$/i, name) : [];
 
-const checkTextRules = (
+const checkCharsetAndCollation = (
   planned: Planned<DatabaseSettings>,
   { characterSets, collations }: DatabaseFacts,
 ): Problems => [
   ...reportUnknownNames(
     "character_set",
     "character set",
-    knownStrings([planned.character_set]).map(spelled),
+    knownStrings([planned.character_set]).map(normaliseCharsetName),
     characterSets,
   ),
-  ...reportUnknownNames("collation", "collation", knownStrings([planned.collation]).map(spelled), collations),
+  ...reportUnknownNames(
+    "collation",
+    "collation",
+    knownStrings([planned.collation]).map(normaliseCharsetName),
+    collations,
+  ),
 ];
 
 const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly Operation[] =>
-  execute(
+  executeSql(
     mysql,
     settings,
     "drop the database",
-    database ? [`DROP DATABASE ${identifier(settings.name)};`] : [],
+    database ? [`DROP DATABASE ${quoteIdentifier(settings.name)};`] : [],
   );
 
 function createOrAlter(
@@ -190,10 +202,10 @@ function createOrAlter(
   const { name, character_set: set, collation } = desired;
   const verb = database ? "alter" : "create";
   const options = [
-    set && `CHARACTER SET ${literal(set)}`,
-    collation && `COLLATE ${literal(collation)}`,
+    set && `CHARACTER SET ${quoteLiteral(set)}`,
+    collation && `COLLATE ${quoteLiteral(collation)}`,
   ].filter(Boolean);
-  return execute(mysql, desired, `${verb} the database`, [
-    `${verb.toUpperCase()} DATABASE ${identifier(name)} ${options.join(" ")};`,
+  return executeSql(mysql, desired, `${verb} the database`, [
+    `${verb.toUpperCase()} DATABASE ${quoteIdentifier(name)} ${options.join(" ")};`,
   ]);
 }

@@ -4,10 +4,10 @@
  */
 
 import { knownSettings, type Planned, type Stored } from "../../framework/index.ts";
-import { queryFacts } from "../shared/client.ts";
-import { columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
-import { without } from "../shared/privileges.ts";
-import { loginNames } from "../shared/settings.ts";
+import { defineSqlQuery } from "../shared/client.ts";
+import { getAccountHost, groupRowsByTag, mysql, parseColumns, quoteLiteral } from "../shared/mysql.ts";
+import { subtractNames } from "../shared/privileges.ts";
+import { loginSettingNames } from "../shared/settings.ts";
 import type { GrantSettings } from "./schema.ts";
 
 export interface GrantFacts {
@@ -21,25 +21,25 @@ export interface GrantFacts {
 
 export const grantIdentity = ["user", "host", "database", "table"] as const;
 
-const querySettings = [...grantIdentity, ...loginNames] as const;
+const querySettings = [...grantIdentity, ...loginSettingNames] as const;
 
 type Subject = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
 
 /**
  * The table-level privileges that the MySQL and MariaDB manuals list for GRANT. Each server supports a subset of them.
  */
-const onTables =
+const tablePrivileges =
   "ALTER,CREATE,CREATE VIEW,DELETE,DELETE HISTORY,DROP,INDEX,INSERT,REFERENCES,SELECT,SHOW VIEW,TRIGGER,UPDATE".split(
     ",",
   );
-const onDatabases = [
-  ...onTables,
+const databasePrivileges = [
+  ...tablePrivileges,
   ..."ALTER ROUTINE,CREATE ROUTINE,CREATE TEMPORARY TABLES,EVENT,EXECUTE,LOCK TABLES,SHOW CREATE ROUTINE".split(
     ",",
   ),
 ];
 
-export function levelOf({ database, table }: Subject): "USER" | "SCHEMA" | "TABLE" {
+export function getGrantLevel({ database, table }: Subject): "USER" | "SCHEMA" | "TABLE" {
   if (database === "*") return "USER";
   return table === "*" ? "SCHEMA" : "TABLE";
 }
@@ -48,37 +48,39 @@ export function levelOf({ database, table }: Subject): "USER" | "SCHEMA" | "TABL
  * Returns an SQL condition that compares a column with a database or table name. It compares bytes, because
  * `information_schema` always ignores letter case, while the server does so only with `lower_case_table_names`.
  */
-const isNamed = (column: string, name: string): string =>
-  `HEX(${column}) = HEX(IF(@@lower_case_table_names, LOWER(${literal(name)}), ${literal(name)}))`;
+const buildNameCondition = (column: string, name: string): string =>
+  `HEX(${column}) = HEX(IF(@@lower_case_table_names, LOWER(${quoteLiteral(name)}), ${quoteLiteral(name)}))`;
 
-function query(grant: Subject): string {
-  const level = levelOf(grant);
+function buildGrantQuery(grant: Subject): string {
+  const level = getGrantLevel(grant);
   const conditions = [
-    `HEX(GRANTEE) = HEX(${literal(`'${grant.user}'@'${hostOfAccount(grant)}'`)})`,
-    ...(level === "USER" ? [] : [isNamed("TABLE_SCHEMA", grant.database)]),
-    ...(level === "TABLE" ? [isNamed("TABLE_NAME", grant.table)] : []),
+    `HEX(GRANTEE) = HEX(${quoteLiteral(`'${grant.user}'@'${getAccountHost(grant)}'`)})`,
+    ...(level === "USER" ? [] : [buildNameCondition("TABLE_SCHEMA", grant.database)]),
+    ...(level === "TABLE" ? [buildNameCondition("TABLE_NAME", grant.table)] : []),
   ];
   return `SELECT PRIVILEGE_TYPE, IS_GRANTABLE FROM information_schema.${level}_PRIVILEGES WHERE ${conditions.join(" AND ")};`;
 }
 
-export const grantFacts = queryFacts(mysql, {
+export const grantFacts = defineSqlQuery(mysql, {
   subject: (settings: Planned<GrantSettings>) => knownSettings(settings, querySettings),
   common: "SELECT 'account', CONCAT(User, '@', Host) FROM mysql.user; SHOW PRIVILEGES;",
   parseCommon: (rows) => ({
-    accounts: rowsByTag(rows)("account").flat(),
-    known: without(
-      rows.map((row) => columnsOf(row)[0]!.toUpperCase()),
+    accounts: groupRowsByTag(rows)("account").flat(),
+    known: subtractNames(
+      rows.map((row) => parseColumns(row)[0]!.toUpperCase()),
       ["ACCOUNT", "GRANT OPTION", "PROXY", "USAGE"],
     ),
   }),
-  each: query,
+  each: buildGrantQuery,
   parse(rows, { accounts, known }, grant): GrantFacts {
-    const columns = rows.map(columnsOf);
-    const possible = { USER: known, SCHEMA: onDatabases, TABLE: onTables }[levelOf(grant)];
+    const columns = rows.map(parseColumns);
+    const possible = { USER: known, SCHEMA: databasePrivileges, TABLE: tablePrivileges }[
+      getGrantLevel(grant)
+    ];
     return {
       accounts,
       all: possible.filter((name) => known.includes(name)),
-      held: without(
+      held: subtractNames(
         columns.map(([name]) => name!),
         ["USAGE"],
       ).toSorted(),

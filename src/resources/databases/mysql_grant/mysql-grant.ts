@@ -21,16 +21,16 @@ import {
   reportReadFailure,
   reportUnknownNames,
 } from "../../framework/index.ts";
-import { execute } from "../shared/client.ts";
-import { account, hostOfAccount, identifier, mysql, parseAccount } from "../shared/mysql.ts";
-import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";
-import { idOnServer } from "../shared/settings.ts";
-import { type GrantFacts, grantFacts, grantIdentity, levelOf } from "./facts.ts";
+import { executeSql } from "../shared/client.ts";
+import { getAccountHost, mysql, parseAccount, quoteAccount, quoteIdentifier } from "../shared/mysql.ts";
+import { expandPrivileges, reportUnknownPrivileges, subtractNames } from "../shared/privileges.ts";
+import { createServerIdHooks } from "../shared/settings.ts";
+import { type GrantFacts, getGrantLevel, grantFacts, grantIdentity } from "./facts.ts";
 import { type GrantSettings, grantSettings } from "./schema.ts";
 
 /** Formats the grantee as `USER@HOST`. `host` is part of the id, so it is always known when the server is read. */
-const accountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" | "host">): string =>
-  `${user}@${hostOfAccount({ host: definiteValue(host) ?? "" })}`;
+const formatAccountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" | "host">): string =>
+  `${user}@${getAccountHost({ host: definiteValue(host) ?? "" })}`;
 
 export const mysqlGrantKind = defineStep({
   name: "mysql_grant",
@@ -56,27 +56,28 @@ export const mysqlGrantKind = defineStep({
         ]
       : [],
   occupies: {
-    id: idOnServer<GrantSettings>(
+    id: createServerIdHooks<GrantSettings>(
       grantIdentity,
-      (grant) => `${accountName(grant)} on ${grant.database}.${grant.table}`,
+      (grant) => `${formatAccountName(grant)} on ${grant.database}.${grant.table}`,
     ),
   },
   read: {
     query: grantFacts,
     exists: ({ settings, facts }) =>
       facts.held.length > 0 ||
-      (facts.accounts.includes(accountName(settings)) && wantedPrivileges(settings, facts).length === 0),
+      (facts.accounts.includes(formatAccountName(settings)) &&
+        getDesiredPrivileges(settings, facts).length === 0),
     isPresent: ({ facts }) => facts.held.length > 0,
     values: ({ settings, facts }) =>
       observedValues(grantSettings, settings, {
         grant_option: facts.hasGrantOption,
-        ...(!isSameSet(facts.held, wantedPrivileges(settings, facts)) && { privileges: facts.held }),
+        ...(!isSameSet(facts.held, getDesiredPrivileges(settings, facts)) && { privileges: facts.held }),
       }),
     onFailure: reportReadFailure("grant"),
   },
   preconditions: ({ planned, facts }) => [
-    ...reportUnknownNames("user", "account", [accountName(planned)], facts.accounts),
-    ...unknownPrivileges(without(wantedPrivileges(planned, facts), facts.held), facts.all),
+    ...reportUnknownNames("user", "account", [formatAccountName(planned)], facts.accounts),
+    ...reportUnknownPrivileges(subtractNames(getDesiredPrivileges(planned, facts), facts.held), facts.all),
   ],
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
   delete: ({ prior, facts }) => changePrivileges({ ...prior, privileges: [], grant_option: false }, facts),
@@ -84,8 +85,8 @@ export const mysqlGrantKind = defineStep({
     format: "USER@HOST/DATABASE/TABLE, with * for all databases or tables",
     parse({ id }) {
       // The id is split from its end, because a host may have a netmask after a slash.
-      const [, who = "", database = "", table = ""] = /^\/(.*)\/(.*)\/(.*)$/.exec(id) ?? [];
-      const { name, host } = parseAccount(who);
+      const [, grantee = "", database = "", table = ""] = /^\/(.*)\/(.*)\/(.*)$/.exec(id) ?? [];
+      const { name, host } = parseAccount(grantee);
       return { user: name, host, database, table };
     },
   },
@@ -102,34 +103,36 @@ const aliases = {
  * Returns the configured privileges with `ALL` and aliases expanded. `USAGE` is dropped, because it means "no
  * privileges".
  */
-const wantedPrivileges = (
+const getDesiredPrivileges = (
   { privileges }: Pick<Planned<GrantSettings>, "privileges">,
   { all }: GrantFacts,
-): readonly string[] => without(expandPrivileges(privileges, all, aliases), ["USAGE"]);
+): readonly string[] => subtractNames(expandPrivileges(privileges, all, aliases), ["USAGE"]);
 
 function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Operation[] {
   const { held, hasGrantOption } = facts;
-  const wanted = wantedPrivileges(grant, facts);
-  const passesOn = grant.grant_option;
-  const database = identifier(grant.database);
-  const target = { USER: "*.*", SCHEMA: `${database}.*`, TABLE: `${database}.${identifier(grant.table)}` }[
-    levelOf(grant)
-  ];
+  const desired = getDesiredPrivileges(grant, facts);
+  const withGrantOption = grant.grant_option;
+  const database = quoteIdentifier(grant.database);
+  const target = {
+    USER: "*.*",
+    SCHEMA: `${database}.*`,
+    TABLE: `${database}.${quoteIdentifier(grant.table)}`,
+  }[getGrantLevel(grant)];
   // MySQL stores the grant option separately for each dynamic privilege, such as BACKUP_ADMIN. Those privileges must be
   // granted again to add or remove the option.
-  const renewed = hasGrantOption && !passesOn ? wanted.filter((name) => /^\w+_\w+$/.test(name)) : [];
-  const granted = passesOn && !hasGrantOption ? ["USAGE", ...wanted] : without(wanted, held);
+  const renewed = hasGrantOption && !withGrantOption ? desired.filter((name) => /^\w+_\w+$/.test(name)) : [];
+  const granted = withGrantOption && !hasGrantOption ? ["USAGE", ...desired] : subtractNames(desired, held);
   const revoked = [
-    ...without(held, wanted),
+    ...subtractNames(held, desired),
     ...renewed,
-    ...(hasGrantOption && !passesOn ? ["GRANT OPTION"] : []),
+    ...(hasGrantOption && !withGrantOption ? ["GRANT OPTION"] : []),
   ];
-  const who = account(grant.user, grant);
+  const grantee = quoteAccount(grant.user, grant);
   const statement = (verb: string, names: readonly string[], end: string) =>
     names.length === 0 ? [] : [`${verb} ${names.join(", ")} ON ${target} ${end};`];
-  return execute(mysql, grant, "change the privileges", [
-    ...statement("GRANT", granted, `TO ${who}${passesOn ? " WITH GRANT OPTION" : ""}`),
-    ...statement("REVOKE", revoked, `FROM ${who}`),
-    ...statement("GRANT", renewed, `TO ${who}`),
+  return executeSql(mysql, grant, "change the privileges", [
+    ...statement("GRANT", granted, `TO ${grantee}${withGrantOption ? " WITH GRANT OPTION" : ""}`),
+    ...statement("REVOKE", revoked, `FROM ${grantee}`),
+    ...statement("GRANT", renewed, `TO ${grantee}`),
   ]);
 }

@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_mysql_grant`.
  */
 import { onRemove, string } from "../../framework/index.ts";
-import { accountHost, badMysqlName, mysqlLogin } from "../shared/mysql.ts";
+import { accountHost, mysqlLogin, mysqlNameValidator } from "../shared/mysql.ts";
 import { privilegeSettings } from "../shared/privileges.ts";
 
 export type GrantSettings = typeof grantSettings;
@@ -12,7 +12,7 @@ export const grantSettings = {
     required: true,
     identity: true,
     description: "The user name of the account that receives the privileges.",
-    check: badMysqlName(128),
+    check: mysqlNameValidator(128),
   }),
   host: accountHost,
   database: string({
@@ -20,14 +20,14 @@ export const grantSettings = {
     identity: true,
     description:
       "The name of the database, or `*` for the whole server. If `table` is omitted, the name is a pattern as in `GRANT`, where `_` and `%` are wildcards unless they are escaped with a backslash.",
-    check: badMysqlName(64),
+    check: mysqlNameValidator(64),
   }),
   table: string({
     optional: true,
     identity: true,
     default: "*",
     description: "The name of the table. Defaults to `*`, which grants the privileges on the whole database.",
-    check: badMysqlName(64),
+    check: mysqlNameValidator(64),
   }),
   ...privilegeSettings,
   privileges: { ...privilegeSettings.privileges, inheritsHostValue: true } as const,

@@ -3,9 +3,16 @@
  */
 
 import { definiteValue, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
-import { queryFacts } from "../shared/client.ts";
-import { byDialect, columnsOf, hostOfAccount, literal, mysql, rowsByTag } from "../shared/mysql.ts";
-import { loginNames } from "../shared/settings.ts";
+import { defineSqlQuery } from "../shared/client.ts";
+import {
+  getAccountHost,
+  groupRowsByTag,
+  mysql,
+  parseColumns,
+  quoteLiteral,
+  selectByDialect,
+} from "../shared/mysql.ts";
+import { loginSettingNames } from "../shared/settings.ts";
 import type { AccountSettings } from "./schema.ts";
 
 export interface UserFacts {
@@ -37,7 +44,7 @@ const globalPriv = "(SELECT Priv FROM mysql.global_priv p WHERE p.User = u.User 
 const columns = [
   "plugin",
   "HEX(authentication_string)",
-  byDialect({
+  selectByDialect({
     mysql: "account_locked = 'Y'",
     mariadb: `JSON_CONTAINS(${globalPriv}, 'true', '$.account_locked')`,
   }),
@@ -45,7 +52,7 @@ const columns = [
   "max_user_connections",
   "HEX(CURRENT_USER()) = HEX(CONCAT(User, '@', Host))",
   // A MariaDB account can have several authentication methods.
-  byDialect({ mysql: "0", mariadb: `LOCATE('unix_socket', ${globalPriv}) > 0` }),
+  selectByDialect({ mysql: "0", mariadb: `LOCATE('unix_socket', ${globalPriv}) > 0` }),
 ];
 
 /**
@@ -57,18 +64,18 @@ export const connectsToSocket = ({
 }: Pick<Planned<AccountSettings>, "login_host" | "login_port">): boolean =>
   definiteValue(host)?.startsWith("/") || ((host ?? "localhost") === "localhost" && port === null);
 
-const querySettings = ["name", "host", ...loginNames] as const;
+const querySettings = ["name", "host", ...loginSettingNames] as const;
 
 export type Subject = Pick<Stored<AccountSettings>, (typeof querySettings)[number]>;
 
-export const userFacts = queryFacts(mysql, {
+export const userFacts = defineSqlQuery(mysql, {
   subject: (settings: Planned<AccountSettings>) => knownSettings(settings, querySettings),
-  common: `SELECT 'dialect', ${byDialect({ mysql: "'mysql'", mariadb: "'mariadb'" })};
+  common: `SELECT 'dialect', ${selectByDialect({ mysql: "'mysql'", mariadb: "'mariadb'" })};
 SELECT 'plugin', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'AUTHENTICATION' AND PLUGIN_STATUS = 'ACTIVE';
-SELECT 'validation', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'PASSWORD VALIDATION' AND PLUGIN_STATUS = 'ACTIVE' AND ${byDialect({ mysql: "0", mariadb: "@@strict_password_validation" })};
+SELECT 'validation', PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_TYPE = 'PASSWORD VALIDATION' AND PLUGIN_STATUS = 'ACTIVE' AND ${selectByDialect({ mysql: "0", mariadb: "@@strict_password_validation" })};
 SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
   parseCommon(rows) {
-    const tagged = rowsByTag(rows);
+    const tagged = groupRowsByTag(rows);
     return {
       isMariadb: tagged("dialect").flat().includes("mariadb"),
       plugins: tagged("plugin").flat(),
@@ -77,10 +84,10 @@ SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
     };
   },
   each: (subject: Subject) =>
-    `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${literal(subject.name)} AND Host = ${literal(hostOfAccount(subject))};`,
+    `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${quoteLiteral(subject.name)} AND Host = ${quoteLiteral(getAccountHost(subject))};`,
   parse([row], server, subject): UserFacts {
     if (row === undefined) return server;
-    const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket] = columnsOf(row);
+    const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket] = parseColumns(row);
     const isBySocket = hasSocket === "1" && connectsToSocket(subject);
     return {
       ...server,

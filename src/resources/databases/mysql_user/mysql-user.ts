@@ -25,11 +25,18 @@ import {
   reportUnknownNames,
   warningAt,
 } from "../../framework/index.ts";
-import { execute } from "../shared/client.ts";
-import { isDropped, observeDropped, reportUnlessDropped, unlessRefused } from "../shared/dropping.ts";
-import { account, hostOfAccount, identifier, literal, mysql, parseAccount } from "../shared/mysql.ts";
+import { executeSql } from "../shared/client.ts";
+import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/dropping.ts";
+import {
+  getAccountHost,
+  mysql,
+  parseAccount,
+  quoteAccount,
+  quoteIdentifier,
+  quoteLiteral,
+} from "../shared/mysql.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
-import { forgetServerDefaults, idOnServer, lockOut } from "../shared/settings.ts";
+import { createServerIdHooks, lockoutError, planServerDefaults } from "../shared/settings.ts";
 import { connectsToSocket, type Subject, type UserFacts, userFacts } from "./facts.ts";
 import { hashPassword, nativePlugin } from "./password-hash.ts";
 import { type AccountSettings, accountSettings } from "./schema.ts";
@@ -60,9 +67,9 @@ export const mysqlUserKind = defineStep({
         ]
       : [],
   occupies: {
-    id: idOnServer<AccountSettings>(
+    id: createServerIdHooks<AccountSettings>(
       ["name", "host"],
-      (settings) => `${settings.name}@${hostOfAccount(settings)}`,
+      (settings) => `${settings.name}@${getAccountHost(settings)}`,
     ),
   },
   read: {
@@ -78,43 +85,43 @@ export const mysqlUserKind = defineStep({
   preconditions: ({ planned, facts }) =>
     isDropped(planned) ? checkDrop(facts) : checkAccount(planned, facts),
   plan: {
-    modify: forgetServerDefaults(accountSettings),
+    modify: planServerDefaults(accountSettings),
     check: ({ planned, facts, meetsPreconditions }) =>
-      meetsPreconditions && !isDropped(planned) ? warnOfLogging(planned, facts) : [],
+      meetsPreconditions && !isDropped(planned) ? warnAboutPasswordLogging(planned, facts) : [],
     sideEffects: ({ planned, facts }) =>
       isDropped(planned) && facts.user ? { text: ["drops the account"] } : undefined,
   },
   apply: (request) =>
     isDropped(request.desired) ? dropAccount(request.desired, request.facts) : createOrAlter(request),
   delete: ({ prior, facts }) =>
-    isDropped(prior) ? [] : unlessRefused(checkDrop(facts), dropAccount(prior, facts)),
+    isDropped(prior) ? [] : refuseOnProblems(checkDrop(facts), dropAccount(prior, facts)),
   removal: { keepsByDefault: true },
   import: { format: "NAME or NAME@HOST", parse: ({ id }) => parseAccount(id.slice(1)) },
 });
 
 const checkDrop = ({ user, ownLogin }: UserFacts): readonly Diagnostic[] =>
-  user && ownLogin ? [lockOut] : [];
+  user && ownLogin ? [lockoutError] : [];
 
 const dropAccount = (settings: Subject, { user }: UserFacts): readonly Operation[] =>
-  execute(
+  executeSql(
     mysql,
     settings,
     "drop the account",
-    user ? [`DROP USER ${account(settings.name, settings)};`] : [],
+    user ? [`DROP USER ${quoteAccount(settings.name, settings)};`] : [],
   );
 
 /**
  * Returns the authentication plugin that the account will use. Returns undefined for MySQL's default plugin, which
  * depends on the server's version and configuration.
  */
-const pluginOf = (settings: Account, { user, isMariadb }: UserFacts): string | undefined =>
+const getDesiredPlugin = (settings: Account, { user, isMariadb }: UserFacts): string | undefined =>
   knownStrings([settings.plugin, user?.plugin ?? null, isMariadb ? nativePlugin : null])[0];
 
-const takesPassword = (plugin: string | undefined): boolean =>
+const usesPassword = (plugin: string | undefined): boolean =>
   plugin === undefined || /_password$|^ed25519$|^parsec$/.test(plugin);
 
 const isNewPlugin = (settings: Account, facts: UserFacts): boolean =>
-  facts.user === undefined || pluginOf(settings, facts) !== facts.user.plugin;
+  facts.user === undefined || getDesiredPlugin(settings, facts) !== facts.user.plugin;
 
 function checkAccount(settings: Account, facts: UserFacts): readonly Diagnostic[] {
   const unknown = reportUnknownNames(
@@ -124,23 +131,23 @@ function checkAccount(settings: Account, facts: UserFacts): readonly Diagnostic[
     facts.plugins,
   );
   if (unknown.length > 0) return unknown;
-  if (typeof settings.password === "string" && !takesPassword(pluginOf(settings, facts))) {
+  if (typeof settings.password === "string" && !usesPassword(getDesiredPlugin(settings, facts))) {
     const detail =
       'The authentication plugin of this account does not use a password. Set "plugin" to a password-based plugin, or remove "password".';
     return [persistentErrorAt("password", "password-ignored", "Password would be ignored", detail)];
   }
-  if (opensToAll(settings, facts)) {
+  if (allowsPasswordlessLogin(settings, facts)) {
     const detail =
       'Any client could log in to this account without a password. Set "password", use a plugin that does not need one (unix_socket or auth_socket), or set locked = true.';
     return [
       persistentErrorAt("password", "account-without-password", "Account would have no password", detail),
     ];
   }
-  return locksOut(settings, facts) ? [lockOut] : [];
+  return causesLockout(settings, facts) ? [lockoutError] : [];
 }
 
-function opensToAll(settings: Account, facts: UserFacts): boolean {
-  if (settings.password !== null || !takesPassword(pluginOf(settings, facts))) return false;
+function allowsPasswordlessLogin(settings: Account, facts: UserFacts): boolean {
+  if (settings.password !== null || !usesPassword(getDesiredPlugin(settings, facts))) return false;
   if (isNewPlugin(settings, facts)) return (settings.locked ?? facts.user?.locked) !== true;
   return facts.hash === "" && facts.user?.locked === true && settings.locked === false;
 }
@@ -152,26 +159,26 @@ function opensToAll(settings: Account, facts: UserFacts): boolean {
 const mayLogInBySocket = (settings: Account): boolean =>
   connectsToSocket(settings) && (settings.login_user ?? "root") === "root";
 
-function locksOut(settings: Account, facts: UserFacts): boolean {
+function causesLockout(settings: Account, facts: UserFacts): boolean {
   const { password } = settings;
   if (facts.ownLogin === undefined) return false;
   if (settings.locked === true) return true;
   if (settings.require_tls === true && facts.user?.require_tls === false && !facts.usesTls) return true;
   if (isNewPlugin(settings, facts)) {
-    const plugin = pluginOf(settings, facts);
+    const plugin = getDesiredPlugin(settings, facts);
     if (plugin?.endsWith("_socket")) return facts.ownLogin !== "socket" && !mayLogInBySocket(settings);
-    return takesPassword(plugin) && password !== settings.login_password;
+    return usesPassword(plugin) && password !== settings.login_password;
   }
   return (
     facts.ownLogin === "password" &&
     typeof password === "string" &&
     password !== settings.login_password &&
-    hashPassword(pluginOf(settings, facts), password) !== facts.hash
+    hashPassword(getDesiredPlugin(settings, facts), password) !== facts.hash
   );
 }
 
 /** Returns the hash to send instead of the password, or undefined if the server has to hash the password itself. */
-const hashToSend = (plugin: string | undefined, password: string, facts: UserFacts): string | undefined =>
+const getHashToSend = (plugin: string | undefined, password: string, facts: UserFacts): string | undefined =>
   facts.isMariadb && !facts.rejectsHashes ? hashPassword(plugin, password) : undefined;
 
 /**
@@ -181,9 +188,9 @@ const hashToSend = (plugin: string | undefined, password: string, facts: UserFac
 const mayLogPassword = (settings: Account, facts: UserFacts): boolean =>
   facts.isMariadb &&
   typeof settings.password === "string" &&
-  hashToSend(pluginOf(settings, facts), settings.password, facts) === undefined;
+  getHashToSend(getDesiredPlugin(settings, facts), settings.password, facts) === undefined;
 
-function warnOfLogging(settings: Account, facts: UserFacts): readonly Diagnostic[] {
+function warnAboutPasswordLogging(settings: Account, facts: UserFacts): readonly Diagnostic[] {
   if (!mayLogPassword(settings, facts)) return [];
   const cause = facts.rejectsHashes
     ? "The server rejects hashes because of strict_password_validation"
@@ -203,7 +210,7 @@ BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END; SET SESSION sq
 DELIMITER ;
 EXECUTE IMMEDIATE IF(@permitted, 'SET SESSION sql_log_off = 1, slow_query_log = 0', 'DO 0');`;
 
-const newUser = { locked: false, require_tls: false, connection_limit: 0 };
+const newAccountDefaults = { locked: false, require_tls: false, connection_limit: 0 };
 
 function createOrAlter({
   desired,
@@ -213,10 +220,10 @@ function createOrAlter({
 }: ApplyRequest<AccountSettings, UserFacts>): readonly Operation[] {
   const { user } = facts;
   const { password } = desired;
-  const [name, plugin] = [account(desired.name, desired), pluginOf(desired, facts)];
-  const differing = findUnmetSettings(accountSettings, desired, user ?? newUser);
+  const [name, plugin] = [quoteAccount(desired.name, desired), getDesiredPlugin(desired, facts)];
+  const differing = findUnmetSettings(accountSettings, desired, user ?? newAccountDefaults);
   const clauses = [
-    isNewPlugin(desired, facts) && identified(plugin, password, facts),
+    isNewPlugin(desired, facts) && buildIdentifiedClause(plugin, password, facts),
     differing.includes("require_tls") && `REQUIRE ${desired.require_tls ? "SSL" : "NONE"}`,
     differing.includes("connection_limit") && `WITH MAX_USER_CONNECTIONS ${desired.connection_limit}`,
     differing.includes("locked") && `ACCOUNT ${desired.locked ? "LOCK" : "UNLOCK"}`,
@@ -228,20 +235,25 @@ function createOrAlter({
     const isSet = hash !== undefined ? hash === facts.hash : isPasswordUnchanged(prior, changing);
     // Unlike ALTER USER, SET PASSWORD keeps the account's other authentication methods. It must run before the account
     // is unlocked.
-    if (!isSet) statements.unshift(`SET PASSWORD FOR ${name} = ${secret(plugin, password, facts)};`);
+    if (!isSet)
+      statements.unshift(`SET PASSWORD FOR ${name} = ${buildPasswordExpression(plugin, password, facts)};`);
   }
   if (statements.length > 0 && mayLogPassword(desired, facts)) statements.unshift(disableQueryLogs);
-  return execute(mysql, desired, `${user ? "alter" : "create"} the account`, statements);
+  return executeSql(mysql, desired, `${user ? "alter" : "create"} the account`, statements);
 }
 
-function secret(plugin: string | undefined, password: string, facts: UserFacts): string {
-  if (!facts.isMariadb) return literal(password);
-  const hash = hashToSend(plugin, password, facts);
-  return hash === undefined ? `PASSWORD(${literal(password)})` : literal(hash);
+function buildPasswordExpression(plugin: string | undefined, password: string, facts: UserFacts): string {
+  if (!facts.isMariadb) return quoteLiteral(password);
+  const hash = getHashToSend(plugin, password, facts);
+  return hash === undefined ? `PASSWORD(${quoteLiteral(password)})` : quoteLiteral(hash);
 }
 
-function identified(plugin: string | undefined, password: string | null, facts: UserFacts): string {
-  const method = plugin === undefined ? "" : ` WITH ${identifier(plugin)}`;
+function buildIdentifiedClause(
+  plugin: string | undefined,
+  password: string | null,
+  facts: UserFacts,
+): string {
+  const method = plugin === undefined ? "" : ` WITH ${quoteIdentifier(plugin)}`;
   if (typeof password !== "string") return method && `IDENTIFIED${method}`;
-  return `IDENTIFIED${method} ${facts.isMariadb ? "AS" : "BY"} ${secret(plugin, password, facts)}`;
+  return `IDENTIFIED${method} ${facts.isMariadb ? "AS" : "BY"} ${buildPasswordExpression(plugin, password, facts)}`;
 }

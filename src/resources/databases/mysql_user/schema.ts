@@ -4,9 +4,9 @@
 
 import { bool, number, onRemoveKeepByDefault, string } from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
-import { accountHost, badMysqlName, mysqlLogin } from "../shared/mysql.ts";
+import { accountHost, mysqlLogin, mysqlNameValidator } from "../shared/mysql.ts";
 import { passwordSettings } from "../shared/password.ts";
-import { badCount, badName, keptUnlessSet } from "../shared/settings.ts";
+import { integerValidator, nameValidator, serverDefaultFlags } from "../shared/settings.ts";
 
 export type AccountSettings = typeof accountSettings;
 
@@ -16,28 +16,28 @@ export const accountSettings = {
     identity: true,
     description:
       "The user name of the account. An empty name refers to an anonymous account, and is only allowed if `state` is `absent`.",
-    check: (name) => (name === "" ? undefined : badMysqlName(128)(name)),
+    check: (name) => (name === "" ? undefined : mysqlNameValidator(128)(name)),
   }),
   host: accountHost,
   ...passwordSettings(
     "The password of the account. MariaDB receives only a hash if the plugin is `mysql_native_password` or `ed25519` and no validation plugin requires the plain-text password. Otherwise the plan warns that MariaDB may log the password.",
   ),
   plugin: string({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       "The authentication plugin, such as `caching_sha2_password`, `unix_socket` or `ed25519`. If omitted, a new account uses the server's default plugin.",
-    check: badName(64),
+    check: nameValidator(64),
   }),
   locked: bool({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description: "Whether the account is locked, which prevents it from logging in.",
   }),
-  require_tls: bool({ ...keptUnlessSet, description: "Whether the account must connect with TLS." }),
+  require_tls: bool({ ...serverDefaultFlags, description: "Whether the account must connect with TLS." }),
   connection_limit: number({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       "The maximum number of simultaneous connections for the account. Use 0 to apply the server's limit.",
-    check: badCount(0),
+    check: integerValidator(0),
   }),
   state: droppableState("the account with this `name` and `host` is dropped."),
   ...mysqlLogin,

@@ -27,29 +27,29 @@ import {
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
-import { execute } from "../shared/client.ts";
+import { executeSql } from "../shared/client.ts";
 import {
   databaseDataLoss,
   isDropped,
   observeDropped,
   protectSystemDatabase,
+  refuseOnProblems,
   reportUnlessDropped,
-  unlessRefused,
 } from "../shared/dropping.ts";
-import { without } from "../shared/privileges.ts";
+import { subtractNames } from "../shared/privileges.ts";
 import {
-  connect,
-  identifier,
-  inDatabase,
+  buildConnectCommand,
   jsonObject,
-  literal,
-  oneAtATime,
   type PostgresqlServer,
   postgresqlFacts,
+  postgresqlLock,
   psql,
+  quoteIdentifier,
+  quoteLiteral,
+  runInDatabase,
   selectJson,
 } from "../shared/psql.ts";
-import { forgetServerDefaults, idOnServer, loginNames } from "../shared/settings.ts";
+import { createServerIdHooks, loginSettingNames, planServerDefaults } from "../shared/settings.ts";
 import { type DatabaseSettings, databaseSettings } from "./schema.ts";
 
 interface DatabaseFacts extends PostgresqlServer {
@@ -62,7 +62,7 @@ interface DatabaseFacts extends PostgresqlServer {
   readonly available?: readonly string[];
 }
 
-const querySettings = ["name", "extensions", ...loginNames] as const;
+const querySettings = ["name", "extensions", ...loginSettingNames] as const;
 
 type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 
@@ -79,11 +79,11 @@ export const postgresqlDatabaseKind = defineStep({
   }
 }`,
   settings: databaseSettings,
-  occupies: { id: idOnServer<DatabaseSettings>(["name"], ({ name }) => name), lock: oneAtATime },
+  occupies: { id: createServerIdHooks<DatabaseSettings>(["name"], ({ name }) => name), lock: postgresqlLock },
   read: {
     query: postgresqlFacts<DatabaseFacts, Subject, Planned<DatabaseSettings>>(
       (settings) => knownSettings(settings, querySettings),
-      query,
+      buildDatabaseQuery,
     ),
     exists: ({ settings, facts }) => isDropped(settings) || facts.database !== undefined,
     values({ settings, facts: { database, installed = [] } }) {
@@ -95,11 +95,11 @@ export const postgresqlDatabaseKind = defineStep({
   },
   preconditions: ({ planned, facts }) =>
     isDropped(planned) ? checkDrop(planned, facts) : checkDatabase(planned, facts),
-  plan: { modify: forgetServerDefaults(databaseSettings) },
+  plan: { modify: planServerDefaults(databaseSettings) },
   apply: ({ desired, facts }) =>
     isDropped(desired) ? dropDatabase(desired, facts) : createOrAlter(desired, facts),
   delete: ({ prior, facts }) =>
-    isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropDatabase(prior, facts)),
+    isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropDatabase(prior, facts)),
   removal: { keepsByDefault: true, dataLoss: databaseDataLoss },
   import: nameImport,
 });
@@ -110,25 +110,25 @@ const checkDrop = (
 ): readonly Diagnostic[] => (database ? protectSystemDatabase(/^(?:postgres|template[01])$/, name) : []);
 
 const dropDatabase = (settings: Subject, { database }: DatabaseFacts): readonly Operation[] =>
-  execute(
+  executeSql(
     psql,
     settings,
     "drop the database",
-    database ? [`DROP DATABASE ${identifier(settings.name)};`] : [],
+    database ? [`DROP DATABASE ${quoteIdentifier(settings.name)};`] : [],
   );
 
-function query({ name, extensions }: Subject): string {
-  const itself = selectJson(
+function buildDatabaseQuery({ name, extensions }: Subject): string {
+  const databaseQuery = selectJson(
     {
       database: jsonObject({ owner: "pg_get_userbyid(datdba)", connection_limit: "datconnlimit" }),
       fixed: jsonObject({ encoding: "pg_encoding_to_char(encoding)", locale: "datcollate" }),
     },
-    `FROM pg_database WHERE datname = ${literal(name)}`,
+    `FROM pg_database WHERE datname = ${quoteLiteral(name)}`,
   );
-  if (knownStrings(extensions).length === 0) return itself;
-  return `${itself}
+  if (knownStrings(extensions).length === 0) return databaseQuery;
+  return `${databaseQuery}
 ${selectJson({ available: "ARRAY(SELECT name FROM pg_available_extensions)" })}
-${inDatabase(name, selectJson({ installed: "ARRAY(SELECT extname FROM pg_extension)" }))}`;
+${runInDatabase(name, selectJson({ installed: "ARRAY(SELECT extname FROM pg_extension)" }))}`;
 }
 
 function checkDatabase(
@@ -161,19 +161,19 @@ function createOrAlter(
 ): readonly Operation[] {
   const alterations = findUnmetSettings(databaseSettings, desired, database ?? {}).map((setting) =>
     setting === "owner"
-      ? `OWNER TO ${identifier(desired.owner!)}`
+      ? `OWNER TO ${quoteIdentifier(desired.owner!)}`
       : `CONNECTION LIMIT ${desired.connection_limit}`,
   );
-  const missing = without(knownStrings(desired.extensions), installed);
-  return execute(psql, desired, `${database ? "alter" : "create"} the database`, [
-    ...(database ? [] : [create(desired)]),
-    ...alterations.map((alteration) => `ALTER DATABASE ${identifier(desired.name)} ${alteration};`),
-    ...(missing.length === 0 ? [] : [connect(desired.name), "SET search_path = public;"]),
-    ...missing.map((name) => `CREATE EXTENSION IF NOT EXISTS ${identifier(name)} CASCADE;`),
+  const missing = subtractNames(knownStrings(desired.extensions), installed);
+  return executeSql(psql, desired, `${database ? "alter" : "create"} the database`, [
+    ...(database ? [] : [buildCreateStatement(desired)]),
+    ...alterations.map((alteration) => `ALTER DATABASE ${quoteIdentifier(desired.name)} ${alteration};`),
+    ...(missing.length === 0 ? [] : [buildConnectCommand(desired.name), "SET search_path = public;"]),
+    ...missing.map((name) => `CREATE EXTENSION IF NOT EXISTS ${quoteIdentifier(name)} CASCADE;`),
   ]);
 }
 
-function create({
+function buildCreateStatement({
   name,
   owner,
   encoding,
@@ -182,11 +182,11 @@ function create({
   connection_limit: limit,
 }: Desired<DatabaseSettings>): string {
   const options = [
-    `TEMPLATE ${identifier(template ?? (encoding || locale ? "template0" : "template1"))}`,
-    owner && `OWNER ${identifier(owner)}`,
-    encoding && `ENCODING ${literal(encoding)}`,
-    locale && `LC_COLLATE ${literal(locale)} LC_CTYPE ${literal(locale)}`,
+    `TEMPLATE ${quoteIdentifier(template ?? (encoding || locale ? "template0" : "template1"))}`,
+    owner && `OWNER ${quoteIdentifier(owner)}`,
+    encoding && `ENCODING ${quoteLiteral(encoding)}`,
+    locale && `LC_COLLATE ${quoteLiteral(locale)} LC_CTYPE ${quoteLiteral(locale)}`,
     limit !== null && `CONNECTION LIMIT ${limit}`,
   ];
-  return `CREATE DATABASE ${identifier(name)} ${options.filter(Boolean).join(" ")};`;
+  return `CREATE DATABASE ${quoteIdentifier(name)} ${options.filter(Boolean).join(" ")};`;
 }

@@ -4,10 +4,10 @@
 
 import { isSameSet, number, onRemoveKeepByDefault, string, stringList } from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
-import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
-import { badCount, keptUnlessSet } from "../shared/settings.ts";
+import { postgresqlLogin, validateIdentifier } from "../shared/psql.ts";
+import { integerValidator, serverDefaultFlags } from "../shared/settings.ts";
 
-const letters = (name: string): string =>
+const normaliseName = (name: string): string =>
   name
     .toLowerCase()
     .replace(/[^a-z0-9]/g, "")
@@ -17,9 +17,9 @@ const letters = (name: string): string =>
  * Checks whether two names refer to the same encoding or locale, such as `UTF8` and `utf-8`, or `en_US.UTF-8` and
  * `en_US.utf8`.
  */
-const equivalent = (a: string, b: string): boolean => letters(a) === letters(b);
+const equivalent = (a: string, b: string): boolean => normaliseName(a) === normaliseName(b);
 
-const atCreation = { optional: true, hostEffect: false, check: badIdentifier } as const;
+const creationOnly = { optional: true, hostEffect: false, check: validateIdentifier } as const;
 
 export type DatabaseSettings = typeof databaseSettings;
 
@@ -28,35 +28,35 @@ export const databaseSettings = {
     required: true,
     identity: true,
     description: "The name of the database. It is case-sensitive.",
-    check: badIdentifier,
+    check: validateIdentifier,
   }),
   owner: string({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       "The role that owns the database. If omitted, a new database is owned by the role that Conn3x logs in as.",
-    check: badIdentifier,
+    check: validateIdentifier,
   }),
   encoding: string({
-    ...atCreation,
+    ...creationOnly,
     equivalent,
     description:
       "The character encoding of the database, such as `UTF8`. Defaults to the encoding of the template.",
   }),
   locale: string({
-    ...atCreation,
+    ...creationOnly,
     equivalent,
     description:
       "The locale for `LC_COLLATE` and `LC_CTYPE`, such as `C.UTF-8`. Defaults to the locale of the template.",
   }),
   template: string({
-    ...atCreation,
+    ...creationOnly,
     description:
       "The template from which a new database is created. Defaults to `template0` if `encoding` or `locale` is set, and to `template1` otherwise.",
   }),
   connection_limit: number({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description: "The maximum number of concurrent connections to the database. Use -1 for no limit.",
-    check: badCount(-1),
+    check: integerValidator(-1),
   }),
   extensions: stringList({
     optional: true,
@@ -64,7 +64,7 @@ export const databaseSettings = {
     description:
       "The extensions to install in the database, together with their dependencies. Conn3x never drops an extension.",
     equivalent: isSameSet,
-    check: (names) => names.map(badIdentifier).find(Boolean),
+    check: (names) => names.map(validateIdentifier).find(Boolean),
   }),
   state: droppableState(
     "the database is dropped with all of its data, even if Conn3x did not create it. System databases cannot be dropped.",

@@ -28,21 +28,21 @@ import {
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
-import { execute } from "../shared/client.ts";
-import { expandPrivileges, unknownPrivileges, without } from "../shared/privileges.ts";
+import { executeSql } from "../shared/client.ts";
+import { expandPrivileges, reportUnknownPrivileges, subtractNames } from "../shared/privileges.ts";
 import {
-  connect,
-  identifier,
-  inDatabase,
+  buildConnectCommand,
   jsonObject,
-  literal,
-  oneAtATime,
   type PostgresqlServer,
   postgresqlFacts,
+  postgresqlLock,
   psql,
+  quoteIdentifier,
+  quoteLiteral,
+  runInDatabase,
   selectJson,
 } from "../shared/psql.ts";
-import { idOnServer, loginNames } from "../shared/settings.ts";
+import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 import { type TargetName, targets } from "./targets.ts";
 
@@ -62,7 +62,7 @@ interface GrantFacts extends PostgresqlServer {
 
 const identity = ["role", "database", "on", "schema", "object", "creator"] as const;
 
-const querySettings = [...identity, ...loginNames] as const;
+const querySettings = [...identity, ...loginSettingNames] as const;
 
 type Subject = Pick<Stored<GrantSettings>, (typeof querySettings)[number]>;
 
@@ -84,14 +84,14 @@ export const postgresqlGrantKind = defineStep({
 }`,
   settings: grantSettings,
   validate: checkGrant,
-  occupies: { id: idOnServer<GrantSettings>(identity, describe), lock: oneAtATime },
+  occupies: { id: createServerIdHooks<GrantSettings>(identity, formatGrantId), lock: postgresqlLock },
   read: {
     query: postgresqlFacts<GrantFacts, Subject, Planned<GrantSettings>>(
       (settings) => knownSettings(settings, querySettings),
-      query,
+      buildGrantQuery,
     ),
     exists: ({ settings, facts, wasCreated }) => isInEffect(facts, settings, wasCreated),
-    values: ({ settings, facts }) => observe(facts, settings),
+    values: ({ settings, facts }) => readValues(facts, settings),
     onFailure: reportReadFailure("grant"),
   },
   preconditions: ({ planned, facts }) => checkObjects(planned, facts),
@@ -113,7 +113,7 @@ export const postgresqlGrantKind = defineStep({
   },
 });
 
-function describe(grant: Grant): string {
+function formatGrantId(grant: Grant): string {
   const { role, database, on, object, creator } = grant;
   const path = [database, on !== "database" && grant.schema, object].filter(Boolean).join(".");
   return `${role} on ${on} ${path}${creator ? ` of ${creator}` : ""}`;
@@ -122,21 +122,21 @@ function describe(grant: Grant): string {
 const isPublic = ({ role }: Pick<Grant, "role">): boolean => role === "PUBLIC" || role === "public";
 
 const granteeOid = (grant: Grant): string =>
-  isPublic(grant) ? "0" : `(SELECT oid FROM pg_roles WHERE rolname = ${literal(grant.role)})`;
+  isPublic(grant) ? "0" : `(SELECT oid FROM pg_roles WHERE rolname = ${quoteLiteral(grant.role)})`;
 
-const fromObjects = (grant: Grant): string =>
+const buildFromClause = (grant: Grant): string =>
   `FROM (${targets[grant.on].objects(grant)}) objects WHERE owner IS DISTINCT FROM ${granteeOid(grant)}`;
 
-function query(grant: Grant): string {
+function buildGrantQuery(grant: Grant): string {
   const { aclType, names, objects } = targets[grant.on];
   // Only grants by the owner count, because PostgreSQL records a superuser's GRANT and REVOKE as the owner's.
   const privileges = (condition: string) =>
     `ARRAY(SELECT privilege_type FROM aclexplode(acl) WHERE grantee = ${granteeOid(grant)} AND grantor = owner AND ${condition} ORDER BY 1)`;
   const holding = jsonObject({ held: privileges("true"), grantable: privileges("is_grantable") });
-  return inDatabase(
+  return runInDatabase(
     grant.database,
     selectJson({
-      holdings: `ARRAY(SELECT DISTINCT ${holding} ${fromObjects(grant)} ORDER BY 1)`,
+      holdings: `ARRAY(SELECT DISTINCT ${holding} ${buildFromClause(grant)} ORDER BY 1)`,
       all: `ARRAY(SELECT DISTINCT privilege_type FROM aclexplode(acldefault('${aclType}', 10)) ORDER BY 1)`,
       schemas: "ARRAY(SELECT nspname FROM pg_namespace)",
       ...(names && { names: `CASE WHEN NOT EXISTS (${objects(grant)}) THEN ARRAY(${names(grant)}) END` }),
@@ -148,19 +148,19 @@ function query(grant: Grant): string {
  * Checks whether a grant exists on the server. A grant that matches no objects exists only once Conn3x has applied it.
  * It is thus not treated as adopted, and removing the step revokes the privileges that it granted later.
  */
-function isInEffect(facts: GrantFacts, grant: Planned<GrantSettings>, made = false): boolean {
+function isInEffect(facts: GrantFacts, grant: Planned<GrantSettings>, wasCreated = false): boolean {
   const { holdings } = facts;
-  if (holdings === undefined || missing(grant, facts).length > 0) return false;
+  if (holdings === undefined || reportMissingObjects(grant, facts).length > 0) return false;
   const wantsNone = Array.isArray(grant.privileges) && grant.privileges.length === 0;
-  return wantsNone || holdings.some(({ held }) => held.length > 0) || (made && holdings.length === 0);
+  return wantsNone || holdings.some(({ held }) => held.length > 0) || (wasCreated && holdings.length === 0);
 }
 
-const wantedPrivileges = (
+const getDesiredPrivileges = (
   { privileges }: Pick<Planned<GrantSettings>, "privileges">,
   { all = [] }: GrantFacts,
 ) => expandPrivileges(privileges, all, { TEMP: "TEMPORARY" });
 
-const optionDiffers = (
+const hasGrantOptionDrift = (
   { grant_option: option }: { readonly grant_option: boolean },
   { holdings = [] }: GrantFacts,
 ): boolean => holdings.some(({ held, grantable }) => grantable.length !== (option ? held.length : 0));
@@ -169,15 +169,15 @@ const optionDiffers = (
  * Returns the observed values that differ from the grant. If it covers several objects, the first one that differs is
  * reported.
  */
-function observe(facts: GrantFacts, grant: Stored<GrantSettings>): PartialValues<GrantSettings> {
-  const wanted = wantedPrivileges(grant, facts);
+function readValues(facts: GrantFacts, grant: Stored<GrantSettings>): PartialValues<GrantSettings> {
+  const desired = getDesiredPrivileges(grant, facts);
   return {
-    privileges: facts.holdings?.find(({ held }) => !isSameSet(held, wanted))?.held,
-    grant_option: optionDiffers(grant, facts) ? !grant.grant_option : undefined,
+    privileges: facts.holdings?.find(({ held }) => !isSameSet(held, desired))?.held,
+    grant_option: hasGrantOptionDrift(grant, facts) ? !grant.grant_option : undefined,
   };
 }
 
-const missing = (
+const reportMissingObjects = (
   grant: Planned<GrantSettings>,
   { roles, databases, schemas, names }: GrantFacts,
 ): readonly Diagnostic[] => [
@@ -191,7 +191,7 @@ const missing = (
 ];
 
 function checkObjects(grant: Planned<GrantSettings>, facts: GrantFacts): readonly Diagnostic[] {
-  const absent = missing(grant, facts);
+  const absent = reportMissingObjects(grant, facts);
   if (absent.length > 0) return absent;
   if (facts.all === undefined)
     return [
@@ -202,36 +202,36 @@ function checkObjects(grant: Planned<GrantSettings>, facts: GrantFacts): readonl
         "Conn3x must connect to the database to manage its privileges, but the database does not accept connections. Enable them with ALTER DATABASE … ALLOW_CONNECTIONS true.",
       ),
     ];
-  return unknownPrivileges(wantedPrivileges(grant, facts), facts.all);
+  return reportUnknownPrivileges(getDesiredPrivileges(grant, facts), facts.all);
 }
 
 function changePrivileges(grant: Desired<GrantSettings>, facts: GrantFacts): readonly Operation[] {
   const { holdings = [], all = [] } = facts;
-  const everywhere = all.filter((privilege) => holdings.every(({ held }) => held.includes(privilege)));
-  const anywhere = all.filter((privilege) => holdings.some(({ held }) => held.includes(privilege)));
+  const heldOnAll = all.filter((privilege) => holdings.every(({ held }) => held.includes(privilege)));
+  const heldOnAny = all.filter((privilege) => holdings.some(({ held }) => held.includes(privilege)));
   const { privileges } = grant;
-  const wanted = privileges === ignored ? undefined : wantedPrivileges({ privileges }, facts);
-  const [passesOn, differs] = [grant.grant_option, optionDiffers(grant, facts)];
-  const grantee = isPublic(grant) ? "PUBLIC" : identifier(grant.role);
+  const desired = privileges === ignored ? undefined : getDesiredPrivileges({ privileges }, facts);
+  const [withGrantOption, differs] = [grant.grant_option, hasGrantOptionDrift(grant, facts)];
+  const grantee = isPublic(grant) ? "PUBLIC" : quoteIdentifier(grant.role);
   const onEach = (verb: string, privileges: readonly string[], end: string) =>
     privileges.length === 0
       ? []
       : [
-          `SELECT prefix || '${verb} ${privileges.join(", ")} ON ' || target || ${literal(` ${end}`)} ${fromObjects(grant)} \\gexec`,
+          `SELECT prefix || '${verb} ${privileges.join(", ")} ON ' || target || ${quoteLiteral(` ${end}`)} ${buildFromClause(grant)} \\gexec`,
         ];
   const statements = [
     ...onEach(
       "GRANT",
-      without(wanted ?? everywhere, passesOn && differs ? [] : everywhere),
-      `TO ${grantee}${passesOn ? " WITH GRANT OPTION" : ""}`,
+      subtractNames(desired ?? heldOnAll, withGrantOption && differs ? [] : heldOnAll),
+      `TO ${grantee}${withGrantOption ? " WITH GRANT OPTION" : ""}`,
     ),
-    ...onEach("REVOKE", without(anywhere, wanted ?? anywhere), `FROM ${grantee}`),
-    ...onEach("REVOKE GRANT OPTION FOR", !passesOn && differs ? anywhere : [], `FROM ${grantee}`),
+    ...onEach("REVOKE", subtractNames(heldOnAny, desired ?? heldOnAny), `FROM ${grantee}`),
+    ...onEach("REVOKE GRANT OPTION FOR", !withGrantOption && differs ? heldOnAny : [], `FROM ${grantee}`),
   ];
   return statements.length === 0
     ? []
-    : execute(psql, grant, "change the privileges", [
-        connect(grant.database),
+    : executeSql(psql, grant, "change the privileges", [
+        buildConnectCommand(grant.database),
         "BEGIN;",
         ...statements,
         "COMMIT;",

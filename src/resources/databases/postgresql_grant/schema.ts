@@ -11,10 +11,10 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { privilegeSettings } from "../shared/privileges.ts";
-import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
+import { postgresqlLogin, validateIdentifier } from "../shared/psql.ts";
 import { type TargetName, targets } from "./targets.ts";
 
-const name = { identity: true, check: badIdentifier } as const;
+const name = { identity: true, check: validateIdentifier } as const;
 
 export type GrantSettings = typeof grantSettings;
 

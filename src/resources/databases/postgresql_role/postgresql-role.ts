@@ -28,21 +28,26 @@ import {
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
-import { execute } from "../shared/client.ts";
-import { isDropped, observeDropped, reportUnlessDropped, unlessRefused } from "../shared/dropping.ts";
+import { executeSql } from "../shared/client.ts";
+import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/dropping.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
-import { without } from "../shared/privileges.ts";
+import { subtractNames } from "../shared/privileges.ts";
 import {
-  identifier,
   jsonObject,
-  literal,
-  oneAtATime,
   type PostgresqlServer,
   postgresqlFacts,
+  postgresqlLock,
   psql,
+  quoteIdentifier,
+  quoteLiteral,
   selectJson,
 } from "../shared/psql.ts";
-import { forgetServerDefaults, idOnServer, lockOut, loginNames } from "../shared/settings.ts";
+import {
+  createServerIdHooks,
+  lockoutError,
+  loginSettingNames,
+  planServerDefaults,
+} from "../shared/settings.ts";
 import { type RoleSettings, roleFlags, roleSettings } from "./schema.ts";
 import { hashPassword, isHashOf } from "./scram.ts";
 
@@ -56,7 +61,7 @@ interface RoleFacts extends PostgresqlServer {
   readonly hash?: string;
 }
 
-const querySettings = ["name", ...loginNames] as const;
+const querySettings = ["name", ...loginSettingNames] as const;
 
 type Subject = Pick<Stored<RoleSettings>, (typeof querySettings)[number]>;
 
@@ -73,11 +78,11 @@ export const postgresqlRoleKind = defineStep({
   }
 }`,
   settings: roleSettings,
-  occupies: { id: idOnServer<RoleSettings>(["name"], ({ name }) => name), lock: oneAtATime },
+  occupies: { id: createServerIdHooks<RoleSettings>(["name"], ({ name }) => name), lock: postgresqlLock },
   read: {
     query: postgresqlFacts<RoleFacts, Subject, Planned<RoleSettings>>(
       (settings) => knownSettings(settings, querySettings),
-      query,
+      buildRoleQuery,
     ),
     exists: ({ settings, facts }) => isDropped(settings) || facts.role !== undefined,
     values: ({ settings, facts: { role } }) =>
@@ -90,44 +95,44 @@ export const postgresqlRoleKind = defineStep({
   preconditions: ({ planned, facts }) =>
     isDropped(planned) ? checkDrop(planned, facts) : checkRole(planned, facts),
   plan: {
-    modify: forgetServerDefaults(roleSettings),
+    modify: planServerDefaults(roleSettings),
     sideEffects: ({ planned, facts }) =>
       isDropped(planned) && facts.role ? { text: ["drops the role"] } : undefined,
   },
   apply: (request) =>
     isDropped(request.desired) ? dropRole(request.desired, request.facts) : createOrAlter(request),
   delete: ({ prior, facts }) =>
-    isDropped(prior) ? [] : unlessRefused(checkDrop(prior, facts), dropRole(prior, facts)),
+    isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropRole(prior, facts)),
   removal: { keepsByDefault: true },
   import: nameImport,
 });
 
 const checkDrop = ({ name }: { readonly name: string }, { role, self }: RoleFacts): readonly Diagnostic[] =>
-  role !== undefined && name === self ? [lockOut] : [];
+  role !== undefined && name === self ? [lockoutError] : [];
 
 function checkRole(planned: Planned<RoleSettings>, { roles, self, role }: RoleFacts): Problems {
   const isOwnRole = planned.name === self;
   return [
     ...reportUnknownNames("member_of", "role", knownStrings(planned.member_of), roles),
-    ...(isOwnRole && endsLogin(planned) ? [lockOut] : []),
-    ...(isOwnRole && planned.superuser === false && role?.superuser === true ? [selfDemotion] : []),
+    ...(isOwnRole && causesLockout(planned) ? [lockoutError] : []),
+    ...(isOwnRole && planned.superuser === false && role?.superuser === true ? [selfDemotionError] : []),
   ];
 }
 
 const dropRole = (settings: Subject, { role }: RoleFacts): readonly Operation[] =>
-  execute(psql, settings, "drop the role", role ? [`DROP ROLE ${identifier(settings.name)};`] : []);
+  executeSql(psql, settings, "drop the role", role ? [`DROP ROLE ${quoteIdentifier(settings.name)};`] : []);
 
-const selfDemotion = persistentErrorAt(
+const selfDemotionError = persistentErrorAt(
   "superuser",
-  lockOut.code,
-  lockOut.summary,
+  lockoutError.code,
+  lockoutError.summary,
   "This step logs in as the role that it changes, and only a superuser can undo superuser = false. Set login_user to a different superuser.",
 );
 
-const endsLogin = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>
+const causesLockout = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>
   login === false || (typeof password === "string" && typeof current === "string" && password !== current);
 
-function query({ name }: Subject): string {
+function buildRoleQuery({ name }: Subject): string {
   const role = jsonObject({
     ...Object.fromEntries(roleFlags.map(({ name, column }) => [name, column])),
     connection_limit: "rolconnlimit",
@@ -137,10 +142,10 @@ function query({ name }: Subject): string {
     settings:
       "(SELECT coalesce(jsonb_object_agg(option_name, option_value), '{}') FROM pg_options_to_table(rolconfig))",
   });
-  return `${selectJson({ role }, `FROM pg_roles r WHERE rolname = ${literal(name)}`)}
+  return `${selectJson({ role }, `FROM pg_roles r WHERE rolname = ${quoteLiteral(name)}`)}
 SELECT has_table_privilege('pg_authid', 'SELECT') AS readable \\gset
 \\if :readable
-${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolname = ${literal(name)}`)}
+${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolname = ${quoteLiteral(name)}`)}
 \\endif`;
 }
 
@@ -148,7 +153,7 @@ ${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolnam
  * The attributes that CREATE ROLE assigns by default. Statements list only the attributes that differ, because a login
  * that is not a superuser may not even specify NOSUPERUSER.
  */
-const newRole: PartialValues<RoleSettings> = {
+const newRoleDefaults: PartialValues<RoleSettings> = {
   ...Object.fromEntries(roleFlags.map(({ name }) => [name, name === "inherit"])),
   connection_limit: -1,
   valid_until: "infinity",
@@ -164,46 +169,50 @@ function createOrAlter({
 }: ApplyRequest<RoleSettings, RoleFacts>): readonly Operation[] {
   const { password } = configured;
   const desired = role ? configured : { ...configured, login: configured.login ?? password !== null };
-  const name = identifier(desired.name);
-  const differing = findUnmetSettings(roleSettings, desired, role ?? newRole);
-  const options = differing.flatMap((setting) => option(setting, desired));
+  const name = quoteIdentifier(desired.name);
+  const differing = findUnmetSettings(roleSettings, desired, role ?? newRoleDefaults);
+  const options = differing.flatMap((setting) => buildRoleOption(setting, desired));
   if (password !== null) {
     const isSet =
       role !== undefined &&
       (hash === undefined ? isPasswordUnchanged(prior, changing) : isHashOf(hash, password));
-    if (!isSet) options.push(`PASSWORD ${literal(hashPassword(password))}`);
+    if (!isSet) options.push(`PASSWORD ${quoteLiteral(hashPassword(password))}`);
   }
   const statements = [
     ...(role && options.length === 0
       ? []
       : [`${role ? "ALTER" : "CREATE"} ROLE ${name} ${options.join(" ")};`]),
     ...(differing.includes("member_of")
-      ? memberships(name, knownStrings(desired.member_of), knownStrings(role?.member_of))
+      ? buildMembershipStatements(name, knownStrings(desired.member_of), knownStrings(role?.member_of))
       : []),
-    ...(differing.includes("settings") ? sessionDefaults(name, desired.settings) : []),
+    ...(differing.includes("settings") ? buildSessionDefaultStatements(name, desired.settings) : []),
   ];
   return statements.length === 0
     ? []
-    : execute(psql, desired, `${role ? "alter" : "create"} the role`, ["BEGIN;", ...statements, "COMMIT;"]);
+    : executeSql(psql, desired, `${role ? "alter" : "create"} the role`, [
+        "BEGIN;",
+        ...statements,
+        "COMMIT;",
+      ]);
 }
 
 /** Returns the clause of CREATE ROLE or ALTER ROLE for a setting, if it has one. */
-function option(setting: keyof RoleSettings, desired: Desired<RoleSettings>): readonly string[] {
+function buildRoleOption(setting: keyof RoleSettings, desired: Desired<RoleSettings>): readonly string[] {
   if (setting === "connection_limit") return [`CONNECTION LIMIT ${desired.connection_limit}`];
   if (setting === "valid_until")
-    return [`VALID UNTIL ${literal(desired.valid_until!.replace(/^[\d-]+$/, "$&T00:00:00Z"))}`];
+    return [`VALID UNTIL ${quoteLiteral(desired.valid_until!.replace(/^[\d-]+$/, "$&T00:00:00Z"))}`];
   return roleFlags
     .filter(({ name }) => name === setting)
     .map(({ name, keyword }) => (desired[name] ? keyword : `NO${keyword}`));
 }
 
-const memberships = (
+const buildMembershipStatements = (
   role: string,
-  wanted: readonly string[],
+  desired: readonly string[],
   present: readonly string[],
 ): readonly string[] => [
-  ...without(wanted, present).map((group) => `GRANT ${identifier(group)} TO ${role};`),
-  ...without(present, wanted).map((group) => `REVOKE ${identifier(group)} FROM ${role};`),
+  ...subtractNames(desired, present).map((group) => `GRANT ${quoteIdentifier(group)} TO ${role};`),
+  ...subtractNames(present, desired).map((group) => `REVOKE ${quoteIdentifier(group)} FROM ${role};`),
 ];
 
 /**
@@ -212,11 +221,14 @@ const memberships = (
  */
 const listParameter = /^(?:search_path|temp_tablespaces|\w+_preload_libraries)$/i;
 
-const sessionDefaults = (role: string, settings: Desired<RoleSettings>["settings"]): readonly string[] => [
+const buildSessionDefaultStatements = (
+  role: string,
+  settings: Desired<RoleSettings>["settings"],
+): readonly string[] => [
   `ALTER ROLE ${role} RESET ALL;`,
   ...knownEntries(settings).map(([name, value]) =>
     listParameter.test(name)
-      ? `SELECT pg_catalog.set_config(${literal(name)}, ${literal(value)}, true); ALTER ROLE ${role} SET ${name} FROM CURRENT;`
-      : `ALTER ROLE ${role} SET ${identifier(name)} = ${literal(value)};`,
+      ? `SELECT pg_catalog.set_config(${quoteLiteral(name)}, ${quoteLiteral(value)}, true); ALTER ROLE ${role} SET ${name} FROM CURRENT;`
+      : `ALTER ROLE ${role} SET ${quoteIdentifier(name)} = ${quoteLiteral(value)};`,
   ),
 ];

@@ -14,9 +14,9 @@ import {
 } from "../../framework/index.ts";
 import { droppableState } from "../shared/dropping.ts";
 import { passwordSettings } from "../shared/password.ts";
-import { badIdentifier, postgresqlLogin } from "../shared/psql.ts";
-import { badCount, keptUnlessSet } from "../shared/settings.ts";
-import { badPassword } from "./scram.ts";
+import { postgresqlLogin, validateIdentifier } from "../shared/psql.ts";
+import { integerValidator, serverDefaultFlags } from "../shared/settings.ts";
+import { validatePassword } from "./scram.ts";
 
 /** Boolean settings, each with its keyword in CREATE ROLE and its column in `pg_roles`. */
 export const roleFlags = [
@@ -29,10 +29,10 @@ export const roleFlags = [
   { name: "inherit", keyword: "INHERIT", column: "rolinherit" },
 ] as const;
 
-const isTime = (text: string): boolean =>
+const isTimestamp = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d))?$/.test(text) && !Number.isNaN(Date.parse(text));
 
-const assignments = (settings: Readonly<Record<string, string>>) =>
+const listAssignments = (settings: Readonly<Record<string, string>>) =>
   knownEntries(settings).map(([name, value]) => `${name.toLowerCase()}=${value}`);
 
 export type RoleSettings = typeof roleSettings;
@@ -42,60 +42,63 @@ export const roleSettings = {
     required: true,
     identity: true,
     description: "The name of the role. It is case-sensitive.",
-    check: badIdentifier,
+    check: validateIdentifier,
   }),
   ...passwordSettings(
     "The password of the role, or its hash (`SCRAM-SHA-256$…` or `md5…`). Only a hash is sent to the host.",
-    badPassword,
+    validatePassword,
   ),
   login: bool({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       "Whether the role can log in. If omitted, a new role can log in only if it has a `password`.",
   }),
   superuser: bool({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description: "Whether the role is a superuser, which bypasses all permission checks.",
   }),
-  create_database: bool({ ...keptUnlessSet, description: "Whether the role can create databases." }),
-  create_role: bool({ ...keptUnlessSet, description: "Whether the role can create other roles." }),
-  replication: bool({ ...keptUnlessSet, description: "Whether the role can open replication connections." }),
+  create_database: bool({ ...serverDefaultFlags, description: "Whether the role can create databases." }),
+  create_role: bool({ ...serverDefaultFlags, description: "Whether the role can create other roles." }),
+  replication: bool({
+    ...serverDefaultFlags,
+    description: "Whether the role can open replication connections.",
+  }),
   bypass_rls: bool({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description: "Whether the role bypasses row-level security policies.",
   }),
   inherit: bool({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       "Whether the role inherits the privileges of the roles in `member_of` without using `SET ROLE`.",
   }),
   connection_limit: number({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description: "The maximum number of concurrent connections for the role. Use -1 for no limit.",
-    check: badCount(-1),
+    check: integerValidator(-1),
   }),
   valid_until: string({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       "The time at which the role's password expires. It can be a date (meaning midnight UTC), an RFC 3339 timestamp, or `infinity`.",
     equivalent: (a, b) => Date.parse(a) === Date.parse(b),
     check: (text) =>
-      text === "infinity" || isTime(text)
+      text === "infinity" || isTimestamp(text)
         ? undefined
         : 'must be a date such as "2030-01-31", a timestamp such as "2030-01-31T12:00:00Z", or "infinity"',
   }),
   member_of: stringList({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       "The complete list of roles that this role is a member of. Any other memberships are revoked.",
     equivalent: sameNames,
-    check: (names) => names.map(badIdentifier).find(Boolean),
+    check: (names) => names.map(validateIdentifier).find(Boolean),
   }),
   settings: stringMap({
-    ...keptUnlessSet,
+    ...serverDefaultFlags,
     description:
       'The role\'s session defaults for all databases, such as `{ search_path = "app, public" }`. Any defaults that are not listed are reset.',
-    equivalent: (a, b) => sameNames(assignments(a), assignments(b)),
+    equivalent: (a, b) => sameNames(listAssignments(a), listAssignments(b)),
     check: (settings) =>
       Object.keys(settings).every((name) => /^\w+(?:\.\w+)*$/.test(name))
         ? undefined

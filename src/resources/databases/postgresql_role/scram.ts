@@ -10,12 +10,12 @@ const scramPattern = /^SCRAM-SHA-256\$([1-9]\d*):([\w+/=]+)\$[\w+/=]+:[\w+/=]+$/
  * The highest iteration count of a stored verifier that is checked. A role can store an arbitrarily expensive verifier
  * for itself, so one with a higher count is replaced without being checked.
  */
-const mostIterations = 100_000;
+const maxIterations = 100_000;
 
 const isHash = (password: string): boolean =>
   scramPattern.test(password) || /^md5[0-9a-f]{32}$/.test(password);
 
-function verifier(password: string, salt: Buffer, iterations: number): string {
+function computeVerifier(password: string, salt: Buffer, iterations: number): string {
   const salted = pbkdf2Sync(password, salt, iterations, 32, "sha256");
   const key = (name: string) => createHmac("sha256", salted).update(name).digest();
   const storedKey = createHash("sha256").update(key("Client Key")).digest("base64");
@@ -27,7 +27,7 @@ function verifier(password: string, salt: Buffer, iterations: number): string {
  * unchanged.
  */
 export const hashPassword = (password: string): string =>
-  isHash(password) ? password : verifier(password, randomBytes(16), 4096);
+  isHash(password) ? password : computeVerifier(password, randomBytes(16), 4096);
 
 /**
  * Checks whether a stored hash matches a password. An MD5 hash never matches a plain-text password, so that it is
@@ -36,15 +36,15 @@ export const hashPassword = (password: string): string =>
 export function isHashOf(stored: string, password: string): boolean {
   if (isHash(password)) return stored === password;
   const [, iterations, salt] = scramPattern.exec(stored) ?? [];
-  if (salt === undefined || Number(iterations) > mostIterations) return false;
-  return verifier(password, Buffer.from(salt, "base64"), Number(iterations)) === stored;
+  if (salt === undefined || Number(iterations) > maxIterations) return false;
+  return computeVerifier(password, Buffer.from(salt, "base64"), Number(iterations)) === stored;
 }
 
 /**
  * Rejects passwords that SASLprep (RFC 4013) would change. Only some clients apply SASLprep before hashing, so no
  * verifier would work for all of them.
  */
-export const badPassword = (password: string): string | undefined =>
+export const validatePassword = (password: string): string | undefined =>
   password.normalize("NFKC") !== password || /[\p{Default_Ignorable_Code_Point}\u1680\u1806]/u.test(password)
     ? "must not contain invisible characters or compatibility characters such as ligatures, because clients hash them inconsistently"
     : undefined;

@@ -16,20 +16,20 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { type Login, loginNames, type ServerIdentity } from "./settings.ts";
+import { type DatabaseLogin, loginSettingNames, type ServerIdentity } from "./settings.ts";
 
 /**
  * Builds a script that runs SQL on the server that `login` selects. The script prints one line per row, and stops at
  * the first error.
  */
-export interface Client {
-  (login: Login, sql: string, purpose: "read" | "write"): Script;
+export interface SqlClient {
+  (login: DatabaseLogin, sql: string, purpose: "read" | "write"): Script;
   /** A query for one row that identifies the running server, whichever address, port or socket was used to reach it. */
   serverQuery: string;
 }
 
 /** The queries of a kind. `C` is the result of the common query, `Q` the subject, and `O` the planned settings. */
-export interface Queries<C, F, Q, O> {
+export interface SqlQueries<C, F, Q, O> {
   /** Returns the settings that the queries depend on, including the login, or null while one of them is unknown. */
   readonly subject: (settings: O) => Q | null;
   /** Runs once for each server, before the other queries. */
@@ -43,35 +43,37 @@ export interface Queries<C, F, Q, O> {
  * The row that marks the end of a query's output. It cannot clash with a real row, because those are JSON or have
  * several columns.
  */
-const endRow = "conn3x-end";
+const endMarker = "conn3x-end";
 
-const byServer = <Q extends Login>(subjects: readonly (Q | null)[]): readonly (readonly Q[])[] => [
+const groupByServer = <Q extends DatabaseLogin>(
+  subjects: readonly (Q | null)[],
+): readonly (readonly Q[])[] => [
   ...groupBy(
     subjects.filter((subject) => subject !== null),
-    (subject) => JSON.stringify(loginNames.map((name) => subject[name])),
+    (subject) => JSON.stringify(loginSettingNames.map((name) => subject[name])),
   ).values(),
 ];
 
 /** Returns a query that reads all objects of a kind with one run of the client for each server. */
-export const queryFacts = <C, F, Q extends Login & Plain, O>(
-  client: Client,
-  queries: Queries<C, F, Q, O>,
+export const defineSqlQuery = <C, F, Q extends DatabaseLogin & Plain, O>(
+  client: SqlClient,
+  queries: SqlQueries<C, F, Q, O>,
 ): FactQuery<F & ServerIdentity, Q | null, O> => ({
   subject: queries.subject,
   // The rows may contain password hashes.
   hidesResponse: true,
   buildScript: (subjects) =>
     lines(
-      byServer(subjects).map((group) => {
+      groupByServer(subjects).map((group) => {
         const sql = [client.serverQuery, queries.common, ...group.map(queries.each)].map(
-          (query) => `${query}\nSELECT '${endRow}';`,
+          (query) => `${query}\nSELECT '${endMarker}';`,
         );
         return client(group[0]!, sql.join("\n"), "read");
       }),
     ),
   parse(stdout, subjects) {
-    const groups = byServer(subjects);
-    const sections = stdout.toString("utf8").split(new RegExp(`(?<=^|\\n)${endRow}\\n`));
+    const groups = groupByServer(subjects);
+    const sections = stdout.toString("utf8").split(new RegExp(`(?<=^|\\n)${endMarker}\\n`));
     if (sections.length !== 2 * groups.length + groups.flat().length + 1)
       throw new ResponseError("could not be read: the server did not return a result for every query");
     let next = 0;
@@ -90,9 +92,9 @@ export const queryFacts = <C, F, Q extends Login & Plain, O>(
 });
 
 /** Returns one operation that runs all SQL statements, or no operation if there are no statements. */
-export const execute = (
-  client: Client,
-  login: Login,
+export const executeSql = (
+  client: SqlClient,
+  login: DatabaseLogin,
   purpose: string,
   statements: readonly string[],
 ): readonly Operation[] =>

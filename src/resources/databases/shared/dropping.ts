@@ -40,7 +40,7 @@ export const reportUnlessDropped =
     request.phase === "delete" && isDropped(request.settings) ? [] : reportReadFailure(noun)(request);
 
 /** Returns the operations, or a refusal for each problem if there are any. */
-export const unlessRefused = (
+export const refuseOnProblems = (
   problems: readonly Diagnostic[],
   operations: readonly Operation[],
 ): readonly Operation[] => (problems.length > 0 ? problems.map(asRefusal) : operations);

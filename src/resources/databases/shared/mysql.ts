@@ -4,18 +4,18 @@
  */
 
 import { groupBy, raw, script, string } from "../../framework/index.ts";
-import type { Client } from "./client.ts";
+import type { SqlClient } from "./client.ts";
 import { requireServerSocket } from "./client.ts";
-import { badName, loginSettings } from "./settings.ts";
+import { loginSettings, nameValidator } from "./settings.ts";
 
 export const mysqlLogin = loginSettings({
   host: "The address of the database server as seen from the host, or the path of its Unix socket. Defaults to the local socket.",
   user: "The database account to log in as. Defaults to the account in the effective user's `~/.my.cnf`, or otherwise to the name of the effective user, which is `root` with `become`.",
 });
 
-export const identifier = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
+export const quoteIdentifier = (name: string): string => `\`${name.replaceAll("`", "``")}\``;
 
-export const literal = (text: string): string => `'${text.replace(/['\\]/g, "$&$&")}'`;
+export const quoteLiteral = (text: string): string => `'${text.replace(/['\\]/g, "$&$&")}'`;
 
 /**
  * Returns a check for a name that is stored in the grant tables. Their CHAR columns drop trailing spaces, so `"mysql "` would mean
@@ -24,13 +24,13 @@ export const literal = (text: string): string => `'${text.replace(/['\\]/g, "$&$
  *
  * @param bytes the maximum length of the name
  */
-export const badMysqlName =
+export const mysqlNameValidator =
   (bytes: number) =>
   (name: string): string | undefined => {
     if (name.endsWith(" ")) return "must not end with a space, because the server ignores it";
     if (name.startsWith("#mysql50#"))
       return 'must not start with "#mysql50#", because the server removes that prefix';
-    return badName(bytes)(name);
+    return nameValidator(bytes)(name);
   };
 
 /** The declaration of the setting `host`, which is the host part of an account name (`USER@HOST`). */
@@ -41,14 +41,14 @@ export const accountHost = string({
   description:
     "The host that the account connects from, as a name, an address or a pattern such as `10.0.%`. Defaults to `localhost`.",
   equivalent: (a, b) => a.toLowerCase() === b.toLowerCase(),
-  check: badMysqlName(255),
+  check: mysqlNameValidator(255),
 });
 
 /** Returns the host part of an account name in lower case, as the server stores it. */
-export const hostOfAccount = ({ host }: { readonly host: string }): string => host.toLowerCase();
+export const getAccountHost = ({ host }: { readonly host: string }): string => host.toLowerCase();
 
-export const account = (user: string, settings: { readonly host: string }): string =>
-  `${literal(user)}@${literal(hostOfAccount(settings))}`;
+export const quoteAccount = (user: string, settings: { readonly host: string }): string =>
+  `${quoteLiteral(user)}@${quoteLiteral(getAccountHost(settings))}`;
 
 /** Parses an account in an import ID, which has the form `NAME` or `NAME@HOST`. */
 export function parseAccount(text: string): { readonly name: string; readonly host?: string } {
@@ -60,10 +60,10 @@ export function parseAccount(text: string): { readonly name: string; readonly ho
  * Returns SQL that runs one fragment on MySQL and the other on MariaDB. It uses executable comments: MariaDB skips
  * those for MySQL 5.7, and MySQL skips those that are marked with `M`.
  */
-export const byDialect = (sql: { readonly mysql: string; readonly mariadb: string }): string =>
+export const selectByDialect = (sql: { readonly mysql: string; readonly mariadb: string }): string =>
   `/*!50700 ${sql.mysql} */ /*M! ${sql.mariadb} */`;
 
-export const mysql: Client = (login, sql, purpose) => {
+export const mysql: SqlClient = (login, sql, purpose) => {
   const { login_host: host, login_port: port, login_user: user, login_password: password } = login;
   const isSocket = host?.startsWith("/");
   const options = [
@@ -81,7 +81,7 @@ elif command -v mysql >/dev/null 2>&1; then set -- mysql
 else echo 'neither mysql nor mariadb is installed. Install a client in an earlier step' >&2; exit 127
 fi
 ${isSocket ? requireServerSocket(host!) : raw("")}
-${typeof password === "string" ? withPassword(password) : raw("")}
+${typeof password === "string" ? exportPassword(password) : raw("")}
 printf '%s\n' ${session} ${sql} | "$@" --batch --skip-column-names --skip-force --binary-mode --comments --default-character-set=utf8mb4 --connect-timeout=10 ${options}
 )`;
 };
@@ -93,19 +93,19 @@ mysql.serverQuery = "SELECT @@hostname, @@port, @@socket, @@datadir, @@server_id
  * Returns a script that passes the password to the client. It also overrides HOME, because a password in `~/.my.cnf`
  * would take precedence.
  */
-const withPassword = (password: string) => script`export HOME=/nonexistent MYSQL_PWD=${password}`;
+const exportPassword = (password: string) => script`export HOME=/nonexistent MYSQL_PWD=${password}`;
 
 const escapes: Readonly<Record<string, string>> = { n: "\n", t: "\t", 0: "\0" };
 
 /** Splits a row of the client's `--batch` output into its unescaped columns. */
-export const columnsOf = (row: string): readonly string[] =>
+export const parseColumns = (row: string): readonly string[] =>
   row.split("\t").map((column) => column.replace(/\\(.)/g, (_, letter: string) => escapes[letter] ?? letter));
 
 /**
  * Groups rows by their first column, the tag. Returns a function that looks up the remaining columns of all rows with a
  * given tag.
  */
-export function rowsByTag(rows: readonly string[]): (tag: string) => readonly (readonly string[])[] {
-  const groups = groupBy(rows.map(columnsOf), ([tag]) => tag);
+export function groupRowsByTag(rows: readonly string[]): (tag: string) => readonly (readonly string[])[] {
+  const groups = groupBy(rows.map(parseColumns), ([tag]) => tag);
   return (tag) => (groups.get(tag) ?? []).map((columns) => columns.slice(1));
 }

@@ -13,7 +13,8 @@ import {
   suggestOrListChoices,
 } from "../../framework/index.ts";
 
-const spelled = (privilege: string): string => privilege.toUpperCase().replace(/^ALL PRIVILEGES$/, "ALL");
+const normalisePrivilege = (privilege: string): string =>
+  privilege.toUpperCase().replace(/^ALL PRIVILEGES$/, "ALL");
 
 export const privilegeSettings = {
   privileges: stringList({
@@ -21,7 +22,7 @@ export const privilegeSettings = {
     observed: true,
     description:
       'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them.',
-    equivalent: (a, b) => isSameSet(a.map(spelled), b.map(spelled)),
+    equivalent: (a, b) => isSameSet(a.map(normalisePrivilege), b.map(normalisePrivilege)),
     // Privileges are inserted into SQL without quoting, so they must be plain words.
     check: (privileges) =>
       privileges.every((privilege) => /^\w+(?: \w+)*$/.test(privilege))
@@ -50,14 +51,17 @@ export function expandPrivileges(
   aliases: Readonly<Record<string, string>>,
 ): readonly string[] {
   const names = knownStrings(privileges)
-    .map(spelled)
+    .map(normalisePrivilege)
     .map((name) => (all.includes(name) ? name : (aliases[name] ?? name)));
   return [...new Set(names.flatMap((name) => (name === "ALL" ? all : name)))];
 }
 
 /** Returns an error for each privilege that the server does not support for the type of object. */
-export const unknownPrivileges = (wanted: readonly string[], all: readonly string[]): readonly Diagnostic[] =>
-  without(wanted, all).map((name) => ({
+export const reportUnknownPrivileges = (
+  desired: readonly string[],
+  all: readonly string[],
+): readonly Diagnostic[] =>
+  subtractNames(desired, all).map((name) => ({
     ...errorAt(
       "privileges",
       "unknown-privilege",
@@ -67,5 +71,5 @@ export const unknownPrivileges = (wanted: readonly string[], all: readonly strin
     withoutValues: `One of the privileges cannot be granted on this type of object. ${suggestOrListChoices("", all)}`,
   }));
 
-export const without = (names: readonly string[], others: readonly string[]): readonly string[] =>
+export const subtractNames = (names: readonly string[], others: readonly string[]): readonly string[] =>
   names.filter((name) => !others.includes(name));

@@ -1,8 +1,8 @@
 /** @module Connects to PostgreSQL through psql(1), quotes SQL values, and builds queries that return JSON rows. */
 
 import { lines, type Plain, ResponseError, raw, runAsUser, script } from "../../framework/index.ts";
-import { type Client, queryFacts, requireServerSocket } from "./client.ts";
-import { badName, type Login, loginSettings, type ServerIdentity } from "./settings.ts";
+import { defineSqlQuery, requireServerSocket, type SqlClient } from "./client.ts";
+import { type DatabaseLogin, loginSettings, nameValidator, type ServerIdentity } from "./settings.ts";
 
 export const postgresqlLogin = loginSettings({
   host: "The address of the database server as seen from the host, or the directory that contains its Unix socket. Defaults to the local socket.",
@@ -13,28 +13,28 @@ export const postgresqlLogin = loginSettings({
  * Validates a PostgreSQL identifier. The server silently truncates names to 63 bytes (NAMEDATALEN), so a longer name
  * would never be found again.
  */
-export const badIdentifier = badName(63);
+export const validateIdentifier = nameValidator(63);
 
-export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
 /** Quotes a string as an SQL escape string literal, which does not depend on `standard_conforming_strings`. */
-export const literal = (text: string): string => `E'${text.replace(/['\\]/g, "$&$&")}'`;
+export const quoteLiteral = (text: string): string => `E'${text.replace(/['\\]/g, "$&$&")}'`;
 
 /**
  * Returns the psql command that connects to a database. It uses a connection string, because psql would misread a bare
  * name that contains `=` as one.
  */
-export const connect = (database: string): string =>
-  `\\connect -reuse-previous=on ${identifier(`dbname='${database.replace(/['\\]/g, "\\$&")}'`)}`;
+export const buildConnectCommand = (database: string): string =>
+  `\\connect -reuse-previous=on ${quoteIdentifier(`dbname='${database.replace(/['\\]/g, "\\$&")}'`)}`;
 
 /**
  * Wraps a query so that it runs in the given database. The query is skipped if the database does not exist or does not
  * accept connections.
  */
-export const inDatabase = (database: string, query: string): string =>
-  `SELECT EXISTS (SELECT FROM pg_database WHERE datname = ${literal(database)} AND datallowconn AND datconnlimit <> -2) AS connectable \\gset
+export const runInDatabase = (database: string, query: string): string =>
+  `SELECT EXISTS (SELECT FROM pg_database WHERE datname = ${quoteLiteral(database)} AND datallowconn AND datconnlimit <> -2) AS connectable \\gset
 \\if :connectable
-${connect(database)}
+${buildConnectCommand(database)}
 ${query}
 \\endif`;
 
@@ -42,9 +42,9 @@ ${query}
  * Returns the lock key that serialises PostgreSQL changes on a host. Concurrent changes to one catalogue row would fail
  * with "tuple concurrently updated".
  */
-export const oneAtATime = (): string => "postgresql";
+export const postgresqlLock = (): string => "postgresql";
 
-export const psql: Client = (login, sql, purpose) => {
+export const psql: SqlClient = (login, sql, purpose) => {
   const variables = Object.entries({
     PGHOST: login.login_host,
     PGPORT: login.login_port,
@@ -65,7 +65,7 @@ export const psql: Client = (login, sql, purpose) => {
 command -v psql >/dev/null 2>&1 || { echo 'psql is not installed. Install PostgreSQL in an earlier step' >&2; exit 127; }
 ${lines([...sockets.map(requireServerSocket), ...variables])}
 c3x_sql=${sql}
-${login.login_user === null ? asPostgresIfRoot : asActingUser}
+${login.login_user === null ? asPostgresIfRoot : asEffectiveUser}
 )`;
 };
 
@@ -75,14 +75,14 @@ psql.serverQuery =
 
 const client = "psql -XqAtw -v ON_ERROR_STOP=1 -d postgres";
 const input = script`printf '%s\n' "$c3x_sql"`;
-const asActingUser = script`${input} | ${raw(client)}`;
+const asEffectiveUser = script`${input} | ${raw(client)}`;
 
 /**
  * A script that runs psql as the user `postgres` if the effective user is root. Testing who owns `/` detects root
  * without starting a process.
  */
 const asPostgresIfRoot = script`if [ -O / ]; then ${runAsUser({ user: "postgres", command: `exec ${client}`, input })}
-else ${asActingUser}; fi`;
+else ${asEffectiveUser}; fi`;
 
 export interface PostgresqlServer extends ServerIdentity {
   /** The role that is logged in. */
@@ -108,23 +108,23 @@ export const jsonObject = (members: Readonly<Record<string, string>>): string =>
  * Defines the fact query of a PostgreSQL kind. `each` must return {@link selectJson} queries, whose rows are merged
  * with the facts about the server.
  */
-export const postgresqlFacts = <F extends PostgresqlServer, Q extends Login & Plain, O>(
+export const postgresqlFacts = <F extends PostgresqlServer, Q extends DatabaseLogin & Plain, O>(
   subject: (settings: O) => Q | null,
   each: (subject: Q) => string,
 ) =>
-  queryFacts(psql, {
+  defineSqlQuery(psql, {
     subject,
     common: selectJson({
       self: "session_user",
       roles: "ARRAY(SELECT rolname FROM pg_roles)",
       databases: "ARRAY(SELECT datname FROM pg_database)",
     }),
-    parseCommon: membersOf,
+    parseCommon: mergeJsonRows,
     each,
-    parse: (rows, server) => ({ ...server, ...membersOf(rows) }) as F,
+    parse: (rows, server) => ({ ...server, ...mergeJsonRows(rows) }) as F,
   });
 
-function membersOf(rows: readonly string[]): object {
+function mergeJsonRows(rows: readonly string[]): object {
   try {
     return Object.assign({}, ...rows.map((row) => JSON.parse(row)));
   } catch (cause) {

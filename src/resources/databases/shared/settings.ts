@@ -13,43 +13,43 @@ import {
 } from "../../framework/index.ts";
 
 /** The flags of a setting that keeps its current value on the server unless it is configured. */
-export const keptUnlessSet = { optional: true, computed: true, observed: true } as const;
+export const serverDefaultFlags = { optional: true, computed: true, observed: true } as const;
 
 /**
  * Returns a validator for the name of a database object.
  *
  * @param bytes the maximum length that the server stores without truncation
  */
-export const badName =
+export const nameValidator =
   (bytes: number) =>
   (name: string): string | undefined =>
     name === "" || /\p{Cc}/u.test(name) || Buffer.byteLength(name) > bytes
       ? `must be a name of 1 to ${bytes} bytes, without control characters`
       : undefined;
 
-export const badCount =
-  (least: number, most = 2 ** 31 - 1) =>
+export const integerValidator =
+  (min: number, max = 2 ** 31 - 1) =>
   (count: number): string | undefined =>
-    Number.isInteger(count) && count >= least && count <= most
+    Number.isInteger(count) && count >= min && count <= max
       ? undefined
-      : `must be a whole number from ${least} to ${most}`;
+      : `must be a whole number from ${min} to ${max}`;
 
 /**
  * Declares the settings for connecting to a database server. None of them forces replacement, because a different route
  * to the same server must not drop and recreate a database.
  */
 export const loginSettings = (description: { readonly host: string; readonly user: string }) => ({
-  login_host: string({ optional: true, description: description.host, check: badName(255) }),
+  login_host: string({ optional: true, description: description.host, check: nameValidator(255) }),
   login_port: number({
     optional: true,
     description: "The port of the database server. If omitted, the client's default port is used.",
-    check: badCount(1, 65535),
+    check: integerValidator(1, 65535),
   }),
   login_user: string({
     optional: true,
     hostEffect: false,
     description: description.user,
-    check: badName(255),
+    check: nameValidator(255),
   }),
   login_password: string({
     optional: true,
@@ -60,7 +60,7 @@ export const loginSettings = (description: { readonly host: string; readonly use
   }),
 });
 
-export const lockOut = persistentErrorAt(
+export const lockoutError = persistentErrorAt(
   "login_user",
   "database-lockout",
   "Step would lock itself out",
@@ -71,14 +71,14 @@ export const lockOut = persistentErrorAt(
 export type LoginSettings = ReturnType<typeof loginSettings>;
 
 /** The settings that a client uses to connect to a database server. */
-export type Login = Stored<LoginSettings>;
+export type DatabaseLogin = Stored<LoginSettings>;
 
-const serverNames = ["login_host", "login_port"] as const;
+const serverSettingNames = ["login_host", "login_port"] as const;
 
 /** The default ports of PostgreSQL and MySQL. */
 const defaultPorts = [5432, 3306];
 
-export const loginNames = [...serverNames, "login_user", "login_password"] as const;
+export const loginSettingNames = [...serverSettingNames, "login_user", "login_password"] as const;
 
 /** The part of the facts of every database kind that identifies the server. */
 export interface ServerIdentity {
@@ -94,19 +94,19 @@ export interface ServerIdentity {
  * @param format returns the name of the object on its server
  * @param canonicalName returns the name in the form that the server compares. Defaults to `format`.
  */
-export const idOnServer = <S extends LoginSettings, F extends ServerIdentity = ServerIdentity>(
+export const createServerIdHooks = <S extends LoginSettings, F extends ServerIdentity = ServerIdentity>(
   from: readonly SettingName<S>[],
   format: (settings: Stored<S>) => string,
   canonicalName: (settings: Stored<S>, facts: F) => string = format,
 ): IdHooks<S, F> => ({
-  from: [...from, ...serverNames],
+  from: [...from, ...serverSettingNames],
   format({ settings }) {
-    const { login_host: host, login_port: port } = settings as Login;
+    const { login_host: host, login_port: port } = settings as DatabaseLogin;
     return `${format(settings)}${host || port ? ` at ${host ?? "localhost"}${port ? `:${port}` : ""}` : ""}`;
   },
   canonical: ({ settings, facts }) => `${canonicalName(settings, facts)} on server ${facts.serverId}`,
   presumed({ settings }) {
-    const { login_host, login_port } = settings as Login;
+    const { login_host, login_port } = settings as DatabaseLogin;
     const host = (login_host ?? "localhost").toLowerCase();
     const isLocal = /^(?:\/.*|localhost|127\.0\.0\.1|::1)$/.test(host);
     const port = login_port !== null && defaultPorts.includes(login_port) ? null : login_port;
@@ -119,12 +119,12 @@ export const idOnServer = <S extends LoginSettings, F extends ServerIdentity = S
  * a dropped object is recreated. This prevents a new role from inheriting the old role's attributes, such as superuser
  * status.
  */
-export const forgetServerDefaults =
+export const planServerDefaults =
   <S extends SettingDeclarations & LoginSettings & { readonly state: Attribute<string> }>(declarations: S) =>
   ({ diff }: ModifyRequest<S>): void => {
     const [before, after]: readonly unknown[] = [diff.lastApplied("state"), diff.get("state")];
     const isRecreated = before === "absent" && after !== "absent" && !diff.isIgnored("state");
-    if (!isRecreated && !serverNames.some((name) => diff.hasChange(name))) return;
+    if (!isRecreated && !serverSettingNames.some((name) => diff.hasChange(name))) return;
     for (const [name, { optional, computed }] of Object.entries(declarations))
       if (optional && computed && diff.config(name) === null) diff.setNewComputed(name);
   };

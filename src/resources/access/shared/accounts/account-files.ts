@@ -25,43 +25,48 @@ import type { AccountTools, NewUser, UserFields } from "./tools.ts";
 
 const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
 
-const edit = (file: string, name: string, value: string | number, program: string): Script =>
+const editAccountFile = (file: string, name: string, value: string | number, program: string): Script =>
   script`c3x_edit ${file} ${name} ${value} ${program}`;
 
 /**
  * Returns a script that appends an entry to an account file. It replaces any entry with the same name that an
  * interrupted run left behind.
  */
-const add = (file: string, name: string, rest: string): Script =>
-  edit(file, name, `${name}:${rest}`, "$1 != name { print } END { print value }");
+const addEntry = (file: string, name: string, rest: string): Script =>
+  editAccountFile(file, name, `${name}:${rest}`, "$1 != name { print } END { print value }");
 
-const drop = (file: string, name: string): Script => edit(file, name, "", "$1 != name");
+const removeEntry = (file: string, name: string): Script => editAccountFile(file, name, "", "$1 != name");
 
 /** Returns a script that sets one field of an entry in an account file. Fields are numbered from 1. */
-const set = (file: string, name: string, field: number, value: string | number): Script =>
-  edit(file, name, value, `$1 == name { $${field} = value } { print }`);
+const setField = (file: string, name: string, field: number, value: string | number): Script =>
+  editAccountFile(file, name, value, `$1 == name { $${field} = value } { print }`);
 
-const withoutMember =
+const removeMemberProgram =
   'n = split($4, all, ","); $4 = ""; for (i = 1; i <= n; i++) if (all[i] != value) $4 = $4 ($4 == "" ? "" : ",") all[i]';
-const withMember = `${withoutMember}; $4 = $4 ($4 == "" ? "" : ",") value`;
+const addMemberProgram = `${removeMemberProgram}; $4 = $4 ($4 == "" ? "" : ",") value`;
 
-const inGroupFiles = (change: (file: string) => Script): Script => lines(["gshadow", "group"].map(change));
+const editGroupFiles = (change: (file: string) => Script): Script => lines(["gshadow", "group"].map(change));
 
 const setMember: AccountTools["setMember"] = (group, user, isMember) =>
-  inGroupFiles((file) =>
-    edit(file, group, user, `$1 == name { ${isMember ? withMember : withoutMember} } { print }`),
+  editGroupFiles((file) =>
+    editAccountFile(
+      file,
+      group,
+      user,
+      `$1 == name { ${isMember ? addMemberProgram : removeMemberProgram} } { print }`,
+    ),
   );
 
-const deleteGroup = (name: string): Script => inGroupFiles((file) => drop(file, name));
+const deleteGroup = (name: string): Script => editGroupFiles((file) => removeEntry(file, name));
 
 const addGroup = (name: string, gid: number): Script =>
-  lines([add("gshadow", name, "!::"), add("group", name, `x:${gid}:`)]);
+  lines([addEntry("gshadow", name, "!::"), addEntry("group", name, `x:${gid}:`)]);
 
 /**
  * Returns the lowest ID that is not in use as a UID or GID. The search starts at the same number as in BusyBox's
  * adduser.
  */
-function freeId({ users, groups }: AccountDatabase, isSystem: boolean): number {
+function findFreeId({ users, groups }: AccountDatabase, isSystem: boolean): number {
   const taken = new Set([
     ...[...users.values()].map(({ uid }) => uid),
     ...[...groups.values()].map(({ gid }) => gid),
@@ -79,17 +84,17 @@ function addUser(user: NewUser, database: AccountDatabase): Script {
   const {
     name,
     isSystem,
-    uid = freeId(database, isSystem),
+    uid = findFreeId(database, isSystem),
     comment = "",
     home = `/home/${name}`,
     shell = "/bin/sh",
   } = user;
-  const gid = user.gid ?? (findGroupById(database, uid) ? freeId(database, isSystem) : uid);
+  const gid = user.gid ?? (findGroupById(database, uid) ? findFreeId(database, isSystem) : uid);
   return lines([
     ...(user.createsHome ? [createHome(home, `${uid}:${gid}`)] : []),
     ...(user.gid === undefined ? [addGroup(name, gid)] : []),
-    add("shadow", name, "*::0:99999:7:::"),
-    add("passwd", name, `x:${uid}:${gid}:${comment}:${home}:${shell}`),
+    addEntry("shadow", name, "*::0:99999:7:::"),
+    addEntry("passwd", name, `x:${uid}:${gid}:${comment}:${home}:${shell}`),
   ]);
 }
 
@@ -97,7 +102,7 @@ function addUser(user: NewUser, database: AccountDatabase): Script {
  * Returns a script that runs `work` in the parent of a home directory, where the home is `./$c3x_name`. It fails if
  * users other than root can modify the parent.
  */
-const besideHome = (home: string, parents: boolean, work: Script): Script => script`( set +e
+const runInHomeParent = (home: string, parents: boolean, work: Script): Script => script`( set +e
 ${enterParentDirectory(home, false, parents)}
 ${enterEntryFunction}
 [ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that users other than root can change'
@@ -109,7 +114,7 @@ ${work}
  * it leaves an existing directory unchanged.
  */
 const createHome = (home: string, owner: string): Script =>
-  script`[ -e ${home} ] || ${besideHome(
+  script`[ -e ${home} ] || ${runInHomeParent(
     home,
     true,
     script`mkdir -m 0700 "./$c3x_name" && c3x_cd_entry || exit
@@ -121,7 +126,7 @@ find . -depth -exec chown -h ${owner} {} +`,
  * Returns a script that runs `work` only if the user owns its home directory. This protects shared homes such as `/`
  * and `/var/empty`.
  */
-const ifOwnHome = ({ home, uid }: User, work: Script): Script =>
+const runIfUserOwnsHome = ({ home, uid }: User, work: Script): Script =>
   script`if [ -d ${home} ] && [ ! -L ${home} ] && [ "$(stat -c %u ${home})" = ${uid} ]; then
 ${work}
 fi`;
@@ -156,53 +161,58 @@ mv ${user.home} "./$c3x_name"`;
   return lines([
     ...(movesHome
       ? [
-          ifOwnHome(
+          runIfUserOwnsHome(
             user,
-            lines([besideHome(user.home, false, script`:`), besideHome(moved.home, true, move)]),
+            lines([runInHomeParent(user.home, false, script`:`), runInHomeParent(moved.home, true, move)]),
           ),
         ]
       : []),
     ...(uid === undefined
       ? []
-      : [ifOwnHome(moved, besideHome(moved.home, false, changeFileOwners(moved, uid)))]),
+      : [runIfUserOwnsHome(moved, runInHomeParent(moved.home, false, changeFileOwners(moved, uid)))]),
     ...[uid, gid, comment, home, shell].flatMap((value, i) =>
-      value === undefined ? [] : [set("passwd", user.name, i + 3, value)],
+      value === undefined ? [] : [setField("passwd", user.name, i + 3, value)],
     ),
   ]);
 }
 
 function deleteUser(user: User, removesHome: boolean, database: AccountDatabase): Script {
   const { name, gid } = user;
-  const own = database.groups.get(name);
+  const userGroup = database.groups.get(name);
   const isOnlyMember =
-    own?.gid === gid &&
-    own.members.every((member) => member === name) &&
+    userGroup?.gid === gid &&
+    userGroup.members.every((member) => member === name) &&
     findUsersByPrimaryGroup(database, gid).length === 1;
   return lines([
-    ...(removesHome ? [ifOwnHome(user, script`( set +e; ${removeWithContents(user.home)} )`)] : []),
+    ...(removesHome ? [runIfUserOwnsHome(user, script`( set +e; ${removeWithContents(user.home)} )`)] : []),
     ...database.groupsOf(name).map((group) => setMember(group, name, false)),
-    drop("shadow", name),
-    drop("passwd", name),
+    removeEntry("shadow", name),
+    removeEntry("passwd", name),
     ...(isOnlyMember ? [deleteGroup(name)] : []),
   ]);
 }
 
-export const accountFiles: AccountTools = {
+export const accountFileTools: AccountTools = {
   prologue,
   homeBase: script`/home`,
   addUser,
   changeUser,
   deleteUser,
-  setPassword: (name, field) => set("shadow", name, 2, field),
+  setPassword: (name, field) => setField("shadow", name, 2, field),
   setLocked: (name, isLocked) =>
-    edit("shadow", name, isLocked ? "!" : "", '$1 == name { sub(/^!+/, "", $2); $2 = value $2 } { print }'),
-  setExpiry: (name, day) => set("shadow", name, 8, day ?? ""),
+    editAccountFile(
+      "shadow",
+      name,
+      isLocked ? "!" : "",
+      '$1 == name { sub(/^!+/, "", $2); $2 = value $2 } { print }',
+    ),
+  setExpiry: (name, day) => setField("shadow", name, 8, day ?? ""),
   setMember,
-  addGroup: (name, gid, isSystem, database) => addGroup(name, gid ?? freeId(database, isSystem)),
+  addGroup: (name, gid, isSystem, database) => addGroup(name, gid ?? findFreeId(database, isSystem)),
   changeGroupId: (group, gid, database) =>
     lines([
-      ...findUsersByPrimaryGroup(database, group.gid).map(({ name }) => set("passwd", name, 4, gid)),
-      set("group", group.name, 3, gid),
+      ...findUsersByPrimaryGroup(database, group.gid).map(({ name }) => setField("passwd", name, 4, gid)),
+      setField("group", group.name, 3, gid),
     ]),
   deleteGroup,
 };

@@ -8,7 +8,7 @@ import {
   type Refusal,
   readFailureRefusal,
 } from "../../../framework/index.ts";
-import { accountFiles } from "./account-files.ts";
+import { accountFileTools } from "./account-files.ts";
 import { shadowUtils } from "./shadow-utils.ts";
 import type { AccountTools } from "./tools.ts";
 
@@ -32,7 +32,10 @@ interface AccountDiff<N> {
  *
  * @param names the settings that the host assigns unless they are configured
  */
-export function planHostChoices<N extends string>(diff: NoInfer<AccountDiff<N>>, names: readonly N[]): void {
+export function planHostAssignedValues<N extends string>(
+  diff: NoInfer<AccountDiff<N>>,
+  names: readonly N[],
+): void {
   const isAbsent = diff.get("state") === "absent";
   const mayBeCreated = !diff.isKnown("state") || diff.prior("state") === "absent" || diff.hasChange("name");
   for (const name of names.filter((one) => diff.config(one) === null)) {
@@ -60,5 +63,5 @@ export const refuseUnreadableAccount =
  * Selects the implementation that changes accounts on a host: shadow-utils if it is installed, and direct file edits
  * otherwise.
  */
-export const toolsFor = ({ hasShadowUtils }: AccountDatabase): AccountTools =>
-  hasShadowUtils ? shadowUtils : accountFiles;
+export const selectAccountTools = ({ hasShadowUtils }: AccountDatabase): AccountTools =>
+  hasShadowUtils ? shadowUtils : accountFileTools;

@@ -15,7 +15,7 @@ const flag = (name: string, isSet: boolean): readonly string[] => (isSet ? [name
 const option = (name: string, value: string | number | undefined): readonly string[] =>
   value === undefined ? [] : [name, String(value)];
 
-const options = ({ uid, gid, comment, home, shell }: UserFields): readonly string[] => [
+const toUserOptions = ({ uid, gid, comment, home, shell }: UserFields): readonly string[] => [
   ...option("-u", uid),
   ...option("-g", gid),
   ...option("-c", comment),
@@ -50,7 +50,7 @@ exit 1
  * The exit status with which usermod(8) reports that it could not move the home directory. It has already updated
  * /etc/passwd at that point.
  */
-const cannotMoveHome = 12;
+const homeMoveFailedStatus = 12;
 
 /**
  * Returns a script that creates the parent of the new home directory, as `useradd -m` does, and runs `usermod -m`. If
@@ -63,7 +63,7 @@ const moveHome = (name: string, from: string, to: string, usermod: Script): Scri
 ${checkHome(to)}
 ${usermod} || {
   status=$?
-  [ $status != ${cannotMoveHome} ] || usermod -d ${from} -- ${name}
+  [ $status != ${homeMoveFailedStatus} ] || usermod -d ${from} -- ${name}
   exit $status
 }`;
 
@@ -71,7 +71,11 @@ export const shadowUtils: AccountTools = {
   prologue: script``,
   homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
   addUser({ name, isSystem, createsHome, ...fields }) {
-    const flags = [...flag("-r", isSystem), ...flag("-U", fields.gid === undefined), ...options(fields)];
+    const flags = [
+      ...flag("-r", isSystem),
+      ...flag("-U", fields.gid === undefined),
+      ...toUserOptions(fields),
+    ];
     const add = (homeFlag: string) => script`useradd ${homeFlag} ${flags} -p '*' -- ${name}`;
     if (!createsHome) return add("-M");
     if (fields.home === undefined) return add("-m");
@@ -79,7 +83,7 @@ export const shadowUtils: AccountTools = {
   },
   changeUser({ name, home }, fields, movesHome) {
     const changesOwner = fields.uid !== undefined || fields.gid !== undefined;
-    const usermod = script`usermod ${[...options(fields), ...flag("-m", movesHome)]} -- ${name}`;
+    const usermod = script`usermod ${[...toUserOptions(fields), ...flag("-m", movesHome)]} -- ${name}`;
     return lines([
       ...(movesHome ? [checkHome(home), requireNoMounts(home)] : []),
       ...(movesHome || changesOwner ? [checkHome(fields.home ?? home)] : []),

@@ -69,7 +69,7 @@ export const accountsLock = (): string => "/etc/passwd";
  *
  * @param mayTakeLong whether the commands traverse a home directory
  */
-export const accountOperations = (
+export const buildAccountOperations = (
   { prologue }: AccountTools,
   purpose: string,
   commands: readonly Script[],

@@ -24,19 +24,19 @@ const normaliseType = (name: string): string => algorithmTypes.get(name) ?? name
  * Normalises a public key to `TYPE BASE64`, as ssh-keygen(1) writes it. Returns undefined if the text is not a complete
  * key of the given type.
  */
-export function canonicalKey(writtenType: string, text: string): string | undefined {
+export function normalisePublicKey(writtenType: string, text: string): string | undefined {
   const base64 = text.replace(/[\f\v]/g, "");
   const wire = Buffer.from(base64, "base64");
   const [name, ...fields] = (wire.toString("base64") === base64 && splitFields(wire)) || [];
   if (name === undefined || fields.length === 0) return undefined;
   const type = normaliseType(writtenType);
-  const innerType = withoutTerminator(name);
+  const innerType = stripTrailingNul(name);
   if ((shortNames.get(innerType.toUpperCase()) ?? normaliseType(innerType)) !== type) return undefined;
   const normalised = fields.map((field, i) => {
-    if (type === "ssh-rsa" || type === "ssh-dss") return withoutLeadingZeros(field);
+    if (type === "ssh-rsa" || type === "ssh-dss") return stripLeadingZeros(field);
     const isCurve = /^(?:sk-)?ecdsa-/.test(type) && !type.includes("-cert-") && i === 0;
     const isApplication = type.startsWith("sk-") && !type.includes("-cert-") && i === fields.length - 1;
-    return isCurve || isApplication ? withoutTerminator(field) : field;
+    return isCurve || isApplication ? stripTrailingNul(field) : field;
   });
   return `${type} ${Buffer.concat([type, ...normalised].map(encodeField)).toString("base64")}`;
 }
@@ -62,13 +62,13 @@ function encodeField(field: string): Buffer {
   return encoded;
 }
 
-const withoutTerminator = (name: string): string => (name.endsWith("\0") ? name.slice(0, -1) : name);
+const stripTrailingNul = (name: string): string => (name.endsWith("\0") ? name.slice(0, -1) : name);
 
 /**
  * Removes redundant leading zeros from an `mpint`. One zero is kept before a byte whose high bit is set (RFC 4251,
  * section 5).
  */
-function withoutLeadingZeros(integer: string): string {
+function stripLeadingZeros(integer: string): string {
   let start = 0;
   while (integer[start] === "\0" && integer.charCodeAt(start + 1) < 0x80) start++;
   return integer.slice(start);

@@ -21,7 +21,7 @@ export const startsBlock = (option: Option | undefined): boolean =>
  * Splits a setting into one option value per line. HCL's `true` and `false` arrive as strings, and are converted to
  * `yes` and `no`.
  */
-export const valuesOf = (text: string): readonly string[] =>
+export const splitOptionValues = (text: string): readonly string[] =>
   text
     .split("\n")
     .map((line) =>
@@ -32,7 +32,7 @@ export const valuesOf = (text: string): readonly string[] =>
     )
     .filter((line) => line !== "");
 
-export function badKeyword(name: string, show: Show): string | undefined {
+export function validateKeyword(name: string, show: Show): string | undefined {
   if (/^(host|match|include)$/i.test(name))
     return "must not be Host, Match or Include, because those keywords are not options";
   return /^[A-Za-z]\w*$/.test(name)
@@ -40,8 +40,8 @@ export function badKeyword(name: string, show: Show): string | undefined {
     : `must be a single keyword made of letters and digits${show(`, not ${JSON.stringify(name)}`)}`;
 }
 
-export function badValue(text: string): string | undefined {
-  const values = valuesOf(text);
+export function validateOptionValue(text: string): string | undefined {
+  const values = splitOptionValues(text);
   if (values.length === 0) return "must not be empty";
   return values.some(hasLineBreak) ? "must use only line feeds to separate lines" : undefined;
 }
@@ -52,20 +52,20 @@ export function badValue(text: string): string | undefined {
  *
  * @param dump a command that reads its configuration from `/dev/stdin` and prints all options
  */
-export const askVerdict = (text: string, dump: Script): Script =>
+export const buildConfigCheckScript = (text: string, dump: Script): Script =>
   script`{ printf '%s\n' ${text} | ${dump} >/dev/null || : | ${dump}; } 2>&1`;
 
 /**
  * Extracts the configuration errors from the output of ssh or sshd, as sentences. Returns undefined if the program
  * accepted the text or is not installed.
  */
-export function parseVerdict(output: string): string | undefined {
+export function parseConfigErrors(output: string): string | undefined {
   const lines = output.split(/[\r\n]+/);
   const keywords = lines.flatMap((line) => parseOption(line)?.keyword ?? []);
-  const objections = lines
+  const errors = lines
     .flatMap((line) => /^\/dev\/stdin:? line \d+: (.*?)\.?$/.exec(line)?.[1] ?? [])
-    .filter((objection) => !/^(Deprecated|Unsupported) option/.test(objection));
-  const explain = (objection: string): string =>
-    `${objection}.${didYouMean(/^Bad configuration option: (\w+)/.exec(objection)?.[1] ?? "", keywords)}`;
-  return objections.length === 0 ? undefined : objections.map(explain).join(" ");
+    .filter((error) => !/^(Deprecated|Unsupported) option/.test(error));
+  const explain = (error: string): string =>
+    `${error}.${didYouMean(/^Bad configuration option: (\w+)/.exec(error)?.[1] ?? "", keywords)}`;
+  return errors.length === 0 ? undefined : errors.map(explain).join(" ");
 }

@@ -4,14 +4,14 @@
 import { expect, test } from "vitest";
 import { joinLines, splitLines, type TextLine } from "../../../framework/text/lines.ts";
 import { editKeys } from "../../authorized_key/edit.ts";
-import { wantedKeys, withKeys } from "../../known_host/edit.ts";
-import { isOverridden, withOption } from "../../ssh_config_option/edit.ts";
-import { badKeys } from "./public-key.ts";
+import { parseHostKeys, setHostKeys } from "../../known_host/edit.ts";
+import { isOverridden, setOption } from "../../ssh_config_option/edit.ts";
+import { validatePublicKeys } from "./public-key.ts";
 
-const keyed = (text: string) =>
+const expandKeys = (text: string) =>
   text.replace(/\b[AB]\b/g, (letter) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIA${letter.repeat(42)}`);
-const linesOf = (text: string) => splitLines(Buffer.from(keyed(text)));
-const textOf = (lines: readonly TextLine[]) => joinLines(lines).toString();
+const toLines = (text: string) => splitLines(Buffer.from(expandKeys(text)));
+const toText = (lines: readonly TextLine[]) => joinLines(lines).toString();
 
 test.each([
   ["appends a key after a last line that has no newline", "# keys\nB", { key: "A" }, "# keys\nB\nA\n"],
@@ -40,12 +40,14 @@ test.each([
     { key: "A", exclusive: true },
     "# keys\nA\n",
   ],
-] as const)("authorized_keys: %s", (_, before, want, after) => {
-  expect(textOf(editKeys(linesOf(before), { ...want, key: keyed(want.key) }))).toBe(keyed(after));
+] as const)("authorized_keys: %s", (_, before, settings, after) => {
+  expect(toText(editKeys(toLines(before), { ...settings, key: expandKeys(settings.key) }))).toBe(
+    expandKeys(after),
+  );
 });
 
 test("rejects a private key without quoting it in the message", () => {
-  expect(badKeys("-----BEGIN OPENSSH PRIVATE KEY-----\nsecret")).toBe(
+  expect(validatePublicKeys("-----BEGIN OPENSSH PRIVATE KEY-----\nsecret")).toBe(
     "is a private key. Use the public key from the matching .pub file",
   );
 });
@@ -78,7 +80,9 @@ test.each([
     "@cert-authority git A\n",
   ],
 ])("known_hosts: %s", (_, before, keys, after) => {
-  expect(textOf(withKeys(linesOf(before), "git", wantedKeys(keyed(keys)), false))).toBe(keyed(after));
+  expect(toText(setHostKeys(toLines(before), "git", parseHostKeys(expandKeys(keys)), false))).toBe(
+    expandKeys(after),
+  );
 });
 
 test.each([
@@ -113,13 +117,13 @@ test.each([
     "Host git web\n User y\n",
   ],
 ])("ssh_config: %s", (_, before, values, after) => {
-  expect(textOf(withOption(linesOf(before), "git", "User", values))).toBe(after);
+  expect(toText(setOption(toLines(before), "git", "User", values))).toBe(after);
 });
 
 test.each([
   ["User y\nHost git\nUser x", true],
   ["Host *\nUser y\nHost git\nUser x", true],
   ["Host git\nUser x\nHost *\nUser y", false],
-])("ssh_config: detects whether the option in %j is overridden (%s)", (text, is) =>
-  expect(isOverridden(linesOf(text), "git", "User")).toBe(is),
+])("ssh_config: detects whether the option in %j is overridden (%s)", (text, expected) =>
+  expect(isOverridden(toLines(text), "git", "User")).toBe(expected),
 );

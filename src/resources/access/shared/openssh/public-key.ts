@@ -1,6 +1,6 @@
 /** @module Parses and validates the public key lines of `authorized_keys`, `known_hosts` and `.pub` files (sshd(8)). */
 import { fingerprint } from "../../../framework/index.ts";
-import { canonicalKey } from "./canonical-key.ts";
+import { normalisePublicKey } from "./canonical-key.ts";
 
 export interface KeyLine {
   /**
@@ -16,7 +16,7 @@ export interface KeyLine {
  * Matches one field of a key line. A field ends at white space outside double quotes, and `\"` is an escaped quote.
  * `\f` and `\v` do not end a field, because sshd accepts them inside a key.
  */
-const field = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
+const fieldPattern = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
 
 /**
  * Parses a line that contains a public key. Returns undefined for a comment, or if the first fields contain no complete
@@ -25,11 +25,11 @@ const field = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
 export function parseKeyLine(wholeLine: string): KeyLine | undefined {
   // sshd reads a line up to its first NUL.
   const line = wholeLine.split("\0", 1)[0]!;
-  if (isBlank(line)) return undefined;
+  if (isBlankOrComment(line)) return undefined;
   const before: string[] = [];
-  for (const { 0: text, index } of line.matchAll(field)) {
+  for (const { 0: text, index } of line.matchAll(fieldPattern)) {
     const type = before.at(-1);
-    const key = type === undefined ? undefined : canonicalKey(type, text);
+    const key = type === undefined ? undefined : normalisePublicKey(type, text);
     if (key !== undefined)
       return { before: before.slice(0, -1), key, comment: line.slice(index + text.length).trim() };
     if (before.push(text) > 3) break;
@@ -37,7 +37,7 @@ export function parseKeyLine(wholeLine: string): KeyLine | undefined {
   return undefined;
 }
 
-export const isBlank = (line: string): boolean => /^\s*(#|$)/.test(line);
+export const isBlankOrComment = (line: string): boolean => /^\s*(#|$)/.test(line);
 
 export const parseKeyLines = (text: string | undefined): readonly KeyLine[] =>
   (text ?? "").split("\n").flatMap((line) => parseKeyLine(line) ?? []);
@@ -45,7 +45,7 @@ export const parseKeyLines = (text: string | undefined): readonly KeyLine[] =>
 export const formatKeyLine = ({ before, key, comment }: KeyLine): string =>
   [...before, key, comment].join(" ").trimEnd();
 
-export const fingerprintOf = ({ key }: Pick<KeyLine, "key">): string =>
+export const getKeyFingerprint = ({ key }: Pick<KeyLine, "key">): string =>
   fingerprint(Buffer.from(key.split(" ")[1]!, "base64"));
 
 /**
@@ -58,12 +58,14 @@ export const hasControlCharacter = (line: string): boolean => /(?!\t)[\p{Cc}\p{Z
  * Validates a setting that contains public keys, and returns the problem, if any. The message never quotes the value,
  * because it may be a private key.
  */
-export function badKeys(text: string): string | undefined {
+export function validatePublicKeys(text: string): string | undefined {
   if (text.includes("PRIVATE KEY")) return "is a private key. Use the public key from the matching .pub file";
   const control = text.split(/\r?\n|\r$/).findIndex(hasControlCharacter);
   if (control >= 0)
     return `must not contain control characters, but line ${control + 1} has one. Separate keys with newlines`;
-  const wrong = text.split("\n").findIndex((line) => !isBlank(line) && parseKeyLine(line) === undefined);
+  const wrong = text
+    .split("\n")
+    .findIndex((line) => !isBlankOrComment(line) && parseKeyLine(line) === undefined);
   if (wrong >= 0)
     return `must have a complete public key such as "ssh-ed25519 AAAA…" on each line, but line ${wrong + 1} does not. To read a key from a file, use file("….pub")`;
   return parseKeyLines(text).length === 0 ? "must contain at least one public key" : undefined;

@@ -55,7 +55,7 @@ export type SshLocation = {
 };
 
 /** A function that returns the location of a step's file, either as an absolute path or as `~USER/.ssh/NAME`. */
-export type Locate = (settings: SshLocation) => string;
+export type SshFileLocator = (settings: SshLocation) => string;
 
 /**
  * Creates a function that locates an OpenSSH file from a step's `user` and `path` settings.
@@ -63,8 +63,8 @@ export type Locate = (settings: SshLocation) => string;
  * @param name the name of the file in `~/.ssh`
  * @param system the system-wide path to use if neither setting is set
  */
-export const locator =
-  (name: string, system = ""): Locate =>
+export const createLocator =
+  (name: string, system = ""): SshFileLocator =>
   ({ user, path }) =>
     definiteValue(path) ?? (typeof user === "string" ? `~${user}/.ssh/${name}` : system);
 
@@ -88,7 +88,7 @@ export const locationSettings = (name: string, system: string) => ({
 });
 
 /** Splits `~USER/PATH` into the user and the path. Returns undefined for an absolute path. */
-export const inHome = (location: string): readonly string[] | undefined =>
+export const splitHomeLocation = (location: string): readonly string[] | undefined =>
   /^~([^/]+)(.*)$/.exec(location)?.slice(1);
 
 /**
@@ -102,24 +102,24 @@ export const expandHome = (id: string): string =>
 export const sshFileFunctions: Script = lines([printTextFileFunction, raw(homeFileLibrary)]);
 
 /** Returns a script that prints an OpenSSH file as the sections that {@link parseSshFile} reads. */
-export function askSshFile(location: string): Script {
-  const parts = inHome(location);
+export function buildSshFileQuery(location: string): Script {
+  const parts = splitHomeLocation(location);
   return parts ? script`c3x_print_home_file ${parts}` : script`c3x_print_text_file ${plainPath(location)} y`;
 }
 
 export const parseSshFile = (record: Sections, location: string): ReadResult<SshFile> =>
-  inHome(location) ? parseInHome(record) : parseFile(record, plainPath(location));
+  splitHomeLocation(location) ? parseHomeFile(record) : parseFile(record, plainPath(location));
 
-export const sshFileFacts = (locate: Locate): FactQuery<SshFile, string, SshLocation> => ({
+export const sshFileFacts = (locate: SshFileLocator): FactQuery<SshFile, string, SshLocation> => ({
   subject: locate,
   hidesResponse: true,
   maxResponseBytes: maxContentsResponseBytes,
-  buildScript: (locations) => buildRecordsScript(locations.map(askSshFile), sshFileFunctions),
+  buildScript: (locations) => buildRecordsScript(locations.map(buildSshFileQuery), sshFileFunctions),
   parse: (stdout, locations) =>
     parseRecords(stdout, locations.length).map((record, i) => parseSshFile(record, locations[i]!)),
 });
 
-function parseInHome(record: Sections): ReadResult<SshFile> {
+function parseHomeFile(record: Sections): ReadResult<SshFile> {
   if (record.has("failed"))
     return { state: "unreadable", why: "cannot be located: getent failed to look up the user" };
   const [owner = "", group = "", path] = record.get("located")?.split(":") ?? [];
@@ -169,7 +169,7 @@ export function editSshFile(
   location: string,
   facts: SshFile,
   edit: (lines: readonly TextLine[]) => readonly TextLine[],
-  fileMade = false,
+  createdFile = false,
 ): readonly Operation[] {
   const { path, account } = facts;
   const content = joinLines(edit(facts.lines));
@@ -179,7 +179,12 @@ export function editSshFile(
     return [asRefusal({ code: "home-directory-not-found", summary: "Home directory not found", detail })];
   }
   if (facts.content !== undefined)
-    return writeRemainder(facts, content, { path, follow: true, directoryOwner: account?.owner }, fileMade);
+    return writeRemainder(
+      facts,
+      content,
+      { path, follow: true, directoryOwner: account?.owner },
+      createdFile,
+    );
   if (account === undefined) return writeText(facts, content, { path, follow: true, parents: true });
   return [
     createDirectory(path, account.owner),
@@ -200,7 +205,7 @@ if [ "$c3x_created" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; f
 });
 
 /** Returns the lines with `texts` inserted at `index`, which defaults to the end of the file. */
-export function withLines(
+export function insertLines(
   old: readonly TextLine[],
   texts: readonly string[],
   index = old.length,
