@@ -29,9 +29,9 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
+import { normaliseCapabilityName, sortFlags } from "./capability-text.ts";
 import { type CapabilityFacts, capabilityFacts } from "./facts.ts";
 import { type CapabilitiesSettings, capabilitiesSettings } from "./schema.ts";
-import { normaliseCapabilityName, sortFlags } from "./text.ts";
 
 const listDeclaredCapabilities = ({ capabilities }: Planned<CapabilitiesSettings>): readonly string[] =>
   knownStrings(capabilities).map(normaliseCapabilityName);

@@ -7,7 +7,7 @@ import {
   script,
   unreadable,
 } from "../../framework/index.ts";
-import { parseCapabilities } from "./text.ts";
+import { parseCapabilities } from "./capability-text.ts";
 
 export interface CapabilityFacts {
   readonly isFile: boolean;

@@ -11,7 +11,7 @@ import {
   string,
   stringList,
 } from "../../framework/index.ts";
-import { capabilityNames, normaliseCapabilityName, sortFlags } from "./text.ts";
+import { capabilityNames, normaliseCapabilityName, sortFlags } from "./capability-text.ts";
 
 function validateCapability(name: string, show: Show): string | undefined {
   if (capabilityNames.includes(normaliseCapabilityName(name))) return undefined;

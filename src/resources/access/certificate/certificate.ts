@@ -45,7 +45,7 @@ import {
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
 import { buildIssueScript, generateKey, getKeyFileMetadata, rewriteKey } from "./issue.ts";
 import { getValidDays } from "./profile.ts";
-import { formatExpiry, listReissueReasons, parseCertificate } from "./reasons.ts";
+import { formatExpiry, listReissueReasons, parseCertificate } from "./reissue-reasons.ts";
 import { type CertificateSettings, certificateSettings, contentSettings, keyFileSettings } from "./schema.ts";
 
 export const certificateKind = defineStep({

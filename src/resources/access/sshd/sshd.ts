@@ -34,7 +34,7 @@ import {
 import { type SshdFacts, sshdFacts, sshdFollowUp } from "./facts.ts";
 import { findBlockingKeywords } from "./lockout.ts";
 import { type SshdSettings, sshdSettings } from "./schema.ts";
-import { buildUnconfirmedChange } from "./trial.ts";
+import { buildUnconfirmedChange } from "./unconfirmed-change.ts";
 
 const includeSideEffect = `adds "${includeLine}" at the top of ${mainFile}`;
 

@@ -32,10 +32,10 @@ import {
 } from "../../framework/index.ts";
 import { planHostAssignedValues, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
 import { accountsLock } from "../shared/accounts/tools.ts";
+import { applyUser } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
 import { diffUserGroups } from "./differences.ts";
 import { type UserFacts, userFacts, userFollowUp } from "./facts.ts";
-import { applyUser } from "./operate.ts";
 import { formatExpiryDay, type UserSettings, userSettings } from "./schema.ts";
 
 export const userKind = defineStep({

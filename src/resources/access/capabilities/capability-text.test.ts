@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseCapabilities } from "./text.ts";
+import { parseCapabilities } from "./capability-text.ts";
 
 test.each([
   ["", {}],

@@ -12,7 +12,7 @@ import {
   type UnconfirmedChangeOperation,
 } from "../../framework/index.ts";
 import { type ConfigFiles, getListeningPorts, includeLine, mainFile } from "./config.ts";
-import trialLibrary from "./trial.sh";
+import trialLibrary from "./unconfirmed-change.sh";
 
 const functions = lines([script`PATH=$PATH:/usr/sbin:/sbin`, cloneFile, raw(trialLibrary)]);
 
