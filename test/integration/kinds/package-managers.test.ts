@@ -20,7 +20,10 @@ import type { Script } from "../../../src/host/shell/script.ts";
 import { type ReadResult, ResponseError } from "../../../src/resources/framework/fact-query.ts";
 import { managers, type PackageFacts, packageFacts } from "../../../src/resources/software/package/facts.ts";
 import { packageKind } from "../../../src/resources/software/package/package.ts";
-import { carryOut, withTool } from "../../../src/resources/software/package/transaction.ts";
+import {
+  buildTransactionScript,
+  withPackageManager,
+} from "../../../src/resources/software/package/transaction.ts";
 import type { Plain, PlainObject } from "../../../src/values/plain.ts";
 
 let root: string;
@@ -168,10 +171,16 @@ describe.each(shells)("in %s", (...words) => {
       const seen = facts(first!);
       expect(seen.manager.name).toBe(name);
       expect(Object.fromEntries(seen.packages)).toMatchObject(found);
-      const reported = seen.manager.parseMore(run(seen.manager.askMore(names, true)).stdout.toString(), seen);
+      const reported = seen.manager.parseDetails(
+        run(seen.manager.queryDetails(names, true)).stdout.toString(),
+        seen,
+      );
       for (const [one, available] of Object.entries(more))
         expect(reported.packages.get(one)?.available).toEqual(available);
-      const without = seen.manager.parseMore(run(seen.manager.askMore(names, false)).stdout.toString(), seen);
+      const without = seen.manager.parseDetails(
+        run(seen.manager.queryDetails(names, false)).stdout.toString(),
+        seen,
+      );
       expect(without.packages.get("nginx")).not.toHaveProperty("available");
       if (names.includes("MTA")) expect(reported.packages.get("MTA")?.providers).toEqual(["postfix"]);
       if (names.includes("sh")) expect(reported.packages.get("sh")?.providers).toHaveLength(1);
@@ -181,7 +190,7 @@ describe.each(shells)("in %s", (...words) => {
 });
 
 describe("apk", () => {
-  const { parse, parseMore } = managers.find(({ name }) => name === "apk")!;
+  const { parse, parseDetails: parseMore } = managers.find(({ name }) => name === "apk")!;
   const installed = `installed
 P:musl
 V:1.2.4-r2
@@ -407,7 +416,9 @@ esac`,
         { name: "redis:noarch" },
       ];
       const change = { verb: "install", packages: wanted, overHold: false } as const;
-      run(carryOut(manager, change, { removable: [], listsAge: undefined }, { lockTimeout: 0 }));
+      run(
+        buildTransactionScript(manager, change, { removable: [], listsAge: undefined }, { lockTimeout: 0 }),
+      );
       const asked = log().filter(
         (line) => line.startsWith(name) && !/ (?:install|downgrade) |mark/.test(line),
       );
@@ -423,13 +434,13 @@ esac`,
     shell = ["/bin/sh"];
     const patience = { lockTimeout: 0 };
     const of = (name: string) => managers.find((one) => one.name === name)!;
-    const holding = (name: string) => withTool(of(name), patience, of(name).hold(["p"]));
+    const holding = (name: string) => withPackageManager(of(name), patience, of(name).hold(["p"]));
     expect(run(holding("pacman"), 1).stderr).toContain("IgnorePkg");
     fake("dnf", "exit 1");
     expect(run(holding("dnf"), 1).stderr).toContain("versionlock plugin for dnf");
     fake("rpm", "exit 1");
     const doing = (name: string, verb: "install" | "remove") =>
-      carryOut(
+      buildTransactionScript(
         of(name),
         { verb, packages: [{ name: "p" }], overHold: false },
         { removable: [], listsAge: undefined },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { containerPaths } from "./bind-sources.ts";
+import { listContainerHostPaths } from "./bind-sources.ts";
 
 // Both engines parse the value of --mount as one line of CSV.
 test.each([
@@ -8,5 +8,5 @@ test.each([
   ['"source=/srv/a""b/data",type=bind,dst=/m', '/srv/a"b/data'],
   ['dst=/m,"volume-opt=device=/srv/a,b/data"', "/srv/a,b/data"],
 ])("checks the whole host path of --mount=%s", (mount, path) => {
-  expect(containerPaths({ volumes: [], options: [`--mount=${mount}`] })).toEqual([path]);
+  expect(listContainerHostPaths({ volumes: [], options: [`--mount=${mount}`] })).toEqual([path]);
 });

@@ -23,13 +23,14 @@ import type { ContainerSettings } from "./schema.ts";
  * Matches the options of docker-create(1) and podman-create(1) whose value starts with the path of a file that the
  * engine reads or writes.
  */
-const fileOption = /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)file|device|init-path)=([^:]*)/;
+const fileOptionPattern =
+  /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)file|device|init-path)=([^:]*)/;
 
 /**
  * Parses the source paths from the value of `--mount`. The value is a line of CSV, so a quoted field can contain commas
  * and doubled quotes.
  */
-const mountSources = (mount: string): readonly string[] =>
+const parseMountSources = (mount: string): readonly string[] =>
   [...mount.matchAll(/"((?:[^"]|"")*)"|[^,]+/g)].flatMap(
     ([field, quoted]) =>
       /(?:^|=)(?:source|src|device)=(.*)/is.exec(quoted?.replaceAll('""', '"') ?? field)?.[1] ?? [],
@@ -39,19 +40,21 @@ const mountSources = (mount: string): readonly string[] =>
  * Returns the mount sources and file arguments in a container's `volumes` and `options`. The result includes volume
  * names as well as host paths.
  */
-export function containerPaths({
+export function listContainerHostPaths({
   volumes,
   options,
 }: Pick<Desired<ContainerSettings>, "volumes" | "options">): readonly string[] {
   const inOption = (option: string) =>
     option.startsWith("--mount=")
-      ? mountSources(option.slice("--mount=".length))
-      : (fileOption.exec(option)?.[1] ?? []);
+      ? parseMountSources(option.slice("--mount=".length))
+      : (fileOptionPattern.exec(option)?.[1] ?? []);
   return [...volumes.map((volume) => volume.split(":")[0]!), ...options.flatMap(inOption)];
 }
 
 /** Returns the paths that the `local` driver of a volume passes to mount(2). */
-export function volumePaths(options: Readonly<Record<string, string | null>> | null): readonly string[] {
+export function listVolumeHostPaths(
+  options: Readonly<Record<string, string | null>> | null,
+): readonly string[] {
   const values = new Map(knownEntries(options));
   const isShare = /^(?:cifs|smb)/.test(values.get("type") ?? "");
   return [

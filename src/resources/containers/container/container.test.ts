@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { renderQuadlet } from "./quadlet.ts";
-import { plainVolume, shortImage, singlePorts } from "./spellings.ts";
+import { expandPorts, normalizeImage, normalizeVolume } from "./spellings.ts";
 
 test.each([
   ["docker.io/library/nginx", "nginx:latest"],
   ["localhost:5000/web", "localhost:5000/web:latest"],
   ["localhost:5000/web:1@sha256:ab", "localhost:5000/web@sha256:ab"],
-])("normalises the image %s to %s", (image, short) => expect(shortImage(image)).toBe(short));
+])("normalises the image %s to %s", (image, short) => expect(normalizeImage(image)).toBe(short));
 
 test.each([
   ["80", ["80"]],
@@ -16,12 +16,12 @@ test.each([
   ["80-82:80", []],
   ["70000:80", []],
   ["http", []],
-])("expands the port mapping %s to %j", (text, ports) => expect(singlePorts(text)).toEqual(ports));
+])("expands the port mapping %s to %j", (text, ports) => expect(expandPorts(text)).toEqual(ports));
 
 test.each([
   ["/srv//a/:/b/:rw", "/srv/a:/b"],
   ["data:/b:z,ro", "data:/b:ro,z"],
-])("normalises the volume %s to %s", (text, plain) => expect(plainVolume(text)).toBe(plain));
+])("normalises the volume %s to %s", (text, plain) => expect(normalizeVolume(text)).toBe(plain));
 
 test("renders a quadlet without secrets and escapes systemd specifiers and variables", () => {
   const settings = {

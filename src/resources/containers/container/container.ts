@@ -14,10 +14,10 @@
  */
 
 import { defineStep, getFileText, type Planned, type SettingReader } from "../../framework/index.ts";
-import { assignments, engineObjectId, engineObjectImport, reportEngineFailure } from "./engine.ts";
-import { type ContainerFacts, containerFacts, prerequisites, quadletPaths } from "./facts.ts";
-import { imagesNamed, readContainer, secretsOf } from "./observe.ts";
-import { applyContainer, findObstacles, isOutdated, removeContainer } from "./operate.ts";
+import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
+import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
+import { findImagesByName, readContainer, readSecretEnvironment } from "./observe.ts";
+import { applyContainer, checkPrerequisites, isOutdated, removeContainer } from "./operate.ts";
 import { planQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
 
@@ -49,15 +49,17 @@ export const containerKind = defineStep({
   },
   read: {
     query: containerFacts,
-    followUp: prerequisites,
+    followUp: prerequisiteQuery,
     exists: ({ facts: { container, quadlet } }) =>
       container !== undefined || quadlet?.unit.content !== undefined,
     values: readContainer,
     fingerprint: ({ facts: { container, quadlet } }) =>
-      quadlet ? getFileText(quadlet.secrets) : container && assignments(secretsOf(container)).join("\0"),
+      quadlet
+        ? getFileText(quadlet.secrets)
+        : container && formatAssignments(readSecretEnvironment(container)).join("\0"),
     onFailure: reportEngineFailure("container"),
   },
-  preconditions: ({ planned, facts }) => findObstacles(planned, facts),
+  preconditions: ({ planned, facts }) => checkPrerequisites(planned, facts),
   plan: {
     modify: planQuadlet,
     sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
@@ -72,7 +74,7 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
   const pulls =
     (outdated || !facts.container) &&
     typeof planned.image === "string" &&
-    imagesNamed(facts, planned.image).length === 0;
+    findImagesByName(facts, planned.image).length === 0;
   return [
     ...(pulls ? ["pulls the image"] : []),
     ...(outdated ? ["recreates the container, which discards any data outside its volumes"] : []),

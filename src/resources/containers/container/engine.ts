@@ -71,7 +71,7 @@ export const engineObjectImport = {
 /** Identifies the object to inspect. An empty `engine` selects the engine that is installed on the host. */
 export type EngineSubject = { readonly name: string; readonly engine: string };
 
-export const engineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineSubject => ({
+export const toEngineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineSubject => ({
   name,
   engine: definiteValue(engine) ?? "",
 });
@@ -80,17 +80,17 @@ export const engineSubject = ({ name, engine }: Planned<typeof engineSettings>):
  * Validates the keys of a map of variables, labels or options. Returns an error message, or undefined if all keys are
  * valid.
  */
-export const badKeys = (map: Readonly<Record<string, string>>): string | undefined =>
+export const checkMapKeys = (map: Readonly<Record<string, string>>): string | undefined =>
   Object.keys(map).every((key) => /^\w[\w./[\]-]*$/.test(key))
     ? undefined
     : "must have keys that contain only letters, digits and the characters `_./[]-`";
 
 /** Formats each known entry of a map as `KEY=VALUE`. */
-export const assignments = (map: Plain | undefined): readonly string[] =>
+export const formatAssignments = (map: Plain | undefined): readonly string[] =>
   knownEntries(map).map((entry) => entry.join("="));
 
-export const sameEntries = (a: Plain, b: Plain): boolean =>
-  assignments(a).join("\0") === assignments(b).join("\0");
+export const hasSameEntries = (a: Plain, b: Plain): boolean =>
+  formatAssignments(a).join("\0") === formatAssignments(b).join("\0");
 
 /** Creates an operation that runs a script of container engine commands. */
 export const engineOperation = (purpose: string, text: Script, advice?: string): ScriptOperation => ({
@@ -131,7 +131,7 @@ export const reportEngineFailure =
  * The character that `c3x_inspect` prints between the engine's JSON and its error output. JSON escapes control
  * characters, so it never contains this one.
  */
-const errorsFollow = "\x1e";
+const stderrSeparator = "\x1e";
 
 /**
  * Defines a query that inspects all subjects, grouped by container engine.
@@ -139,7 +139,7 @@ const errorsFollow = "\x1e";
  * @param inspect returns a script that calls `c3x_inspect TYPE NAME…` at least once; each call stores the engine's
  *   output in `$c3x_inspected`
  */
-export function inspections<S extends EngineSubject>(inspect: (subjects: readonly S[]) => Script) {
+export function defineInspectQuery<S extends EngineSubject>(inspect: (subjects: readonly S[]) => Script) {
   const byEngine = (subjects: readonly S[]) => [...groupBy(subjects, ({ engine }) => engine)];
   return {
     buildScript: (subjects: readonly S[]): Script =>
@@ -161,7 +161,7 @@ export function inspections<S extends EngineSubject>(inspect: (subjects: readonl
           const engine = record.get("engine") ?? "";
           const [first = [], ...others] = record
             .all("inspected")
-            .map((text) => parseList(text, length === 1));
+            .map((text) => parseInspectOutput(text, length === 1));
           const byName = new Map(first.map((one) => [String(one.Name ?? one.name).replace(/^\//, ""), one]));
           return [key, { engine, byName, further: others.flat() }];
         }),
@@ -171,24 +171,27 @@ export function inspections<S extends EngineSubject>(inspect: (subjects: readonl
   };
 }
 
-const harmless =
+const harmlessErrorPattern =
   /no such (?:container|image|network|volume|object)|network (?:\S+ )?not found|image not known|level=warn|^WARN|^Emulate Docker|^$/i;
 
 /**
  * Matches the error for a name such as `db` that belongs to no object but is a prefix of several IDs. After this error,
  * Podman also omits all other objects from its output.
  */
-const ambiguous = /more than one result|multiple IDs found|is ambiguous/i;
+const ambiguousIdPattern = /more than one result|multiple IDs found|is ambiguous/i;
 
 /**
  * Parses the output of `c3x_inspect`. Both engines exit with the same status for a missing object and for a stopped
  * daemon, so the error message is used to distinguish the two cases.
  */
-function parseList(inspected: string, isAlone: boolean): readonly { Name?: string; name?: string }[] {
-  const [json = "", errors = ""] = inspected.split(errorsFollow);
+function parseInspectOutput(
+  inspected: string,
+  isOnlySubject: boolean,
+): readonly { Name?: string; name?: string }[] {
+  const [json = "", errors = ""] = inspected.split(stderrSeparator);
   const problem = errors
     .split("\n")
-    .find((line) => !harmless.test(line) && !(isAlone && ambiguous.test(line)));
+    .find((line) => !harmlessErrorPattern.test(line) && !(isOnlySubject && ambiguousIdPattern.test(line)));
   if (problem !== undefined) throw new ResponseError(`could not be inspected: ${problem}`);
   try {
     return [...(JSON.parse(json.trim() || "[]") ?? [])];
@@ -204,7 +207,7 @@ function parseList(inspected: string, isAlone: boolean): readonly { Name?: strin
  *
  * @throws ResponseError if the command failed
  */
-export function listed({ status, stdout, stderr }: CommandResponse): readonly string[] {
+export function parseListOutput({ status, stdout, stderr }: CommandResponse): readonly string[] {
   if (status !== 0) throw new ResponseError(`could not be inspected: ${stderr.toString("utf8").trim()}`);
   return splitNonEmptyLines(stdout.toString("utf8"));
 }

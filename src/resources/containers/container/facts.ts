@@ -14,14 +14,20 @@ import {
   script,
   type TextFile,
 } from "../../framework/index.ts";
-import { type EngineSubject, engineSubject, type Inspection, inspections, listed } from "./engine.ts";
+import {
+  defineInspectQuery,
+  type EngineSubject,
+  type Inspection,
+  parseListOutput,
+  toEngineSubject,
+} from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
 
 /**
  * The relevant `Config` fields of `container inspect` and `image inspect`. The engines omit empty fields or set them to
  * null.
  */
-interface Config {
+interface InspectedConfig {
   readonly Cmd?: readonly string[] | null;
   readonly Env?: readonly string[] | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
@@ -33,7 +39,7 @@ export interface Container {
   /** The ID of the container's image. */
   readonly Image: string;
   readonly State: { readonly Status: string };
-  readonly Config: Config & { readonly Image: string };
+  readonly Config: InspectedConfig & { readonly Image: string };
   readonly HostConfig: {
     readonly NetworkMode: string;
     readonly RestartPolicy?: { readonly Name: string } | null;
@@ -57,7 +63,7 @@ export interface Image {
   readonly Id: string;
   readonly RepoTags?: readonly string[] | null;
   readonly RepoDigests?: readonly string[] | null;
-  readonly Config?: Config | null;
+  readonly Config?: InspectedConfig | null;
 }
 
 export interface ContainerFacts {
@@ -73,7 +79,7 @@ export interface ContainerFacts {
   /** The unit file and the secrets file. They are read only if the step sets `quadlet`. */
   readonly quadlet?: { readonly unit: TextFile; readonly secrets: TextFile };
   /** The output lines of {@link prerequisiteQuery}, which runs only before a change. */
-  readonly host?: readonly string[];
+  readonly prerequisites?: readonly string[];
 }
 
 export type ContainerSubject = EngineSubject & {
@@ -94,7 +100,7 @@ export const quadletPaths = (name: string) => ({
  * Returns a script that inspects the containers, extracts their image IDs from the JSON, and inspects those images. The
  * image `scratch` never exists, so it serves as a placeholder in an empty argument list.
  */
-const inspect = (
+const inspectContainers = (
   subjects: readonly ContainerSubject[],
 ): Script => script`c3x_inspect container ${subjects.flatMap(({ name }) => [name, previousName(name)])}
 set -f -- ${[...new Set(subjects.flatMap(({ images }) => images))]}
@@ -116,14 +122,14 @@ export const containerFacts = defineTextQuery<
   Planned<ContainerSettings>
 >({
   subject: (settings) => ({
-    ...engineSubject(settings),
+    ...toEngineSubject(settings),
     ...(settings.quadlet === true && typeof settings.engine !== "string" && { engine: "podman" }),
     images: knownStrings([settings.image]),
     isQuadlet: settings.quadlet === true,
   }),
   files: ({ name, isQuadlet }) =>
     isQuadlet ? Object.values(quadletPaths(name)).map((path) => [path, true]) : [],
-  extraQuery: inspections(inspect),
+  extraQuery: defineInspectQuery(inspectContainers),
   combine: ([unit, secrets], { engine, byName, further }, { name }) => ({
     state: "present",
     facts: {
@@ -144,26 +150,28 @@ export const containerFacts = defineTextQuery<
  * - `root` if the effective user is root;
  * - `service` if a systemd unit already has the container's name.
  */
-export const prerequisites: FollowUpHooks<ContainerSettings, ContainerFacts> = {
+export const prerequisiteQuery: FollowUpHooks<ContainerSettings, ContainerFacts> = {
   buildProbe({ facts: { engine, quadlet }, settings: { name, networks, volumes }, purpose }) {
     if (purpose === "refresh" || purpose === "verify") return undefined;
     const paths = knownStrings(volumes)
       .map((volume) => volume.split(":")[0]!)
       .filter((source) => source.startsWith("/"));
-    const questions = [
+    const checks = [
       ...(knownStrings(networks).length > 0
         ? [script`${engine} network ls --format 'network {{.Name}}' || exit`]
         : []),
       // The check is reliable only as root, because Docker's daemon can access paths that its users cannot.
       ...paths.map((path) => script`if [ -O / ] && [ ! -e ${path} ]; then printf 'missing %s\n' ${path}; fi`),
-      ...(quadlet ? [raw("if [ -O / ]; then echo root; fi"), systemdFiles(`${name}.service`)] : []),
+      ...(quadlet ? [raw("if [ -O / ]; then echo root; fi"), probeSystemdFiles(`${name}.service`)] : []),
     ];
-    return questions.length === 0 ? undefined : { type: "script", script: lines(questions) };
+    return checks.length === 0 ? undefined : { type: "script", script: lines(checks) };
   },
-  parse: ({ response, facts }) => ({ ...facts, host: listed(response) }),
+  parse: ({ response, facts }) => ({ ...facts, prerequisites: parseListOutput(response) }),
 };
 
-const systemdFiles = (service: string): Script => script`for c3x_root in /etc /usr/local/lib /usr/lib /lib; do
+const probeSystemdFiles = (
+  service: string,
+): Script => script`for c3x_root in /etc /usr/local/lib /usr/lib /lib; do
   if [ -x $c3x_root/systemd/system-generators/podman-system-generator ]; then echo generator; fi
   if [ -e $c3x_root/systemd/system/${service} ]; then echo service; fi
 done`;

@@ -12,15 +12,15 @@ import {
   type ReadRequest,
 } from "../../framework/index.ts";
 import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
-import { type CreationRecord, recordOf } from "./record.ts";
+import { type CreationRecord, parseCreationRecord } from "./record.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
-import { shortImage, singlePorts } from "./spellings.ts";
+import { expandPorts, normalizeImage } from "./spellings.ts";
 
 /**
  * The placeholder for the value of a variable that the step does not declare. The real value is hidden because it may
  * be a secret.
  */
-export const notShown = "(not shown)";
+export const hiddenValuePlaceholder = "(not shown)";
 
 /** Returns the host's values for the settings in which the container differs from the configuration. */
 export function readContainer({
@@ -55,28 +55,30 @@ export function readDefinition(
   const { container, quadlet, images } = facts;
   if (container === undefined) return {};
   const image = images.find(({ Id }) => Id === container.Image);
-  const record = recordOf(container) ?? inferredRecord(container, image?.Config ?? {}, settings);
+  const record =
+    parseCreationRecord(container) ?? inferCreationRecord(container, image?.Config ?? {}, settings);
   const [variables, labels] = [
     new Map(knownEntries(settings.environment)),
     new Map(knownEntries(settings.labels)),
   ];
   const { command, ports, volumes, options, user } = record;
   return {
-    image: imageOf(facts, container, settings),
+    image: readImage(facts, container, settings),
     command,
     environment: Object.fromEntries(
-      [...variablesOf(container)]
+      [...readEnvironment(container)]
         .filter(([name]) => variables.has(name) || record.environment.includes(name))
         .map(([name, value]) => [
           name,
-          (variables.get(name) ?? notShown) !== notShown && !record.secret_environment.includes(name)
+          (variables.get(name) ?? hiddenValuePlaceholder) !== hiddenValuePlaceholder &&
+          !record.secret_environment.includes(name)
             ? value
-            : notShown,
+            : hiddenValuePlaceholder,
         ]),
     ),
     ports,
     volumes,
-    networks: networksOf(container, record, knownStrings(settings.networks)),
+    networks: readNetworks(container, record, knownStrings(settings.networks)),
     labels: Object.fromEntries(
       knownEntries(container.Config.Labels).filter(([key]) => labels.has(key) || record.labels.includes(key)),
     ),
@@ -87,30 +89,31 @@ export function readDefinition(
   };
 }
 
-export const variablesOf = ({ Config }: Container): ReadonlyMap<string, string> =>
+export const readEnvironment = ({ Config }: Container): ReadonlyMap<string, string> =>
   new Map((Config.Env ?? []).map((text) => [text.split("=", 1)[0]!, text.slice(text.indexOf("=") + 1)]));
 
 /** Returns the container's environment variables that were set through `secret_environment`. */
-export function secretsOf(container: Container): Readonly<Record<string, string>> {
-  const names = recordOf(container)?.secret_environment ?? [];
-  return Object.fromEntries([...variablesOf(container)].filter(([name]) => names.includes(name)));
+export function readSecretEnvironment(container: Container): Readonly<Record<string, string>> {
+  const names = parseCreationRecord(container)?.secret_environment ?? [];
+  return Object.fromEntries([...readEnvironment(container)].filter(([name]) => names.includes(name)));
 }
 
-const bareId = (id: string): string => id.replace(/^sha256:/, "");
+const stripHashPrefix = (id: string): string => id.replace(/^sha256:/, "");
 
 /**
  * Returns the local images that match an image name. Podman qualifies a short name with `localhost/` or a registry that
  * it selects, so any registry matches in that case.
  */
-export function imagesNamed({ images, engine }: ContainerFacts, name: string): readonly Image[] {
-  const wanted = shortImage(name);
+export function findImagesByName({ images, engine }: ContainerFacts, name: string): readonly Image[] {
+  const wanted = normalizeImage(name);
   const isShort = engine === "podman" && !/^(?:[^/]*[.:][^/]*|localhost)\//.test(name);
-  const fits = (other: string) => shortImage(other) === wanted || (isShort && other.endsWith(`/${wanted}`));
+  const isMatch = (other: string) =>
+    normalizeImage(other) === wanted || (isShort && other.endsWith(`/${wanted}`));
   return images.filter(
     ({ Id, RepoTags, RepoDigests }) =>
-      RepoTags?.some(fits) ||
-      RepoDigests?.some(fits) ||
-      (bareId(name).length >= 12 && bareId(Id).startsWith(bareId(name))),
+      RepoTags?.some(isMatch) ||
+      RepoDigests?.some(isMatch) ||
+      (stripHashPrefix(name).length >= 12 && stripHashPrefix(Id).startsWith(stripHashPrefix(name))),
   );
 }
 
@@ -119,44 +122,44 @@ export function imagesNamed({ images, engine }: ContainerFacts, name: string): r
  * the name that the container was created with. If the tag now refers to a different image, the result is the ID of the
  * container's image.
  */
-function imageOf(
+function readImage(
   facts: ContainerFacts,
   { Image: id, Config }: Container,
   { image }: Planned<ContainerSettings>,
 ): string {
   if (typeof image !== "string") return Config.Image;
-  const candidates = imagesNamed(facts, image);
+  const candidates = findImagesByName(facts, image);
   if (candidates.some(({ Id }) => Id === id)) return image;
-  if (shortImage(Config.Image) !== shortImage(image)) return Config.Image;
-  return candidates.length === 0 ? image : bareId(id).slice(0, 12);
+  if (normalizeImage(Config.Image) !== normalizeImage(image)) return Config.Image;
+  return candidates.length === 0 ? image : stripHashPrefix(id).slice(0, 12);
 }
 
 /**
  * Returns the observed value of `networks`. Networks can be connected and disconnected at any time, but a network mode
  * is fixed when the container is created.
  */
-function networksOf(
+function readNetworks(
   { NetworkSettings, HostConfig }: Container,
   record: CreationRecord,
   wanted: readonly string[],
 ): readonly string[] {
   if (isNetworkMode(HostConfig.NetworkMode)) return record.networks;
   const connected = Object.keys(NetworkSettings.Networks ?? {});
-  const spelled = (names: readonly string[]) => names.map((name) => (name === "podman" ? "bridge" : name));
-  if (isSameSet(spelled(connected), wanted.length === 0 ? ["bridge"] : spelled(wanted))) return wanted;
+  const normalize = (names: readonly string[]) => names.map((name) => (name === "podman" ? "bridge" : name));
+  if (isSameSet(normalize(connected), wanted.length === 0 ? ["bridge"] : normalize(wanted))) return wanted;
   return connected.length === 0 ? ["none"] : connected;
 }
 
 /** Checks whether a mount is an anonymous volume, which the engine creates for a VOLUME instruction of the image. */
-export const isAnonymous = ({ Name = "" }: Mount): boolean => /^[0-9a-f]{64}$/.test(Name);
+export const isAnonymousVolume = ({ Name = "" }: Mount): boolean => /^[0-9a-f]{64}$/.test(Name);
 
-const setByEngines = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_proxy)=/i;
+const engineVariablePattern = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_proxy)=/i;
 
 /**
  * Infers the creation record of a container that was created outside Conn3x by comparing the container with its image.
  * `options` stays empty, because options cannot be distinguished from the engine's defaults.
  */
-function inferredRecord(
+function inferCreationRecord(
   { Config, HostConfig, Mounts }: Container,
   image: NonNullable<Image["Config"]>,
   settings: Planned<ContainerSettings>,
@@ -171,17 +174,17 @@ function inferredRecord(
     user: !settings.user && Config.User === image.User ? [] : [Config.User ?? ""],
     ports: Object.entries(HostConfig.PortBindings ?? {}).flatMap(([port, bindings]) =>
       (bindings ?? []).flatMap(({ HostIp, HostPort }) =>
-        singlePorts(`${HostIp.includes(":") ? `[${HostIp}]` : HostIp || "0.0.0.0"}:${HostPort}:${port}`),
+        expandPorts(`${HostIp.includes(":") ? `[${HostIp}]` : HostIp || "0.0.0.0"}:${HostPort}:${port}`),
       ),
     ),
-    volumes: Mounts.filter((mount) => mount.Type !== "tmpfs" && !isAnonymous(mount))
+    volumes: Mounts.filter((mount) => mount.Type !== "tmpfs" && !isAnonymousVolume(mount))
       .map(({ Name, Source, Destination, RW }) => `${Name || Source}:${Destination}${RW ? "" : ":ro"}`)
       .sort(),
     // These two network modes are the defaults of rootless Podman.
     networks: mode === "pasta" || mode === "slirp4netns" ? [] : [mode],
     labels: knownEntries(Config.Labels).flatMap(([key, value]) => (image.Labels?.[key] === value ? [] : key)),
     environment: (Config.Env ?? [])
-      .filter((text) => !image.Env?.includes(text) && !setByEngines.test(text))
+      .filter((text) => !image.Env?.includes(text) && !engineVariablePattern.test(text))
       .map((text) => text.split("=", 1)[0]!),
     secret_environment: [],
     options: [],

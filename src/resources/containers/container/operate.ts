@@ -17,26 +17,33 @@ import {
   script,
   topName,
 } from "../../framework/index.ts";
-import { checkBindSources, containerPaths } from "./bind-sources.ts";
-import { engineOperation, sameEntries } from "./engine.ts";
+import { checkBindSources, listContainerHostPaths } from "./bind-sources.ts";
+import { engineOperation, hasSameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
-import { imagesNamed, isRunning, notShown, readDefinition, secretsOf, variablesOf } from "./observe.ts";
+import {
+  findImagesByName,
+  hiddenValuePlaceholder,
+  isRunning,
+  readDefinition,
+  readEnvironment,
+  readSecretEnvironment,
+} from "./observe.ts";
 import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
 import type { ContainerSpec } from "./record.ts";
-import { type ContainerSettings, containerSettings, definition, isNetworkMode } from "./schema.ts";
-import { remove, replace, start, statusLegend, stop } from "./scripts.ts";
+import { type ContainerSettings, containerSettings, creationSettings, isNetworkMode } from "./schema.ts";
+import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript } from "./scripts.ts";
 
 const crlfAdvice =
   'Podman converts CR LF to LF in a variable that is passed as an argument. Use replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
 
 /** Returns a diagnostic for each reason why the host cannot run the container. */
-export function findObstacles(
+export function checkPrerequisites(
   planned: Planned<ContainerSettings>,
-  { engine, quadlet, host = [] }: ContainerFacts,
+  { engine, quadlet, prerequisites: host = [] }: ContainerFacts,
 ): readonly Diagnostic[] {
   const reported = (word: string) =>
     host.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
-  const noQuadlet = [
+  const quadletProblem = [
     !(engine === "podman" && host.includes("generator")) &&
       "Quadlets require Podman 4.4 or later and its systemd generator. Install them in an earlier step, or remove the quadlet setting.",
     !host.includes("root") && "Installing a quadlet requires root privileges. Set become in the ssh block.",
@@ -44,8 +51,8 @@ export function findObstacles(
       "The host already has a systemd service with the same name as the container, so one unit would override the other. Choose a different name for the container.",
   ].find(Boolean);
   return [
-    ...(quadlet && noQuadlet
-      ? [errorAt("quadlet", "quadlet-unavailable", "Cannot run the container as a quadlet", noQuadlet)]
+    ...(quadlet && quadletProblem
+      ? [errorAt("quadlet", "quadlet-unavailable", "Cannot run the container as a quadlet", quadletProblem)]
       : []),
     ...(engine === "podman" && knownEntries(planned.environment).some(([, value]) => value.includes("\r\n"))
       ? [
@@ -72,10 +79,10 @@ export function findObstacles(
 export function isOutdated(planned: Planned<ContainerSettings>, facts: ContainerFacts): boolean {
   const { container, quadlet } = facts;
   if (container === undefined) return false;
-  const variables = variablesOf(container);
+  const variables = readEnvironment(container);
   const hasSecrets = quadlet
     ? knownEntries(planned.secret_environment).every(([name, value]) => variables.get(name) === value)
-    : sameEntries(secretsOf(container), planned.secret_environment);
+    : hasSameEntries(readSecretEnvironment(container), planned.secret_environment);
   return (
     !hasSecrets || findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)).length > 0
   );
@@ -91,28 +98,36 @@ export function applyContainer({
 }: ApplyRequest<ContainerSettings, ContainerFacts>): readonly Operation[] {
   const spec = { ...desired, isUserSet: isSet("user") };
   const { name, running } = spec;
-  const mustRenew =
+  const mustRecreate =
     isOutdated(spec, facts) || (prior !== undefined && !isDeepStrictEqual(prior.triggers, spec.triggers));
-  if (facts.quadlet) return operateQuadlet(spec, facts, mustRenew, changing);
+  if (facts.quadlet) return applyQuadlet(spec, facts, mustRecreate, changing);
   if (prior?.quadlet === true)
-    return [...prepare(spec, facts), removeQuadlet(name), create(spec, { ...facts, container: undefined })];
-  if (facts.container === undefined || mustRenew) return [...prepare(spec, facts), create(spec, facts)];
+    return [
+      ...prepareHost(spec, facts),
+      removeQuadlet(name),
+      createContainer(spec, { ...facts, container: undefined }),
+    ];
+  if (facts.container === undefined || mustRecreate)
+    return [...prepareHost(spec, facts), createContainer(spec, facts)];
   if (isRunning(facts, spec) === running) return [];
   return running
-    ? [...checkVolumes(spec), engineOperation("start the container", start(facts, name), statusLegend)]
-    : [engineOperation("stop the container", stop(facts, name))];
+    ? [
+        ...checkVolumes(spec),
+        engineOperation("start the container", startScript(facts, name), exitStatusAdvice),
+      ]
+    : [engineOperation("stop the container", stopScript(facts, name))];
 }
 
 const checkVolumes = (spec: ContainerSpec): readonly Operation[] =>
-  checkBindSources(spec, containerPaths(spec));
+  checkBindSources(spec, listContainerHostPaths(spec));
 
-const prepare = (spec: ContainerSpec, facts: ContainerFacts): readonly Operation[] => [
+const prepareHost = (spec: ContainerSpec, facts: ContainerFacts): readonly Operation[] => [
   ...checkVolumes(spec),
-  ...pull(spec, facts),
+  ...pullImage(spec, facts),
 ];
 
-const pull = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Operation[] =>
-  imagesNamed(facts, image).length > 0
+const pullImage = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Operation[] =>
+  findImagesByName(facts, image).length > 0
     ? []
     : [engineOperation("pull the image", script`${facts.engine} pull -q ${image}`)];
 
@@ -120,28 +135,28 @@ const pull = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Operati
  * Returns the operation that creates or replaces the container. If `environment` is externally managed, the values that
  * plans hide are copied from the old container.
  */
-function create(spec: ContainerSpec, facts: ContainerFacts): Operation {
-  const present = facts.container && variablesOf(facts.container);
+function createContainer(spec: ContainerSpec, facts: ContainerFacts): Operation {
+  const present = facts.container && readEnvironment(facts.container);
   const variables = knownEntries(spec.environment).map(([name, value]) => [
     name,
-    value === notShown ? (present?.get(name) ?? null) : value,
+    value === hiddenValuePlaceholder ? (present?.get(name) ?? null) : value,
   ]);
   const settings = { ...spec, environment: Object.fromEntries(variables) };
   return {
-    ...engineOperation("create the container", replace(settings, facts), statusLegend),
+    ...engineOperation("create the container", replaceScript(settings, facts), exitStatusAdvice),
     work: `container ${spec.name}`,
   };
 }
 
-function operateQuadlet(
+function applyQuadlet(
   spec: ContainerSpec,
   facts: ContainerFacts,
-  mustRenew: boolean,
+  mustRecreate: boolean,
   changing?: Changing,
 ): readonly Operation[] {
   const files = facts.quadlet!;
   const isEdited =
-    changing?.changes.some(({ path }) => definition.some((name) => name === topName(path))) ?? true;
+    changing?.changes.some(({ path }) => creationSettings.some((name) => name === topName(path))) ?? true;
   // `rendered` is null if the drift block ignores the unit file. The host's version is then kept until the step is
   // edited.
   const text =
@@ -149,9 +164,9 @@ function operateQuadlet(
     (isEdited || files.unit.content === undefined ? renderQuadlet(spec) : getFileText(files.unit));
   const writes = writeQuadlet(spec, files, text);
   const { name, running } = spec;
-  if (writes.length === 0 && !mustRenew && isRunning(facts, spec) === running) return [];
+  if (writes.length === 0 && !mustRecreate && isRunning(facts, spec) === running) return [];
   return [
-    ...prepare(spec, facts),
+    ...prepareHost(spec, facts),
     ...writes,
     running
       ? engineOperation(
@@ -168,5 +183,5 @@ export function removeContainer({
   facts,
 }: DeleteRequest<ContainerSettings, ContainerFacts>): readonly Operation[] {
   if (facts.quadlet) return [removeQuadlet(name)];
-  return facts.container ? [engineOperation("remove the container", remove(facts, name))] : [];
+  return facts.container ? [engineOperation("remove the container", removeScript(facts, name))] : [];
 }

@@ -12,47 +12,50 @@ import {
   script,
   writeText,
 } from "../../framework/index.ts";
-import { assignments, engineOperation } from "./engine.ts";
+import { engineOperation, formatAssignments } from "./engine.ts";
 import { type ContainerFacts, quadletPaths } from "./facts.ts";
-import { type ContainerSpec, recordLabel } from "./record.ts";
-import { type ContainerSettings, containerSettings, definition } from "./schema.ts";
+import { type ContainerSpec, formatRecordLabel } from "./record.ts";
+import { type ContainerSettings, containerSettings, creationSettings } from "./schema.ts";
 
 /**
  * Escapes `%` and `$`. Every value ends up in ExecStart, where systemd would expand them as specifiers and variables.
  */
-const unexpanded = (text: string): string => text.replace(/[%$]/g, "$&$&");
+const escapeExpansions = (text: string): string => text.replace(/[%$]/g, "$&$&");
 
 /**
  * Quotes a word for a unit file if necessary. JSON quoting works because systemd.syntax(7) supports all of its escape
  * sequences.
  */
-const word = (text: string): string => (/^[\w@+=:,./-]+$/.test(text) ? text : JSON.stringify(text));
+const quoteUnitWord = (text: string): string => (/^[\w@+=:,./-]+$/.test(text) ? text : JSON.stringify(text));
 
 /** Renders the quadlet's unit file, which contains no secrets. */
 export function renderQuadlet(
-  settings: Pick<ContainerSpec, "name" | (typeof definition)[number] | "isUserSet">,
+  settings: Pick<ContainerSpec, "name" | (typeof creationSettings)[number] | "isUserSet">,
 ): string {
   const { name, image, user, restart } = settings;
   const each = (key: string, values: readonly string[]) =>
-    values.map((value) => `${key}=${unexpanded(value)}`);
+    values.map((value) => `${key}=${escapeExpansions(value)}`);
   const startsAtBoot = restart === "always" || restart === "unless-stopped";
-  const command = settings.command.map(word).join(" ");
+  const command = settings.command.map(quoteUnitWord).join(" ");
   return [
     "# Managed by Conn3x.",
     "[Container]",
     `ContainerName=${name}`,
     `Image=${image}`,
     ...each("Exec", command === "" ? [] : [command]),
-    ...each("Environment", assignments(settings.environment).map(word)),
+    ...each("Environment", formatAssignments(settings.environment).map(quoteUnitWord)),
     `EnvironmentFile=${quadletPaths(name).secrets}`,
     ...each("PublishPort", settings.ports),
     ...each("Volume", settings.volumes),
     ...each("Network", settings.networks),
     ...each(
       "Label",
-      [...assignments(settings.labels), recordLabel({ ...settings, secret_environment: null })].map(word),
+      [
+        ...formatAssignments(settings.labels),
+        formatRecordLabel({ ...settings, secret_environment: null }),
+      ].map(quoteUnitWord),
     ),
-    ...each("PodmanArgs", [...(user ? [`--user=${user}`] : []), ...settings.options].map(word)),
+    ...each("PodmanArgs", [...(user ? [`--user=${user}`] : []), ...settings.options].map(quoteUnitWord)),
     "",
     "[Service]",
     `Restart=${startsAtBoot ? "always" : restart}`,
@@ -67,7 +70,7 @@ export function planQuadlet({ diff }: ModifyRequest<ContainerSettings>): void {
   else if (diff.get("quadlet") === true)
     planRenderedText(diff, {
       settings: containerSettings,
-      from: ["name", ...definition],
+      from: ["name", ...creationSettings],
       render: (settings) => renderQuadlet({ ...settings, isUserSet: diff.get("user") !== null }),
     });
   else diff.setNew("rendered", null);
@@ -84,7 +87,7 @@ export function writeQuadlet(
   text: string,
 ): readonly Operation[] {
   const paths = quadletPaths(desired.name);
-  const secrets = assignments(desired.secret_environment)
+  const secrets = formatAssignments(desired.secret_environment)
     .map((line) => `${line}\n`)
     .join("");
   return [

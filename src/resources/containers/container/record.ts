@@ -11,9 +11,9 @@ import { type Desired, knownEntries, knownStrings } from "../../framework/index.
 import type { Container } from "./facts.ts";
 import type { ContainerSettings } from "./schema.ts";
 
-const label = "conn3x.created-from";
+const recordLabelKey = "conn3x.created-from";
 
-const lists = [
+const recordedSettings = [
   "command",
   "ports",
   "volumes",
@@ -29,35 +29,43 @@ const lists = [
  * The settings that a container was created with, each as a list. A map is represented by its keys, and `user` by at
  * most one element.
  */
-export type CreationRecord = Readonly<Record<(typeof lists)[number], readonly string[]>>;
+export type CreationRecord = Readonly<Record<(typeof recordedSettings)[number], readonly string[]>>;
 
 /**
  * Distinguishes `user = ""` from an unset `user`. The two produce different labels, and a changed label would restart a
  * quadlet.
  */
-export type UserExplicitness = { readonly isUserSet: boolean };
+export type UserSetFlag = { readonly isUserSet: boolean };
 
 /** The settings of a container that is being created. */
-export type ContainerSpec = Desired<ContainerSettings> & UserExplicitness;
+export type ContainerSpec = Desired<ContainerSettings> & UserSetFlag;
 
 /**
  * Formats the creation record as `KEY=VALUE` for `--label`. The value is encoded because Podman 4 splits values at
  * commas and quotes.
  */
-export function recordLabel(spec: Pick<ContainerSpec, (typeof lists)[number] | "isUserSet">): string {
-  const words = (name: (typeof lists)[number]): readonly string[] => {
+export function formatRecordLabel(
+  spec: Pick<ContainerSpec, (typeof recordedSettings)[number] | "isUserSet">,
+): string {
+  const words = (name: (typeof recordedSettings)[number]): readonly string[] => {
     if (name === "user") return spec.isUserSet ? [spec.user] : [];
     return [...knownStrings(spec[name]), ...knownEntries(spec[name]).map(([key]) => key)];
   };
-  const record = lists.map((name) => [name, words(name)] as const).filter(([, list]) => list.length > 0);
-  return `${label}=${Buffer.from(JSON.stringify(Object.fromEntries(record))).toString("base64url")}`;
+  const record = recordedSettings
+    .map((name) => [name, words(name)] as const)
+    .filter(([, list]) => list.length > 0);
+  return `${recordLabelKey}=${Buffer.from(JSON.stringify(Object.fromEntries(record))).toString("base64url")}`;
 }
 
 /** Parses the creation record in a container's label. Returns undefined if the container was created outside Conn3x. */
-export function recordOf({ Config }: Container): CreationRecord | undefined {
+export function parseCreationRecord({ Config }: Container): CreationRecord | undefined {
   try {
-    const record = JSON.parse(Buffer.from(Config.Labels?.[label] ?? "", "base64url").toString("utf8"));
-    return Object.fromEntries(lists.map((name) => [name, knownStrings(record[name])])) as CreationRecord;
+    const record = JSON.parse(
+      Buffer.from(Config.Labels?.[recordLabelKey] ?? "", "base64url").toString("utf8"),
+    );
+    return Object.fromEntries(
+      recordedSettings.map((name) => [name, knownStrings(record[name])]),
+    ) as CreationRecord;
   } catch {
     return undefined;
   }

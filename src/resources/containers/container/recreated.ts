@@ -24,31 +24,31 @@ import {
   script,
   stringMap,
 } from "../../framework/index.ts";
-import { checkBindSources, volumePaths } from "./bind-sources.ts";
+import { checkBindSources, listVolumeHostPaths } from "./bind-sources.ts";
 import {
-  assignments,
-  badKeys,
+  checkMapKeys,
+  defineInspectQuery,
   type EngineSubject,
   engineObjectId,
   engineObjectImport,
   engineOperation,
   type engineSettings,
-  engineSubject,
-  inspections,
-  listed,
+  formatAssignments,
+  hasSameEntries,
+  parseListOutput,
   reportEngineFailure,
-  sameEntries,
+  toEngineSubject,
 } from "./engine.ts";
 
 /** Declares a map setting that ignores additional entries on the host, because engines and Compose add their own. */
-const someEntries = (description: string) =>
+const partialMapSetting = (description: string) =>
   stringMap({
     optional: true,
     observed: true,
     inheritsHostValue: true,
     description: `${description} Additional entries on the host are ignored.`,
-    equivalent: sameEntries,
-    check: badKeys,
+    equivalent: hasSameEntries,
+    check: checkMapKeys,
   });
 
 /**
@@ -57,8 +57,8 @@ const someEntries = (description: string) =>
  * @param example a sample value for the description of `options`
  */
 export const driverSettings = (example: string) => ({
-  options: someEntries(`Driver-specific options, such as \`${example}\`.`),
-  labels: someEntries("The labels to set on the object."),
+  options: partialMapSetting(`Driver-specific options, such as \`${example}\`.`),
+  labels: partialMapSetting("The labels to set on the object."),
 });
 
 type CommonSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
@@ -66,19 +66,19 @@ type CommonSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
 /** The observed settings of a network or volume with the declarations `S`. */
 export type InspectedValues<S> = PartialValues<S> & Pick<PartialValues<CommonSettings>, "options" | "labels">;
 
-export interface RecreatedFacts<S> {
+export interface RecreatableFacts<S> {
   readonly engine: string;
   /** The observed settings, or undefined if the object does not exist. */
   readonly settings: InspectedValues<S> | undefined;
   /** The reasons why the object cannot be removed. They are queried only if a change requires its removal. */
-  readonly objections?: readonly string[];
+  readonly removalBlockers?: readonly string[];
 }
 
 /**
  * The parts of a kind definition that differ between networks and volumes. `I` is the output of `inspect` for one
  * object.
  */
-interface RecreatedKind<S, I> {
+interface RecreatableKind<S, I> {
   readonly noun: "network" | "volume";
   readonly settings: S;
   readonly parse: (inspected: I) => InspectedValues<NoInfer<S>>;
@@ -90,20 +90,20 @@ interface RecreatedKind<S, I> {
    * Returns a script that prints one line for each reason why the object cannot be removed. Containers that use the
    * object are checked separately.
    */
-  readonly objections?: (engine: string, name: string) => Script;
+  readonly listRemovalBlockers?: (engine: string, name: string) => Script;
 }
 
 /** Returns the members of a kind definition that networks and volumes share. */
-export function recreatedHooks<S extends SettingDeclarations, I>(kind: RecreatedKind<S, I>) {
-  type Facts = RecreatedFacts<S>;
+export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: RecreatableKind<S, I>) {
+  type Facts = RecreatableFacts<S>;
   type AnyPhase = (Planned<S> | Desired<S>) & Planned<CommonSettings>;
-  const { noun, settings: declarations, objections } = kind;
+  const { noun, settings: declarations, listRemovalBlockers: objections } = kind;
   const findUnmet = (settings: AnyPhase, facts: Facts) =>
-    findUnmetSettings<S>(declarations, settings, comparedValues(settings, facts));
+    findUnmetSettings<S>(declarations, settings, selectComparedValues(settings, facts));
   const remove = (name: string, { engine, settings }: Facts): readonly Operation[] =>
     settings ? [engineOperation(`remove the ${noun}`, script`${engine} ${noun} rm ${name} >/dev/null`)] : [];
 
-  function queryObjections({
+  function queryRemovalBlockers({
     settings,
     facts,
     purpose,
@@ -121,8 +121,8 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
 
   function checkRemovable({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {
     const [setting] = findUnmet(planned, facts);
-    if (setting === undefined || !facts.objections?.length) return [];
-    const detail = `Changing ${setting} requires recreating the ${noun}, but ${facts.objections.join(", and ")}. Add a step that creates a ${noun} with a different name, and migrate to the new ${noun}.`;
+    if (setting === undefined || !facts.removalBlockers?.length) return [];
+    const detail = `Changing ${setting} requires recreating the ${noun}, but ${facts.removalBlockers.join(", and ")}. Add a step that creates a ${noun} with a different name, and migrate to the new ${noun}.`;
     return [
       persistentErrorAt(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail),
     ];
@@ -135,7 +135,7 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
     if (facts.settings && findUnmet(request.desired, facts).length === 0) return [];
     const desired: Desired<CommonSettings> = request.desired;
     return [
-      ...checkBindSources(desired, volumePaths(desired.options)),
+      ...checkBindSources(desired, listVolumeHostPaths(desired.options)),
       ...remove(desired.name, facts),
       create(noun, facts.engine, desired, kind.flags(request)),
     ];
@@ -147,24 +147,24 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
     read: {
       query: buildQuery(kind),
       followUp: {
-        buildProbe: queryObjections,
+        buildProbe: queryRemovalBlockers,
         parse: ({ response, facts }: { response: CommandResponse; facts: Facts }): Facts => ({
           ...facts,
-          objections: listed(response),
+          removalBlockers: parseListOutput(response),
         }),
       },
       exists: ({ facts }: { facts: Facts }) => facts.settings !== undefined,
       values: ({ settings, facts }: { settings: AnyPhase; facts: Facts }) =>
         observedValues<S>(declarations, settings, {
           engine: facts.engine,
-          ...comparedValues(settings, facts),
+          ...selectComparedValues(settings, facts),
         }),
       onFailure: reportEngineFailure(noun),
     },
     preconditions: checkRemovable,
     plan: {
       sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
-        findUnmet(planned, facts).length > 0 && !facts.objections?.length
+        findUnmet(planned, facts).length > 0 && !facts.removalBlockers?.length
           ? { text: [`removes and recreates the ${noun}`] }
           : undefined,
     },
@@ -176,9 +176,9 @@ export function recreatedHooks<S extends SettingDeclarations, I>(kind: Recreated
 }
 
 /** Returns the observed settings without the options and labels that the step does not name. */
-function comparedValues<S>(
+function selectComparedValues<S>(
   settings: Planned<CommonSettings>,
-  { settings: found }: RecreatedFacts<S>,
+  { settings: found }: RecreatableFacts<S>,
 ): PartialValues<S> {
   const named = (map: "options" | "labels") => {
     const keys = new Map(knownEntries(settings[map]));
@@ -188,13 +188,13 @@ function comparedValues<S>(
 }
 
 function buildQuery<S, I>(
-  kind: RecreatedKind<S, I>,
-): FactQuery<RecreatedFacts<S>, EngineSubject, Planned<typeof engineSettings>> {
-  const { buildScript, parse } = inspections(
+  kind: RecreatableKind<S, I>,
+): FactQuery<RecreatableFacts<S>, EngineSubject, Planned<typeof engineSettings>> {
+  const { buildScript, parse } = defineInspectQuery(
     (subjects) => script`c3x_inspect ${kind.noun} ${subjects.map(({ name }) => name)}`,
   );
   return {
-    subject: engineSubject,
+    subject: toEngineSubject,
     // Mount options may contain a password.
     hidesResponse: true,
     buildScript,
@@ -216,8 +216,8 @@ function create(
   return engineOperation(
     `create the ${noun}`,
     script`set --
-${appendOptions(command, "--opt", assignments(options))}
-${appendOptions(command, "--label", assignments(labels))}
+${appendOptions(command, "--opt", formatAssignments(options))}
+${appendOptions(command, "--label", formatAssignments(labels))}
 ${command} "$@" ${flags} ${name}`,
   );
 }

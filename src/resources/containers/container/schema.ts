@@ -17,11 +17,11 @@ import {
   stringMap,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { badKeys, engineSettings, sameEntries } from "./engine.ts";
-import { badImage, badPort, badVolume, plainVolume, singlePorts } from "./spellings.ts";
+import { checkMapKeys, engineSettings, hasSameEntries } from "./engine.ts";
+import { checkImage, checkPortMapping, checkVolume, expandPorts, normalizeVolume } from "./spellings.ts";
 
 /** Checks whether a value contains a line break, which a file for `--env-file` cannot represent. */
-export const hasLineEnd = (value: string): boolean => /[\r\n]/.test(value);
+export const containsNewline = (value: string): boolean => /[\r\n]/.test(value);
 
 /**
  * Variables that change the behaviour of the engine's process. Sources: sh(1), bash(1), ld.so(8), the list of unsafe variables
@@ -39,7 +39,7 @@ const engineVariables = [
 
 /** Checks that each multi-line secret has a name that is safe to export to the engine. */
 function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
-  const names = knownEntries(secrets).flatMap(([name, value]) => (hasLineEnd(value) ? [name] : []));
+  const names = knownEntries(secrets).flatMap(([name, value]) => (containsNewline(value) ? [name] : []));
   if (!names.every((name) => /^[A-Za-z_]\w*$/.test(name)))
     return "must use only letters, digits and underscores in the name of a variable that has a multi-line value";
   return names.some((name) => engineVariables.some((pattern) => pattern.test(name)))
@@ -55,7 +55,7 @@ export const allowReplaceablePaths = bool({
 });
 
 /** The settings that a container is created from. */
-export const definition = [
+export const creationSettings = [
   "image",
   "command",
   "environment",
@@ -69,12 +69,12 @@ export const definition = [
 ] as const;
 
 /** Matches the engine options that would conflict with a dedicated setting. */
-const reserved = /^--(name|env|publish|volume|net|network|label|user|restart|rm|detach)(?:=|$)/;
+const reservedOptionPattern = /^--(name|env|publish|volume|net|network|label|user|restart|rm|detach)(?:=|$)/;
 
-function badOption(option: string): string | undefined {
+function checkOption(option: string): string | undefined {
   if (!/^--[a-z][a-z0-9-]*(?:=|$)/.test(option))
     return "must contain exactly one long option per element, such as --memory=512m or --read-only";
-  return reserved.test(option)
+  return reservedOptionPattern.test(option)
     ? "must not contain an option that has a dedicated setting. Use name, environment, ports, volumes, networks, labels, user, restart or running instead"
     : undefined;
 }
@@ -84,13 +84,13 @@ function badOption(option: string): string | undefined {
  */
 const restartPolicies: readonly string[] = ["no", "on-failure", "always", "unless-stopped"];
 
-const list = { optional: true, observed: true, inheritsHostValue: true, default: [] } as const;
-const map = {
+const listFlags = { optional: true, observed: true, inheritsHostValue: true, default: [] } as const;
+const mapFlags = {
   optional: true,
   observed: true,
   inheritsHostValue: true,
   default: {},
-  equivalent: sameEntries,
+  equivalent: hasSameEntries,
 } as const;
 
 export type ContainerSettings = typeof containerSettings;
@@ -103,17 +103,17 @@ export const containerSettings = {
     inheritsHostValue: true,
     description:
       "The container image. It is pulled if it is not present on the host. If the tag now refers to a different local image than the one that the container uses, the plan reports drift. Registries are not checked for newer images.",
-    check: badImage,
+    check: checkImage,
   }),
   command: stringList({
-    ...list,
+    ...listFlags,
     description: "The program to run and its arguments. Defaults to the command of the image.",
   }),
   environment: stringMap({
-    ...map,
+    ...mapFlags,
     description:
       "Environment variables to set in addition to those that the image defines. A multi-line value is passed to the engine as a command-line argument, which other users of the host can see, so use `secret_environment` for secrets.",
-    check: badKeys,
+    check: checkMapKeys,
   }),
   secret_environment: stringMap({
     optional: true,
@@ -122,24 +122,24 @@ export const containerSettings = {
     writeOnly: "secret_intact",
     description:
       "Environment variables with secret values. They never appear in a plan, the state, a unit file or a command line, and they may be ephemeral. A multi-line value is passed through the engine's own environment, so it cannot use a variable name that the engine reads, such as `PATH`, `LD_*` or `DOCKER_*`.",
-    check: allOf(badKeys, checkMultilineSecrets),
+    check: allOf(checkMapKeys, checkMultilineSecrets),
   }),
   ports: stringList({
-    ...list,
+    ...listFlags,
     description:
       "The ports to publish, such as `8080:80` or `127.0.0.1:53:53/udp`. A port without an address is reachable from the network and bypasses ufw's rules.",
-    equivalent: (a, b) => isSameSet(a.flatMap(singlePorts), b.flatMap(singlePorts)),
-    check: (ports, show) => ports.map((port) => badPort(port, show)).find(Boolean),
+    equivalent: (a, b) => isSameSet(a.flatMap(expandPorts), b.flatMap(expandPorts)),
+    check: (ports, show) => ports.map((port) => checkPortMapping(port, show)).find(Boolean),
   }),
   volumes: stringList({
-    ...list,
+    ...listFlags,
     description:
       "The volumes and host paths to mount, in the form `VOLUME:/path` or `/host/path:/path`, optionally followed by options such as `:ro`. A host path must already exist.",
-    equivalent: (a, b) => isSameSet(a.map(plainVolume), b.map(plainVolume)),
-    check: (volumes, show) => volumes.map((volume) => badVolume(volume, show)).find(Boolean),
+    equivalent: (a, b) => isSameSet(a.map(normalizeVolume), b.map(normalizeVolume)),
+    check: (volumes, show) => volumes.map((volume) => checkVolume(volume, show)).find(Boolean),
   }),
   networks: stringList({
-    ...list,
+    ...listFlags,
     description:
       "The networks to connect the container to, or a single network mode: `host`, `none` or `container:NAME`. Defaults to the engine's default network.",
     equivalent: isSameSet,
@@ -149,9 +149,9 @@ export const containerSettings = {
         : "must contain only valid network names",
   }),
   labels: stringMap({
-    ...map,
+    ...mapFlags,
     description: "Labels to set in addition to those that the image defines.",
-    check: badKeys,
+    check: checkMapKeys,
   }),
   user: string({
     optional: true,
@@ -170,10 +170,10 @@ export const containerSettings = {
       "The restart policy: `no` (the default), `on-failure`, `always` or `unless-stopped`. The last two policies also start the container at boot. With Podman, starting at boot requires `quadlet`, or the policy `always` with `podman-restart.service` enabled.",
   }),
   options: stringList({
-    ...list,
+    ...listFlags,
     description:
       'Additional options for the engine\'s `create` command, such as `["--memory=512m", "--read-only"]`.',
-    check: (options) => options.map(badOption).find(Boolean),
+    check: (options) => options.map(checkOption).find(Boolean),
   }),
   allow_replaceable_paths: allowReplaceablePaths,
   running: bool({
@@ -196,7 +196,7 @@ export const containerSettings = {
       "Whether systemd runs the container as `NAME.service`, which is generated from `/etc/containers/systemd/NAME.container`. This requires root privileges and Podman 4.4 or later. Anonymous volumes and other data inside the container do not survive a restart of the service. Defaults to `false`.",
   }),
   rendered: {
-    ...renderedText(definition),
+    ...renderedText(creationSettings),
     description: "The content of the quadlet file, or null if `quadlet` is not enabled.",
   },
   secret_intact: bool({
@@ -268,7 +268,7 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
         "A volume ends with a backslash or whitespace. In a quadlet, Podman treats a trailing backslash as a line continuation and removes trailing whitespace. Append an option such as :rw to the volume.",
       ),
     ];
-  return [...secrets.values()].some(hasLineEnd)
+  return [...secrets.values()].some(containsNewline)
     ? [
         errorAt(
           "secret_environment",

@@ -1,10 +1,10 @@
 /** @module Builds the scripts that create, start, stop and remove a container. */
 import { lines, raw, type Script, script } from "../../framework/index.ts";
-import { assignments } from "./engine.ts";
+import { formatAssignments } from "./engine.ts";
 import { type Container, type ContainerFacts, previousName } from "./facts.ts";
-import { isAnonymous } from "./observe.ts";
-import { type ContainerSpec, recordLabel } from "./record.ts";
-import { plainVolume } from "./spellings.ts";
+import { isAnonymousVolume } from "./observe.ts";
+import { type ContainerSpec, formatRecordLabel } from "./record.ts";
+import { normalizeVolume } from "./spellings.ts";
 import { withVariables } from "./variables.ts";
 
 const isActive = (container: Container | undefined): boolean =>
@@ -15,7 +15,7 @@ const unpause = ({ engine, container }: ContainerFacts, name: string): Script =>
   container?.State.Status === "paused" ? script`${engine} unpause ${name} >/dev/null && ` : raw("");
 
 /** Returns a script that stops the container if it is running, paused or restarting. */
-export const stop = (facts: ContainerFacts, name: string): Script =>
+export const stopScript = (facts: ContainerFacts, name: string): Script =>
   isActive(facts.container)
     ? script`${unpause(facts, name)}${facts.engine} stop ${name} >/dev/null`
     : raw(":");
@@ -24,14 +24,14 @@ export const stop = (facts: ContainerFacts, name: string): Script =>
  * Returns a script that removes the container and keeps its volumes. It stops the container first, because
  * `docker rm -f` does not allow a graceful shutdown.
  */
-export const remove = (facts: ContainerFacts, name: string): Script =>
-  script`${stop(facts, name)} && ${facts.engine} rm -f ${name} >/dev/null`;
+export const removeScript = (facts: ContainerFacts, name: string): Script =>
+  script`${stopScript(facts, name)} && ${facts.engine} rm -f ${name} >/dev/null`;
 
 /**
  * Explains the exit statuses of the start and replace scripts. Their output is hidden if a setting is sensitive, so the
  * status has to identify the stage that failed.
  */
-export const statusLegend =
+export const exitStatusAdvice =
   "Exit status 3 means that the engine rejected the settings. Status 4 means that the container failed to start, for example because a port is in use or the program is missing. Status 5 means that the container exited within one second.";
 
 /**
@@ -49,48 +49,50 @@ const startAndWatch = (engine: string, name: string): Script => script`(
 )`;
 
 /** Returns a script that starts the container, or unpauses it if it is paused. */
-export const start = (facts: ContainerFacts, name: string): Script =>
+export const startScript = (facts: ContainerFacts, name: string): Script =>
   facts.container?.State.Status === "paused"
     ? script`${unpause(facts, name)}:`
-    : script`${stop(facts, name)} && ${startAndWatch(facts.engine, name)}`;
+    : script`${stopScript(facts, name)} && ${startAndWatch(facts.engine, name)}`;
 
 /**
  * Returns a script that creates the container, and replaces the existing one if necessary. The old container is stopped
  * only after the new one has been created, and is removed only after the new one has started.
  */
-export function replace(spec: ContainerSpec, facts: ContainerFacts): Script {
+export function replaceScript(spec: ContainerSpec, facts: ContainerFacts): Script {
   const { engine, container } = facts;
   const { name } = spec;
   const [fresh, old] = [`${name}.conn3x-new`, previousName(name)];
   if (container === undefined && facts.previous !== undefined)
     return lines([
       script`${engine} rename ${old} ${name} || exit`,
-      replace(spec, { ...facts, container: facts.previous }),
+      replaceScript(spec, { ...facts, container: facts.previous }),
     ]);
   // Containers are removed one at a time, because Podman 4.3 removes nothing if one of several names does not exist.
   const discard = (one: string) => script`${engine} rm -f ${one} >/dev/null 2>&1`;
   const started = spec.running ? startAndWatch(engine, name) : raw(":");
-  const setAside = container ? script`${stop(facts, name)} && ${engine} rename ${name} ${old}` : raw(":");
+  const renameOld = container
+    ? script`${stopScript(facts, name)} && ${engine} rename ${name} ${old}`
+    : raw(":");
   const restart = isActive(container) ? script`${engine} start ${name} >/dev/null` : raw(":");
-  const putBack = script`${engine} rename ${old} ${name} && ${restart} && echo 'the previous container was restored' >&2`;
+  const restoreOld = script`${engine} rename ${old} ${name} && ${restart} && echo 'the previous container was restored' >&2`;
   return script`${discard(fresh)}; ${discard(old)}
 # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
-${create(spec, facts, fresh)} && ${setAside} && ${engine} rename ${fresh} ${name} || { ${discard(fresh)}; exit 3; }
+${createScript(spec, facts, fresh)} && ${renameOld} && ${engine} rename ${fresh} ${name} || { ${discard(fresh)}; exit 3; }
 if ${started}; then ${container ? discard(old) : raw(":")}; exit 0; else c3x_status=$?; fi
 ${discard(name)}
-${container ? putBack : raw("")}
+${container ? restoreOld : raw("")}
 exit $c3x_status`;
 }
 
-function create(spec: ContainerSpec, { engine, container }: ContainerFacts, name: string): Script {
+function createScript(spec: ContainerSpec, { engine, container }: ContainerFacts, name: string): Script {
   // Docker versions before 25 accept only one network when a container is created.
-  const [network, ...further] = spec.networks;
+  const [network, ...otherNetworks] = spec.networks;
   const flags = [
     `--name=${name}`,
     `--restart=${spec.restart}`,
-    ...[...assignments(spec.labels), recordLabel(spec)].map((label) => `--label=${label}`),
+    ...[...formatAssignments(spec.labels), formatRecordLabel(spec)].map((label) => `--label=${label}`),
     ...spec.ports.map((port) => `--publish=${port}`),
-    ...[...spec.volumes, ...inheritedVolumes(spec, container)].map((volume) => `--volume=${volume}`),
+    ...[...spec.volumes, ...listInheritedVolumes(spec, container)].map((volume) => `--volume=${volume}`),
     ...(network === undefined ? [] : [`--network=${network}`]),
     ...(spec.user ? [`--user=${spec.user}`] : []),
     ...spec.options,
@@ -99,7 +101,7 @@ function create(spec: ContainerSpec, { engine, container }: ContainerFacts, name
     script`${engine} create ${flags} ${variables} ${spec.image} ${spec.command} >/dev/null`;
   return script`(
 ${withVariables(spec, command)} || exit
-${lines(further.map((other) => script`${engine} network connect ${other} ${name} || exit`))}
+${lines(otherNetworks.map((other) => script`${engine} network connect ${other} ${name} || exit`))}
 )`;
 }
 
@@ -107,17 +109,17 @@ ${lines(further.map((other) => script`${engine} network connect ${other} ${name}
  * Returns the old container's anonymous volumes, except at paths that the new settings mount explicitly. They must be
  * carried over because databases often keep their data in one.
  */
-function inheritedVolumes(
+function listInheritedVolumes(
   { volumes, options }: ContainerSpec,
   container: Container | undefined,
 ): readonly string[] {
-  const taken = [
-    ...volumes.map((volume) => plainVolume(volume).split(":")[1]),
+  const mountedPaths = [
+    ...volumes.map((volume) => normalizeVolume(volume).split(":")[1]),
     ...options
       .filter((option) => /^--(?:mount|tmpfs)=/.test(option))
       .flatMap((option) => option.split(/[=,:]/)),
   ];
   return (container?.Mounts ?? [])
-    .filter((mount) => isAnonymous(mount) && !taken.includes(mount.Destination))
+    .filter((mount) => isAnonymousVolume(mount) && !mountedPaths.includes(mount.Destination))
     .map(({ Name, Destination }) => `${Name}:${Destination}`);
 }

@@ -5,13 +5,13 @@
 
 import { hasLineBreak, normalizeSlashes, type Show } from "../../framework/index.ts";
 
-export const badImage = (image: string, show: Show): string | undefined =>
+export const checkImage = (image: string, show: Show): string | undefined =>
   /^(?:\w[\w.-]*(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]*(?::\w[\w.-]*)?(?:@sha256:[0-9a-f]{64})?$/.test(image)
     ? undefined
     : `must have the form [REGISTRY/]NAME[:TAG][@sha256:DIGEST] with a lowercase name${show(`, not "${image}"`)}`;
 
 /** Normalises an image reference. The result has no Docker Hub prefix, and has either a digest or a tag. */
-export function shortImage(image: string): string {
+export function normalizeImage(image: string): string {
   const name = image.replace(/^(?:(?:index\.)?docker\.io\/)?(?:library\/)?/, "").replace(/:[^/@]*@/, "@");
   return /:[^/]*$/.test(name) ? name : `${name}:latest`;
 }
@@ -23,32 +23,36 @@ const portPattern =
  * Expands a port mapping into one `[ADDRESS:][HOST:]CONTAINER[/PROTOCOL]` string per port, with default values omitted.
  * Returns an empty list if the mapping is invalid.
  */
-export function singlePorts(text: string): readonly string[] {
-  const [, address = "0.0.0.0", outer = "", inner = "0", protocol = "tcp"] = portPattern.exec(text) ?? [];
-  const [from, to] = [outer === "" ? undefined : portRange(outer), portRange(inner)];
+export function expandPorts(text: string): readonly string[] {
+  const [, address = "0.0.0.0", hostPorts = "", containerPorts = "0", protocol = "tcp"] =
+    portPattern.exec(text) ?? [];
+  const [from, to] = [
+    hostPorts === "" ? undefined : expandPortRange(hostPorts),
+    expandPortRange(containerPorts),
+  ];
   if (from !== undefined && from.length !== to.length) return [];
   return to.map((port, i) =>
     `${address}:${from?.[i] ?? ""}:${port}/${protocol}`.replace(/^0\.0\.0\.0::?|\/tcp$/g, ""),
   );
 }
 
-function portRange(text: string): readonly number[] {
+function expandPortRange(text: string): readonly number[] {
   const [first = 0, last = first] = text.split("-").map(Number);
   return first < 1 || last > 65535 ? [] : Array.from({ length: last - first + 1 }, (_, i) => first + i);
 }
 
-export const badPort = (text: string, show: Show): string | undefined =>
-  singlePorts(text).length > 0
+export const checkPortMapping = (text: string, show: Show): string | undefined =>
+  expandPorts(text).length > 0
     ? undefined
     : `must contain port mappings such as 8080:80, 127.0.0.1:53:53/udp or 7000-7010:7000-7010${show(`, not "${text}"`)}`;
 
-export const badVolume = (text: string, show: Show): string | undefined =>
+export const checkVolume = (text: string, show: Show): string | undefined =>
   /^(?:\/[^:\p{Cc}]*|[A-Za-z0-9][\w.-]+):\/[^:\p{Cc}]*(?::[\w,=-]+)?$/u.test(text) && !hasLineBreak(text)
     ? undefined
     : `must contain mounts such as VOLUME:/path or /host/path:/path:ro${show(`, not "${text}"`)}. A host path must be absolute and cannot start with ~`;
 
 /** Normalises a mount by removing redundant slashes and the default option `rw`, and by sorting the other options. */
-export function plainVolume(text: string): string {
+export function normalizeVolume(text: string): string {
   const [source = "", target = "", options = ""] = text.split(":");
   const flags = options
     .split(",")

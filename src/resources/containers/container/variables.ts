@@ -6,7 +6,7 @@
 
 import { knownEntries, lines, type Script, script } from "../../framework/index.ts";
 import type { ContainerSpec } from "./record.ts";
-import { hasLineEnd } from "./schema.ts";
+import { containsNewline } from "./schema.ts";
 
 /**
  * Returns a subshell that runs the engine's `create` command with the step's variables.
@@ -15,12 +15,14 @@ import { hasLineEnd } from "./schema.ts";
  */
 export function withVariables(spec: ContainerSpec, create: (options: readonly string[]) => Script): Script {
   const [plain, secrets] = [knownEntries(spec.environment), knownEntries(spec.secret_environment)];
-  const exported = secrets.filter(([, value]) => hasLineEnd(value));
+  const exported = secrets.filter(([, value]) => containsNewline(value));
   const file = [
-    ...[...plain, ...secrets].filter(([, value]) => !hasLineEnd(value)).map((entry) => entry.join("=")),
+    ...[...plain, ...secrets].filter(([, value]) => !containsNewline(value)).map((entry) => entry.join("=")),
     ...exported.map(([name]) => name),
   ];
-  const options = plain.filter(([, value]) => hasLineEnd(value)).map((entry) => `--env=${entry.join("=")}`);
+  const options = plain
+    .filter(([, value]) => containsNewline(value))
+    .map((entry) => `--env=${entry.join("=")}`);
   return script`(
 ${lines(exported.map((entry) => script`export ${entry.join("=")}`))}
 printf '%s\n' ${file} | ${create([...options, "--env-file=/dev/stdin"])}

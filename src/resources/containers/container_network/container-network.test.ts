@@ -24,7 +24,7 @@ const inspected = {
   },
 };
 
-function host(engine: string, ...networks: readonly object[]) {
+function parseHostOutput(engine: string, ...networks: readonly object[]) {
   const output = encodeResponse({ engine, inspected: `${JSON.stringify(networks)}\x1e` });
   const found = kind.facts.parse(output, [{ name: "backend", engine: "" }])[0]!;
   if (found.state !== "present") throw new Error("The output was not parsed.");
@@ -44,7 +44,7 @@ const commands = (operations: readonly Operation[]) =>
   );
 
 test.each(Object.entries(inspected))("parses the inspect output of %s", (engine, one) => {
-  const observed = kind.observe(host(engine, one).facts, network({ subnets: ["10.2.0.0/24"] }));
+  const observed = kind.observe(parseHostOutput(engine, one).facts, network({ subnets: ["10.2.0.0/24"] }));
   expect(observed).toMatchObject({
     engine,
     driver: null,
@@ -62,11 +62,11 @@ test.each([
     "docker network create --subnet=10.1.0.0/24 --subnet=fd00::/64 --ipv6 --internal backend",
   ],
 ])("creates a network with the settings %j", (values, command) => {
-  expect(commands(kind.operate(network(values), host("docker")))).toEqual([command]);
+  expect(commands(kind.operate(network(values), parseHostOutput("docker")))).toEqual([command]);
 });
 
 test("recreates the network only if a setting differs", () => {
-  const found = host("podman", inspected.podman);
+  const found = parseHostOutput("podman", inspected.podman);
   expect(kind.operate(network({ internal: true }), found, network())).toEqual([]);
   expect(commands(kind.operate(network(), found, network()))).toEqual([
     "podman network rm backend >/dev/null",
@@ -85,8 +85,8 @@ test("warns during a plan and refuses to apply if both engines are installed", (
 });
 
 test("removes only a network that exists", () => {
-  expect(commands(kind.remove(network(), host("docker", inspected.docker)))).toEqual([
+  expect(commands(kind.remove(network(), parseHostOutput("docker", inspected.docker)))).toEqual([
     "docker network rm backend >/dev/null",
   ]);
-  expect(kind.remove(network(), host("docker"))).toEqual([]);
+  expect(kind.remove(network(), parseHostOutput("docker"))).toEqual([]);
 });

@@ -20,13 +20,13 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { engineSettings } from "../container/engine.ts";
-import { driverSettings, type InspectedValues, recreatedHooks } from "../container/recreated.ts";
+import { defineRecreatableHooks, driverSettings, type InspectedValues } from "../container/recreated.ts";
 
-const spelled = (text: string): string =>
+const normalizeAddress = (text: string): string =>
   text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));
 
 const equivalent = (a: readonly string[], b: readonly string[]): boolean =>
-  isSameSet(a.map(spelled), b.map(spelled));
+  isSameSet(a.map(normalizeAddress), b.map(normalizeAddress));
 
 function isSubnet(text: string): boolean {
   const [, address = "", bits] = /^(.*)\/(\d+)$/.exec(text) ?? [];
@@ -109,7 +109,7 @@ export const containerNetworkKind = defineStep({
   }
 }`,
   validate: checkGateways,
-  ...recreatedHooks({
+  ...defineRecreatableHooks({
     noun: "network",
     settings: networkSettings,
     parse: (network: DockerNetwork | PodmanNetwork) =>

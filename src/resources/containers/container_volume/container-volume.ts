@@ -8,7 +8,7 @@
 
 import { defineStep, onRemoveKeepByDefault, script, string } from "../../framework/index.ts";
 import { engineSettings } from "../container/engine.ts";
-import { driverSettings, recreatedHooks } from "../container/recreated.ts";
+import { defineRecreatableHooks, driverSettings } from "../container/recreated.ts";
 import { allowReplaceablePaths } from "../container/schema.ts";
 
 const volumeSettings = {
@@ -35,7 +35,7 @@ export const containerVolumeKind = defineStep({
     labels = { backup = "daily" }
   }
 }`,
-  ...recreatedHooks({
+  ...defineRecreatableHooks({
     noun: "volume",
     settings: volumeSettings,
     parse: ({ Driver: driver, Options: options = null, Labels: labels = null }: Volume) => ({
@@ -45,7 +45,7 @@ export const containerVolumeKind = defineStep({
     }),
     flags: ({ desired: { driver } }) => (driver === null ? [] : [`--driver=${driver}`]),
     // A volume that cannot be listed, for example because it uses another driver, is assumed to contain data.
-    objections: (
+    listRemovalBlockers: (
       engine,
       name,
     ) => script`c3x_where=$(${engine} volume inspect --format '{{.Driver}} {{.Mountpoint}}' ${name}) || exit

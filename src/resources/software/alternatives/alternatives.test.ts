@@ -2,15 +2,15 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { alternativesKind as kind } from "./alternatives.ts";
 
 const name = "editor";
-const answer = encodeResponse(
+const hostOutput = encodeResponse(
   { group: ["manual", "/usr/bin/editor", "", "/bin/nano", "40", "/usr/bin/vim", "30", ""], linked: "" },
   { "program update-alternatives": "", targets: "/bin/nano" },
 );
-const { read, observe } = withHostOutput(kind, answer);
+const { read, observe } = withHostOutput(kind, hostOutput);
 
 test.each<[PlainObject, PlainObject]>([
   [{ path: "/bin/nano" }, { path: "/bin/nano", priority: null, followers: null }],
@@ -24,8 +24,11 @@ test.each<[PlainObject, PlainObject]>([
 
 test.each<[PlainObject, readonly unknown[]]>([
   [{ path: "/bin/nano" }, []],
-  [{ path: "/usr/bin/vim" }, [running(": && update-alternatives --set editor /usr/bin/vim")]],
-  [{ path: "/bin/ed", link: "/usr/bin/editor" }, [running("--install /usr/bin/editor editor /bin/ed 50")]],
+  [{ path: "/usr/bin/vim" }, [scriptContaining(": && update-alternatives --set editor /usr/bin/vim")]],
+  [
+    { path: "/bin/ed", link: "/usr/bin/editor" },
+    [scriptContaining("--install /usr/bin/editor editor /bin/ed 50")],
+  ],
   [{ path: "/bin/ed" }, [{ do: "refuse", code: "unknown-alternative" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
   expect(kind.operate(...read({ name, ...settings }))).toMatchObject(operations);
@@ -33,12 +36,12 @@ test.each<[PlainObject, readonly unknown[]]>([
 
 test("sets the priority of the selected program if the path is externally managed", () => {
   const [desired, found] = read({ name, priority: 60, drift: { ignore: ["path"] } });
-  expect(kind.operate(desired, found, desired)).toMatchObject([running("editor /bin/nano 60")]);
+  expect(kind.operate(desired, found, desired)).toMatchObject([scriptContaining("editor /bin/nano 60")]);
 });
 
 test("unregisters the program on deletion only if the step registered it", () => {
   const [prior, found] = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
-  expect(kind.remove(prior, found, true)).toMatchObject([running("--remove editor /bin/nano")]);
+  expect(kind.remove(prior, found, true)).toMatchObject([scriptContaining("--remove editor /bin/nano")]);
   expect(kind.remove(prior, found, false)).toMatchObject([
     { script: { text: expect.stringMatching(/--auto editor$/) } },
   ]);

@@ -38,7 +38,7 @@ import {
   script,
 } from "../../framework/index.ts";
 import { type AlternativesFacts, alternativesFacts } from "./facts.ts";
-import type { Group } from "./group.ts";
+import type { AlternativesGroup } from "./group.ts";
 import { type AlternativesSettings, alternativesSettings } from "./schema.ts";
 
 export const alternativesKind = defineStep({
@@ -114,7 +114,7 @@ function checkCandidate({
  *
  * @param links the links that update-alternatives may write or remove
  */
-const run = (purpose: string, links: readonly string[], body: Script): Operation => ({
+const alternativesOperation = (purpose: string, links: readonly string[], body: Script): Operation => ({
   do: "script",
   script: lines([requireTrustedParents(links), body]),
   purpose,
@@ -122,10 +122,10 @@ const run = (purpose: string, links: readonly string[], body: Script): Operation
 });
 
 /** Returns the arguments of `--install`, which replaces the whole entry, or undefined if the entry is up to date. */
-function installArguments(
+function buildInstallArguments(
   desired: Desired<AlternativesSettings>,
   path: string,
-  group: Group | undefined,
+  group: AlternativesGroup | undefined,
 ): readonly string[] | undefined {
   const found = group?.candidates.get(path);
   const link = desired.link ?? group!.link;
@@ -136,16 +136,18 @@ function installArguments(
     isDeepStrictEqual(found, { priority, followers: Object.fromEntries(followers) })
   )
     return undefined;
-  const more = followers.flatMap(([one, target]) => [
+  const followerArguments = followers.flatMap(([one, target]) => [
     "--slave",
     one,
     group?.followerNames.get(one) ?? posix.basename(one),
     target,
   ]);
-  return [link, desired.name, path, String(priority), ...more];
+  return [link, desired.name, path, String(priority), ...followerArguments];
 }
 
-const followerLinks = ({ followers }: Pick<Stored<AlternativesSettings>, "followers">): readonly string[] =>
+const listFollowerLinks = ({
+  followers,
+}: Pick<Stored<AlternativesSettings>, "followers">): readonly string[] =>
   knownEntries(followers).map(([link]) => link);
 
 function selectAlternative({
@@ -156,10 +158,10 @@ function selectAlternative({
   const { group, selected } = facts;
   const path = definiteValue(desired.path) ?? selected;
   if (path === undefined) return [];
-  const install = installArguments(desired, path, group);
+  const install = buildInstallArguments(desired, path, group);
   if (install === undefined && group?.isManual && selected === path) return [];
   const link = desired.link ?? group!.link;
-  const links = [link, ...followerLinks(desired)];
+  const links = [link, ...listFollowerLinks(desired)];
   // update-alternatives only warns if a file is in the place of a new link, and overwrites the file if an existing link
   // is moved there.
   const select = script`for link in ${links}; do
@@ -170,7 +172,7 @@ ${install === undefined ? script`:` : script`update-alternatives --install ${ins
   // directory, such as a JDK's home, every file in it is checked.
   const targets = [path, ...knownEntries(desired.followers).map(([, target]) => target)];
   const body = lines([requireTrustedTrees(targets), select]);
-  return [run(`select ${path} for ${name}`, links, body)];
+  return [alternativesOperation(`select ${path} for ${name}`, links, body)];
 }
 
 function restoreAutomaticMode({
@@ -186,9 +188,9 @@ function restoreAutomaticMode({
   // retried after an interruption.
   const unregister = unregisters ? script` && update-alternatives --remove ${name} ${path}` : script``;
   return [
-    run(
+    alternativesOperation(
       `return ${name} to automatic mode`,
-      [facts.group.link, ...followerLinks(prior)],
+      [facts.group.link, ...listFollowerLinks(prior)],
       script`update-alternatives --auto ${name}${unregister}`,
     ),
   ];

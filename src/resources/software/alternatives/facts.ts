@@ -13,13 +13,13 @@ import {
   script,
   splitNonEmptyLines,
 } from "../../framework/index.ts";
-import { type Group, parseGroup } from "./group.ts";
+import { type AlternativesGroup, parseGroup } from "./group.ts";
 import type { AlternativesSettings } from "./schema.ts";
 import showGroupLibrary from "./show-group.sh";
 
 export interface AlternativesFacts {
   readonly hasTool: boolean;
-  readonly group: Group | undefined;
+  readonly group: AlternativesGroup | undefined;
   /**
    * The path of the selected program. It is undefined if the generic link or the link in /etc/alternatives is missing
    * or has been redirected.

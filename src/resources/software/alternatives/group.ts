@@ -6,7 +6,7 @@ export interface Candidate {
   readonly followers: Readonly<Record<string, string>>;
 }
 
-export interface Group {
+export interface AlternativesGroup {
   readonly isManual: boolean;
   readonly link: string;
   /** The names of the follower links, keyed by link path. */
@@ -20,7 +20,7 @@ export interface Group {
  * and link of each follower and an empty line. Each candidate then has a path, a priority (`@FAMILY@PRIORITY SERVICE`
  * on Red Hat) and one line per follower. That line is empty if the candidate does not provide the follower.
  */
-export function parseGroup([mode, link = "", ...rest]: readonly string[]): Group {
+export function parseGroup([mode, link = "", ...rest]: readonly string[]): AlternativesGroup {
   const followerNames = new Map<string, string>();
   let i = 0;
   for (; rest[i]; i += 2) followerNames.set(rest[i + 1] ?? "", rest[i]!);

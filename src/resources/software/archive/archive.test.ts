@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
-import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { archiveKind } from "./archive.ts";
 
 const manifest = "/var/lib/conn3x/archives/app";
@@ -47,7 +47,7 @@ test.each<[string, PlainObject, PlainObject, number]>([
 
 test("restores changed files unless they are externally managed", () => {
   const fingerprint = recordedFingerprint({});
-  expect(apply({}, fingerprint, ["/opt/app/run"])).toMatchObject([running(settings.url)]);
+  expect(apply({}, fingerprint, ["/opt/app/run"])).toMatchObject([scriptContaining(settings.url)]);
   expect(apply({ differing: null }, fingerprint, ["/opt/app/run"])).toEqual([]);
 });
 
@@ -68,7 +68,7 @@ test.each<[PlainObject, string]>([
 
 test("deletes files only if a manifest lists them", () => {
   expect(archiveKind.remove(...host({ fingerprint: "f" }).read(settings))).toMatchObject([
-    running("c3x_remove_listed"),
+    scriptContaining("c3x_remove_listed"),
   ]);
   expect(archiveKind.remove(...host({}).read(settings))).toEqual([]);
 });

@@ -31,11 +31,11 @@ import {
   truncateDriftList,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { digestOf, fetchAdvice } from "../download/fetch.ts";
-import { timeoutOf } from "../shared/settings.ts";
+import { fetchAdvice, parseDigest } from "../download/fetch.ts";
+import { getTimeout } from "../shared/settings.ts";
 import { installArchive, uninstallArchive, uploadPath } from "./install.ts";
 import { type ArchiveFacts, archiveFacts, archiveId } from "./manifest.ts";
-import { type ArchiveSettings, archiveSettings, contentSettings, sources } from "./schema.ts";
+import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings } from "./schema.ts";
 
 export const archiveKind = defineStep({
   name: "archive",
@@ -99,7 +99,7 @@ export const archiveKind = defineStep({
 });
 
 function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): Problems {
-  if (!sources.some(isSet))
+  if (!sourceSettings.some(isSet))
     return [
       errorAt(
         "url",
@@ -138,7 +138,7 @@ type FingerprintInputs = Pick<Desired<ArchiveSettings>, (typeof fingerprintInput
  * if it has no checksum.
  */
 function computeFingerprint(settings: FingerprintInputs): string {
-  const digests = new Set([settings.source_sha256, digestOf(settings.checksum)].filter(Boolean));
+  const digests = new Set([settings.source_sha256, parseDigest(settings.checksum)].filter(Boolean));
   const parts = [
     digests.size > 0 ? [...digests] : [settings.url, settings.checksum_url, settings.host_source],
     knownEntries(settings.triggers),
@@ -170,7 +170,10 @@ function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void
       fingerprintInputs.map((name) => [name, diff.get(name)]),
     ) as FingerprintInputs;
     const fingerprint = computeFingerprint(inputs);
-    if (fingerprint === diff.lastApplied("fingerprint") && sources.some((name) => diff.isIgnored(name)))
+    if (
+      fingerprint === diff.lastApplied("fingerprint") &&
+      sourceSettings.some((name) => diff.isIgnored(name))
+    )
       return;
     diff.setNew("fingerprint", fingerprint);
   } else diff.setNewComputed("fingerprint");
@@ -186,7 +189,7 @@ function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveF
     script: installArchive(desired, manifest, wanted),
     purpose: `extract the archive into ${desired.path}`,
     own: true,
-    timeout: timeoutOf(desired),
+    timeout: getTimeout(desired),
     work: manifest,
     ...fetchAdvice(desired.authorization),
   };

@@ -10,7 +10,7 @@ import refuseExternalLinksScript from "./refuse-external-links.sh";
 import type { ArchiveSettings } from "./schema.ts";
 import unpackScript from "./unpack.sh";
 
-const strip = (levels: number): Script => script`level=0
+const stripLeadingDirectories = (levels: number): Script => script`level=0
 while [ $level -lt ${levels} ]; do
   level=$((level + 1))
   set --
@@ -22,7 +22,7 @@ while [ $level -lt ${levels} ]; do
   mv "$1" inner && rm -rf tree && mv inner tree || exit
 done`;
 
-function keepOnly(patterns: readonly string[]): Script {
+function keepIncludedPaths(patterns: readonly string[]): Script {
   const others = patterns.flatMap((pattern) => [
     "!",
     "-path",
@@ -50,8 +50,8 @@ export function extract(desired: Desired<ArchiveSettings>): Script {
   const include = desired.include ?? [];
   return lines([
     raw(unpackScript),
-    strip(desired.strip ?? 0),
-    ...(include.length === 0 ? [] : [keepOnly(include)]),
+    stripLeadingDirectories(desired.strip ?? 0),
+    ...(include.length === 0 ? [] : [keepIncludedPaths(include)]),
     ...(desired.exclude ?? []).map(
       (pattern) => script`find tree -path ${`tree/${pattern}`} -prune -exec rm -rf {} + || exit`,
     ),

@@ -21,10 +21,10 @@ import {
   squattedTest,
   trustChecks,
 } from "../../framework/index.ts";
-import { fetchTo, verifyChecksum } from "../download/fetch.ts";
+import { downloadToFile, verifyChecksum } from "../download/fetch.ts";
 import { enterOrCreate } from "../shared/as-owner.ts";
 import { extract, refuseExternalLinks } from "./extract.ts";
-import { awkEntry, removeListed, statFormat, statListed } from "./manifest.ts";
+import { parseEntryRule, removeListedFunction, statFormat, statListedFunction } from "./manifest.ts";
 import mergeLibrary from "./merge.sh";
 import type { ArchiveSettings } from "./schema.ts";
 import stagingLibrary from "./staging.sh";
@@ -33,7 +33,7 @@ import stagingLibrary from "./staging.sh";
 export const uploadPath = (manifest: string): string => `${manifest}.upload`;
 
 /** Returns a script that sets `manifest` and `prefix`, and defines the functions for staging directories. */
-const staging = (
+const stagingFunctions = (
   manifest: string,
 ): Script => script`manifest=${manifest} prefix=${`.conn3x-unpack-${posix.basename(manifest)}-`}
 ${raw(stagingLibrary)}`;
@@ -43,7 +43,7 @@ ${raw(stagingLibrary)}`;
  * writes the next manifest and the list of obsolete entries. It fails if a directory would replace a file or vice
  * versa, unless the old archive created the existing entry.
  */
-const reconcile = `${awkEntry}
+const reconcileProgram = `${parseEntryRule}
 input == "old" { old[path] = $0; ours[path] = part[1] == "new"; wasDirectory[path] = part[2] ~ /^4/; next }
 input == "now" { isDirectory[path] = part[1] ~ /^4/; next }
 {
@@ -65,16 +65,16 @@ END {
 }`;
 
 /** Defines `c3x_merge DIRECTORY`, which moves the entries of a directory into the working directory. */
-const merge = script`${renameOver}
+const mergeFunctions = script`${renameOver}
 ${squattedTest}
 c3x_squatted_reason=${squattedReason("owner")}
 ${raw(mergeLibrary)}`;
 
 /** Returns a script that downloads or copies the archive to `./archive` and verifies it. */
-function obtain(desired: Desired<ArchiveSettings>, manifest: string): Script {
+function fetchArchive(desired: Desired<ArchiveSettings>, manifest: string): Script {
   const file = raw("archive");
   const { url, checksum, host_source: path } = desired;
-  if (url !== null) return fetchTo({ ...desired, url }, file);
+  if (url !== null) return downloadToFile({ ...desired, url }, file);
   const copy =
     path === null
       ? script`mv -- ${uploadPath(manifest)} archive || exit`
@@ -93,7 +93,7 @@ ${verifyChecksum(checksum, file)}`;
  * A script that applies a new owner to the directories that an earlier archive created. It changes each directory from
  * inside, and only if the directory still has its recorded owner.
  */
-const ownDirectories = script`awk ${`${awkEntry} part[1] == "new" && part[2] ~ /^4/ && part[3] ":" part[4] != wanted { print part[3] " " path }`} wanted="$wanted" "$staged/previous" |
+const chownDirectories = script`awk ${`${parseEntryRule} part[1] == "new" && part[2] ~ /^4/ && part[3] ":" part[4] != wanted { print part[3] " " path }`} wanted="$wanted" "$staged/previous" |
   while IFS= read -r line; do
     if cd -P -- "\${line#* }" 2>/dev/null && [ "$PWD" = "\${line#* }" ] && [ "$(c3x_stat %u .)" = "\${line%% *}" ]; then
       c3x_is_cwd_safe_to give || c3x_fail "$PWD $c3x_reason"
@@ -135,10 +135,10 @@ trap ${script`rm -f -- ${uploadPath(manifest)}`.text} EXIT
 (
 ${enterOrCreate(path, owner)}
 ${safetyCheckFunctions}
-${statListed}
-${removeListed}
-${staging(manifest)}
-${merge}
+${statListedFunction}
+${removeListedFunction}
+${stagingFunctions(manifest)}
+${mergeFunctions}
 export c3x_root="$PWD"
 owners=${`${owner ?? ""}${group === null ? "" : `:${group}`}`} stage="$prefix"${randomBytes(8).toString("hex")}
 trap 'c3x_clean; c3x_remove_created' EXIT
@@ -151,21 +151,21 @@ c3x_mkdir 077 "$stage" || exit
   exec 8<.
   staged=/proc/self/fd/8
   touch .conn3x-staging obsolete previous || exit
-${obtain(desired, manifest)}
+${fetchArchive(desired, manifest)}
 ${extract(desired)}
   [ -z "$owners" ] || chown -hR -- "$owners" tree || exit
   wanted=$(c3x_stat %u:%g tree)
   ${desired.allow_external_links === true ? raw("") : script`if c3x_is_trusted "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}
   find tree -mindepth 1 -exec stat -c ${statFormat} {} + | awk '{ print $1 " " ENVIRON["c3x_root"] substr($0, index($0, "/")) }' >entries || exit
   [ ! -f "$manifest" ] || cat "$manifest" >previous || exit
-  c3x_stat_listed entries | awk ${reconcile} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
+  c3x_stat_listed entries | awk ${reconcileProgram} made="$c3x_created" wanted="$wanted" input=old previous input=now - input=new entries >&2 ||
     c3x_fail 'Nothing was changed. Remove the conflicting path from the host, or add it to exclude.'
   ${keepChangedExclusions(desired.exclude ?? [])}
   cd -P /proc/self/fd/7 && [ "$PWD" = "$c3x_root" ] || c3x_refuse 'was modified during the operation'
   mkdir -p -- "\${manifest%/*}" && umask 077 && cat "$staged/next" >"$manifest.new" && rm -f -- "$manifest.done" || exit
   [ ! -s "$staged/obsolete" ] || c3x_remove_listed <"$staged/obsolete" || exit
   mv -f -- "$manifest.new" "$manifest" && c3x_merge "$staged/tree" || exit
-  ${ownDirectories} || exit
+  ${chownDirectories} || exit
 ) || exit
 c3x_clean
 [ "$c3x_created" -eq 0 ] || [ -z "$owners" ] || chown -- "$owners" . || exit
@@ -186,8 +186,8 @@ export const uninstallArchive = (
   manifest: string,
 ): Script => script`${enterDirectory(path, true)}
 export LC_ALL=C
-${removeListed}
-${staging(manifest)}
+${removeListedFunction}
+${stagingFunctions(manifest)}
 c3x_clean
 c3x_remove_listed <"$manifest" || exit
 if grep -q ^new:4000: "$manifest"; then name=\${PWD##*/}; cd -P .. && rmdir -- "./$name" 2>/dev/null; fi

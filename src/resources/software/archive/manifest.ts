@@ -24,7 +24,7 @@ import {
   script,
   splitNonEmptyLines,
 } from "../../framework/index.ts";
-import { reportLocation, unsafeLocation } from "../shared/as-owner.ts";
+import { parseUnsafeLocation, reportLocation } from "../shared/as-owner.ts";
 import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";
 
@@ -51,23 +51,23 @@ export const statFormat = "%f:%u:%g:%s:%Y %n";
  * Defines `c3x_stat_listed MANIFEST…`, which prints the current metadata of the listed entries that still exist. It
  * does not open any of them.
  */
-export const statListed: Script = script`export LC_ALL=C
+export const statListedFunction: Script = script`export LC_ALL=C
 c3x_stat_listed() {
   sed 's/^[^ ]* //; s/[^A-Za-z0-9/._-]/\\&/g' "$@" | xargs stat -c ${statFormat} 2>/dev/null
 }`;
 
 /** An awk rule that splits a manifest line or a line of stat output into `path` and the fields in `part`. */
-export const awkEntry = '{ path = substr($0, index($0, " ") + 1); split($1, part, ":") }';
+export const parseEntryRule = '{ path = substr($0, index($0, " ") + 1); split($1, part, ":") }';
 
 /**
  * An awk program that prints the manifest entries that differ on the host. A directory only has to exist, because its
  * modification time changes with its content and other steps may set its mode.
  */
-const compare = `${awkEntry}
+const compareProgram = `${parseEntryRule}
 !listed { now[path] = $1; next }
 part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " path }`;
 
-const functions = lines([reportLocation, statListed, raw(factsLibrary), raw("set --")]);
+const functions = lines([reportLocation, statListedFunction, raw(factsLibrary), raw("set --")]);
 
 export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<ArchiveSettings>> = {
   subject: (settings) => [
@@ -82,7 +82,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
         ...subjects.map((subject) => script`if c3x_archive ${subject}; then set -- "$@" "$m"; fi`),
         lines([
           reportSlowRead,
-          script`[ $# -eq 0 ] || { differing=$(c3x_stat_listed "$@" | awk ${compare} - listed=1 "$@") || exit; c3x_section differing "$differing"; }`,
+          script`[ $# -eq 0 ] || { differing=$(c3x_stat_listed "$@" | awk ${compareProgram} - listed=1 "$@") || exit; c3x_section differing "$differing"; }`,
         ]),
       ],
       functions,
@@ -102,7 +102,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
         realId: record.get("real"),
         differing: [...splitNonEmptyLines(record.get("newer")), ...paths],
       };
-      return unsafeLocation(record) ?? { state: "present", facts };
+      return parseUnsafeLocation(record) ?? { state: "present", facts };
     });
   },
 };
@@ -112,8 +112,8 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
  * Each entry is removed from inside its parent directory, so that no symbolic link is followed. Directories are removed
  * only if they are empty.
  */
-export const removeListed: Script = script`c3x_remove_listed() {
-  c3x_root=$PWD/ awk ${`${awkEntry}
+export const removeListedFunction: Script = script`c3x_remove_listed() {
+  c3x_root=$PWD/ awk ${`${parseEntryRule}
 part[1] == "new" && index(path, ENVIRON["c3x_root"]) == 1 { print "./" substr(path, length(ENVIRON["c3x_root"]) + 1) }`} |
     sort -r | tr '\n' '\000' | ${forEachEntry(script`c3x_act() {
   for f do

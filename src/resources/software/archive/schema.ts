@@ -17,11 +17,11 @@ import {
 import { checkUrl, fetchSettings } from "../download/fetch.ts";
 
 /** The mutually exclusive settings that specify the location of the archive. */
-export const sources = ["url", "source", "host_source"] as const;
+export const sourceSettings = ["url", "source", "host_source"] as const;
 
 /** The settings that determine which files are extracted and who owns them. */
 export const contentSettings = [
-  ...sources,
+  ...sourceSettings,
   "checksum",
   "checksum_url",
   "triggers",
@@ -36,12 +36,12 @@ export const contentSettings = [
  * The common flags of the content settings. These settings affect the host only through `fingerprint`, so switching to
  * a mirror of the same archive is not a change.
  */
-const content = { optional: true, hostEffect: false, inheritsHostValue: true } as const;
+const contentFlags = { optional: true, hostEffect: false, inheritsHostValue: true } as const;
 
-const patterns = each(
+const checkPatterns = each(
   matching(/^(?!\.?\/).*[^/\n]$/, 'a relative pattern without a trailing slash, such as "doc" or "*.md"'),
 );
-const principal = matching(/^[^:\n]+$/, "a name or a numeric ID");
+const checkOwnerName = matching(/^[^:\n]+$/, "a name or a numeric ID");
 
 export const archiveSettings = {
   path: {
@@ -57,14 +57,14 @@ export const archiveSettings = {
     check: matching(/^[\w.-]+$/, "a name that contains only letters, digits, dots, dashes and underscores"),
   }),
   url: string({
-    ...content,
+    ...contentFlags,
     oneOf: "source",
     description:
       "The URL from which the host downloads the archive. Exactly one of `url`, `source` and `host_source` is required.",
     check: checkUrl,
   }),
   source: string({
-    ...content,
+    ...contentFlags,
     oneOf: "source",
     localFile: true,
     description:
@@ -72,7 +72,7 @@ export const archiveSettings = {
     check: matching(/./, "the path of a file"),
   }),
   host_source: string({
-    ...content,
+    ...contentFlags,
     oneOf: "source",
     description:
       "The path of the archive on the host. If an earlier step writes the file, set `checksum = step.NAME.sha256` so that a new version is extracted in the same run. Without `checksum`, the step rejects a file that users other than root and the effective user can modify.",
@@ -81,35 +81,35 @@ export const archiveSettings = {
   ...fetchSettings,
   checksum: { ...fetchSettings.checksum, inheritsHostValue: true } as const,
   checksum_url: { ...fetchSettings.checksum_url, inheritsHostValue: true } as const,
-  triggers: { ...stepTriggers, ...content },
+  triggers: { ...stepTriggers, ...contentFlags },
   strip: number({
-    ...content,
+    ...contentFlags,
     description:
       "The number of leading directories to remove from each path. With 1, `app-1.2/bin` becomes `bin`. The archive must contain exactly one directory at each of these levels. Defaults to 0.",
     check: wholeNumber(0),
   }),
   include: stringList({
-    ...content,
+    ...contentFlags,
     description:
       "Shell patterns that select the paths to extract. They are matched after `strip` is applied. `*` also matches slashes, and a matching directory is extracted with all of its contents. A pattern that matches no path is an error.",
-    check: patterns,
+    check: checkPatterns,
   }),
   exclude: stringList({
-    ...content,
+    ...contentFlags,
     description:
       "Shell patterns for paths to skip, such as files that other steps manage. Adding a pattern removes previously extracted files that match it, unless their size or modification time has changed on the host.",
-    check: patterns,
+    check: checkPatterns,
   }),
   owner: string({
-    ...content,
+    ...contentFlags,
     description:
       "The owner of the extracted files, and of `path` if the step creates it. Defaults to the effective user. The owners recorded in the archive are never used.",
-    check: principal,
+    check: checkOwnerName,
   }),
   group: string({
-    ...content,
+    ...contentFlags,
     description: "The group of the extracted files, and of `path` if the step creates it.",
-    check: principal,
+    check: checkOwnerName,
   }),
   allow_external_links: bool({
     optional: true,
@@ -130,7 +130,7 @@ export const archiveSettings = {
     description:
       "A hash of the settings that determine which files are extracted. The value is `incomplete` after an interrupted apply.",
   }),
-  differing: driftList(sources, "The extracted files that have been modified or removed on the host."),
+  differing: driftList(sourceSettings, "The extracted files that have been modified or removed on the host."),
   on_remove: onRemove,
 };
 

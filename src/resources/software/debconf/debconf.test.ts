@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { debconfKind as kind } from "./debconf.ts";
 
-const answer = encodeResponse({
+const hostOutput = encodeResponse({
   questions: [
     "Name: shop/name\nValue: corner\nFlags: seen\n",
     "Name: shop/parts\nValue: a, b\nFlags: seen\n",
@@ -13,7 +13,7 @@ const answer = encodeResponse({
     "Name: shop/secret\nPassword: yes\nValue: \n",
   ],
 });
-const { read, observe } = withHostOutput(kind, answer);
+const { read, observe } = withHostOutput(kind, hostOutput);
 
 test.each<[PlainObject, string | null]>([
   [{ question: "shop/name", value: "other" }, "corner"],
@@ -27,10 +27,10 @@ test.each<[PlainObject, string | null]>([
 test.each<[PlainObject, readonly unknown[]]>([
   [{ question: "shop/name", value: "corner" }, []],
   [{ question: "shop/name", drift: { ignore: ["value"] } }, []],
-  [{ question: "shop/name", value: "other" }, [running('"SET $question "other')]],
-  [{ question: "shop/name", value: "other", reconfigure: true }, [running("dpkg-reconfigure")]],
-  [{ question: "shop/unseen", value: "x" }, [running("FSET $question seen true")]],
-  [{ question: "shop/new", value: "x" }, [running("debconf-set-selections")]],
+  [{ question: "shop/name", value: "other" }, [scriptContaining('"SET $question "other')]],
+  [{ question: "shop/name", value: "other", reconfigure: true }, [scriptContaining("dpkg-reconfigure")]],
+  [{ question: "shop/unseen", value: "x" }, [scriptContaining("FSET $question seen true")]],
+  [{ question: "shop/new", value: "x" }, [scriptContaining("debconf-set-selections")]],
   [{ question: "shop/secret", value: "x" }, [{ do: "refuse", code: "debconf-password-required" }]],
   [{ question: "shop/name", password: "x" }, [{ do: "refuse", code: "debconf-password-unexpected" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
@@ -38,6 +38,8 @@ test.each<[PlainObject, readonly unknown[]]>([
 });
 
 test("resets a question on deletion only if it exists in the debconf database", () => {
-  expect(kind.remove(...read({ question: "shop/name" }))).toMatchObject([running("RESET $question")]);
+  expect(kind.remove(...read({ question: "shop/name" }))).toMatchObject([
+    scriptContaining("RESET $question"),
+  ]);
   expect(kind.remove(...read({ question: "shop/new" }))).toEqual([]);
 });

@@ -34,9 +34,9 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
+import { requireRootScript, tryWithLock } from "../package/with-lock.ts";
 import debconfLibrary from "./debconf.sh";
-import { type DebconfFacts, debconfFacts, owningPackage, packageTemplates } from "./facts.ts";
+import { type DebconfFacts, debconfFacts, getOwningPackage, packageTemplates } from "./facts.ts";
 import { type DebconfSettings, debconfSettings } from "./schema.ts";
 
 export const debconfKind = defineStep({
@@ -69,7 +69,7 @@ export const debconfKind = defineStep({
   preconditions: checkQuestionType,
   plan: {
     check: ({ planned, facts, meetsPreconditions }) =>
-      meetsPreconditions ? warnOfMisspellings(planned, facts) : [],
+      meetsPreconditions ? warnAboutMisspellings(planned, facts) : [],
   },
   apply: answerQuestion,
   delete: resetQuestion,
@@ -99,11 +99,13 @@ function validateAnswer({ config: { type, value, password } }: ValidateRequest<D
   return [];
 }
 
-const choicesIn = (text: string): readonly string[] =>
+const parseChoices = (text: string): readonly string[] =>
   text.split(/\s*(?<!\\),\s*/).filter((choice) => choice !== "");
 
 const isSameAnswer = (found: string, { type, value }: Stored<DebconfSettings>): boolean =>
-  type === "multiselect" && value !== null ? isSameSet(choicesIn(found), choicesIn(value)) : found === value;
+  type === "multiselect" && value !== null
+    ? isSameSet(parseChoices(found), parseChoices(value))
+    : found === value;
 
 function checkQuestionType({
   planned: { value, password },
@@ -135,7 +137,7 @@ function checkQuestionType({
  * Warns about a question or choice that is not in the package's templates. This is not an error, because packages can
  * also register questions that their templates do not list.
  */
-function warnOfMisspellings(
+function warnAboutMisspellings(
   planned: Planned<DebconfSettings>,
   { question, templates }: DebconfFacts,
 ): Problems {
@@ -143,7 +145,7 @@ function warnOfMisspellings(
   const template = templates?.get(name);
   if (template === undefined) {
     if (question !== undefined || !templates?.size) return [];
-    const detail = `The package ${owningPackage(planned)} does not define a debconf question named "${name}".${didYouMean(name, templates.keys())}`;
+    const detail = `The package ${getOwningPackage(planned)} does not define a debconf question named "${name}".${didYouMean(name, templates.keys())}`;
     return [
       warningDiagnostic("unknown-debconf-question", "Unknown debconf question", detail, {
         attribute: at("question"),
@@ -153,8 +155,8 @@ function warnOfMisspellings(
   const listed = template.Type === "boolean" ? "true, false" : (template["Choices-C"] ?? template.Choices);
   const { value } = planned;
   if (listed === undefined || listed.includes("$") || typeof value !== "string") return [];
-  const choices = choicesIn(listed);
-  const wrong = (template.Type === "multiselect" ? choicesIn(value) : [value.replaceAll(",", "\\,")]).find(
+  const choices = parseChoices(listed);
+  const wrong = (template.Type === "multiselect" ? parseChoices(value) : [value.replaceAll(",", "\\,")]).find(
     (one) => !choices.includes(one),
   );
   if (wrong === undefined) return [];
@@ -169,13 +171,13 @@ function warnOfMisspellings(
 }
 
 /** Returns an operation whose body can call the functions of `debconf.sh`. */
-const run = (purpose: string, settings: Stored<DebconfSettings>, body: Script): Operation => ({
+const debconfOperation = (purpose: string, settings: Stored<DebconfSettings>, body: Script): Operation => ({
   do: "script",
-  script: script`${onlyRoot}
+  script: script`${requireRootScript}
 ${programCheckFunctions}
 ${tryWithLock({ lockTimeout: 300 }, { locked: raw("*'locked by another process'*") })}
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
-package=${owningPackage(settings)} question=${settings.question}
+package=${getOwningPackage(settings)} question=${settings.question}
 ${raw(debconfLibrary)}
 ${body}`,
   purpose,
@@ -207,10 +209,10 @@ function answerQuestion({
 c3x_try c3x_register || exit`;
   const body = lines([
     ...(question === undefined ? [register] : []),
-    script`${setAnswer(type === "multiselect" ? choicesIn(answer).join(", ") : answer)} || exit`,
+    script`${setAnswer(type === "multiselect" ? parseChoices(answer).join(", ") : answer)} || exit`,
     ...(desired.reconfigure ? [reconfigure(question?.value ?? "", type)] : []),
   ]);
-  return [run(`set the debconf question ${desired.question}`, desired, body)];
+  return [debconfOperation(`set the debconf question ${desired.question}`, desired, body)];
 }
 
 /**
@@ -231,5 +233,5 @@ function resetQuestion({ prior, facts }: DeleteRequest<DebconfSettings, DebconfF
   const reset = script`set -- "SET $question" "RESET $question"
 c3x_is_installed || set -- "$@" "UNREGISTER $question"
 c3x_debconf "$@"`;
-  return [run(`reset ${prior.question}`, prior, reset)];
+  return [debconfOperation(`reset ${prior.question}`, prior, reset)];
 }

@@ -79,7 +79,7 @@ fi`,
 };
 
 /** Returns the name of the package that owns the question. */
-export const owningPackage = (settings: Planned<DebconfSettings>): string =>
+export const getOwningPackage = (settings: Planned<DebconfSettings>): string =>
   definiteValue(settings.package) ?? settings.question.split("/", 1)[0]!;
 
 /** Reads the package's templates during a plan, so that misspelt questions and choices can be reported. */
@@ -88,7 +88,7 @@ export const packageTemplates: FollowUpHooks<DebconfSettings, DebconfFacts> = {
     facts.hasDebconf && isPlanRead(purpose)
       ? {
           type: "script",
-          script: script`dpkg-query --control-show ${owningPackage(settings)} templates 2>/dev/null | grep -E '^((Template|Type|Choices|Choices-C):|$)'`,
+          script: script`dpkg-query --control-show ${getOwningPackage(settings)} templates 2>/dev/null | grep -E '^((Template|Type|Choices|Choices-C):|$)'`,
         }
       : undefined,
   parse: ({ response: { stdout }, facts }) => ({

@@ -2,17 +2,17 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { divertKind as kind } from "./divert.ts";
 
-const answer = encodeResponse({
+const hostOutput = encodeResponse({
   "program dpkg-divert": "",
   "to /etc/issue": "/etc/issue.distrib",
   "holder /etc/issue": ":",
   "to /bin/sh": "/bin/sh.distrib",
   "holder /bin/sh": "dash",
 });
-const { read, observe } = withHostOutput(kind, answer);
+const { read, observe } = withHostOutput(kind, hostOutput);
 
 test.each<[string | null, string | null]>([
   [null, null],
@@ -24,9 +24,12 @@ test.each<[string | null, string | null]>([
 
 test.each<[PlainObject, readonly unknown[]]>([
   [{ path: "/etc/issue" }, []],
-  [{ path: "/etc/motd" }, [running("--divert /etc/motd.distrib --add")]],
-  [{ path: "/etc/motd", rename: false }, [running("else how=--no-rename")]],
-  [{ path: "/etc/issue", to: "/etc/issue.orig" }, [running("mv -- /etc/issue.distrib /etc/issue.orig")]],
+  [{ path: "/etc/motd" }, [scriptContaining("--divert /etc/motd.distrib --add")]],
+  [{ path: "/etc/motd", rename: false }, [scriptContaining("else how=--no-rename")]],
+  [
+    { path: "/etc/issue", to: "/etc/issue.orig" },
+    [scriptContaining("mv -- /etc/issue.distrib /etc/issue.orig")],
+  ],
   [{ path: "/bin/sh" }, [{ do: "refuse", code: "file-diverted-by-package" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
   expect(kind.operate(...read(settings))).toMatchObject(operations);
@@ -39,8 +42,8 @@ test("keeps an externally managed target", () => {
 });
 
 test.each<[PlainObject, readonly unknown[]]>([
-  [{ path: "/etc/issue" }, [running("c3x_divert --rename --remove")]],
-  [{ path: "/etc/issue", rename: false }, [running("c3x_divert --no-rename --remove")]],
+  [{ path: "/etc/issue" }, [scriptContaining("c3x_divert --rename --remove")]],
+  [{ path: "/etc/issue", rename: false }, [scriptContaining("c3x_divert --no-rename --remove")]],
   [{ path: "/bin/sh" }, []],
   [{ path: "/etc/motd" }, []],
 ])("deletes only a local diversion: %j", (settings, operations) => {

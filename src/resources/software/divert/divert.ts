@@ -74,7 +74,7 @@ interface DivertFacts {
   readonly holder: string | undefined;
 }
 
-const local = ":";
+const localHolder = ":";
 
 /** Reads dpkg's diversion database, which has three lines per diversion: the path, the target and the holder. */
 const divertFacts: FactQuery<DivertFacts, string, Planned<DivertSettings>> = {
@@ -133,7 +133,7 @@ export const divertKind = defineStep({
   },
   read: {
     query: divertFacts,
-    exists: ({ facts }) => facts.holder === local,
+    exists: ({ facts }) => facts.holder === localHolder,
     values: ({ settings, facts: { to = null } }) => ({ to: to === targetPath(settings) ? settings.to : to }),
     onFailure: reportReadFailure("diversion"),
   },
@@ -145,7 +145,7 @@ export const divertKind = defineStep({
 
 function checkDivertible({
   planned: { path },
-  facts: { hasDpkg, to, holder = local },
+  facts: { hasDpkg, to, holder = localHolder },
 }: PreconditionRequest<DivertSettings, DivertFacts>): Problems {
   if (!hasDpkg)
     return [
@@ -156,7 +156,7 @@ function checkDivertible({
         'The host does not have dpkg. Diversions are only available on Debian and its derivatives. Use "when" to skip this step on other hosts.',
       ),
     ];
-  if (holder === local) return [];
+  if (holder === localHolder) return [];
   return [
     persistentErrorAt(
       "path",
@@ -167,7 +167,7 @@ function checkDivertible({
   ];
 }
 
-const run = (purpose: string, path: string, body: Script): Operation => ({
+const divertOperation = (purpose: string, path: string, body: Script): Operation => ({
   do: "script",
   script: script`${programCheckFunctions}
 c3x_diverted=${path}
@@ -187,7 +187,7 @@ c3x_divert $how --divert ${to} --add`;
     old === undefined
       ? lines([requireTrustedParents([path, to]), add])
       : lines([requireTrustedParents([path, old, to]), retarget(old, to)]);
-  return [run(`divert ${path}`, path, change)];
+  return [divertOperation(`divert ${path}`, path, change)];
 }
 
 /**
@@ -206,14 +206,14 @@ exit 1`;
 
 function removeDiversion({ prior, facts }: DeleteRequest<DivertSettings, DivertFacts>): readonly Operation[] {
   const path = normalizeSlashes(prior.path);
-  if (facts.holder !== local) return [];
+  if (facts.holder !== localHolder) return [];
   const moveBack = script`${requireTrustedParents([path, facts.to!])}
 if c3x_exists ${path} && c3x_exists ${facts.to!}; then
   c3x_fail ${`${path} has replaced the original file and will not be overwritten. Remove it first.`}
 fi
 c3x_divert --rename --remove`;
   return [
-    run(
+    divertOperation(
       `remove the diversion of ${path}`,
       path,
       prior.rename === false ? script`c3x_divert --no-rename --remove` : moveBack,

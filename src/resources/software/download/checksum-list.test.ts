@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { raw, script } from "../../../host/shell/script.ts";
-import { lookUp } from "./fetch.ts";
+import { lookUpChecksum } from "./fetch.ts";
 
 test.for([
   ["tool", "bb  other\nAA  tool\r\n", "aa"],
@@ -21,6 +21,6 @@ test.for([
   ["tool", "aa  tool.sig\n<html>tool", ""],
 ])("looks up the checksum of %s in the list %j", ([path, list, digest]) => {
   const { text } =
-    script`printf %s ${list!} | { ${lookUp(`https://example.com/${path}`, raw("&0"))}; printf %s "$c3x_digest"; }`;
+    script`printf %s ${list!} | { ${lookUpChecksum(`https://example.com/${path}`, raw("&0"))}; printf %s "$c3x_digest"; }`;
   expect(execFileSync("sh", ["-c", text], { encoding: "utf8" })).toBe(digest);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
-import { running } from "../shared/host-output.test-helper.ts";
+import { scriptContaining } from "../shared/host-output.test-helper.ts";
 import { downloadKind } from "./download.ts";
 
 const url = "https://example.com/agent";
@@ -28,14 +28,19 @@ test("reports the hash and metadata, and an empty URL after an import", () => {
 
 test.each<[string, PlainObject, object, object[]]>([
   ["leaves an up-to-date file alone", {}, {}, []],
-  ["replaces a damaged file", {}, { sha256: "b".repeat(64) }, [running(`c3x_get ${url}`)]],
-  ["downloads if the plan has no hash", { sha256: null }, {}, [running("c3x_max_attempts=3")]],
-  ["passes the number of attempts", { sha256: null, attempts: 5 }, {}, [running("c3x_max_attempts=5")]],
+  ["replaces a damaged file", {}, { sha256: "b".repeat(64) }, [scriptContaining(`c3x_get ${url}`)]],
+  ["downloads if the plan has no hash", { sha256: null }, {}, [scriptContaining("c3x_max_attempts=3")]],
+  [
+    "passes the number of attempts",
+    { sha256: null, attempts: 5 },
+    {},
+    [scriptContaining("c3x_max_attempts=5")],
+  ],
   [
     "verifies the checksum",
     { sha256: null, checksum: `md5:${"C".repeat(32)}` },
     {},
-    [running(`c3x_digest=${"c".repeat(32)}`)],
+    [scriptContaining(`c3x_digest=${"c".repeat(32)}`)],
   ],
   [
     "sets the mode without a download",
@@ -50,13 +55,15 @@ test.each<[string, PlainObject, object, object[]]>([
 });
 
 test("downloads a missing file, and refuses an unreadable one", () => {
-  expect(downloadKind.operate(download(), { state: "absent" })).toMatchObject([running(`c3x_get ${url}`)]);
+  expect(downloadKind.operate(download(), { state: "absent" })).toMatchObject([
+    scriptContaining(`c3x_get ${url}`),
+  ]);
   expect(downloadKind.operate(download(), { state: "unreadable", why: "is not readable" })).toMatchObject([
     { do: "refuse", code: "download-blocked" },
   ]);
 });
 
 test("deletes the file, but not a directory in its place", () => {
-  expect(downloadKind.remove(download(), present(file))).toMatchObject([running("rm -f")]);
+  expect(downloadKind.remove(download(), present(file))).toMatchObject([scriptContaining("rm -f")]);
   expect(downloadKind.remove(download(), present({ ...file, kind: "directory" }))).toEqual([]);
 });

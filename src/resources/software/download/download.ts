@@ -43,8 +43,8 @@ import {
   toWriteOptions,
   wholeFileRead,
 } from "../../framework/index.ts";
-import { timeoutOf } from "../shared/settings.ts";
-import { digestOf, fetchAdvice, fetchTo, verifyChecksum } from "./fetch.ts";
+import { getTimeout } from "../shared/settings.ts";
+import { downloadToFile, fetchAdvice, parseDigest, verifyChecksum } from "./fetch.ts";
 import { type DownloadSettings, downloadSettings } from "./schema.ts";
 
 export const downloadKind = defineStep({
@@ -85,7 +85,7 @@ export const downloadKind = defineStep({
 
 /** Plans `sha256`. The apply downloads the file if that value is unknown or differs from the host's. */
 function planDownload({ diff }: ModifyRequest<DownloadSettings>): void {
-  const digest = digestOf(definiteValue(diff.get("checksum")));
+  const digest = parseDigest(definiteValue(diff.get("checksum")));
   const isEdited = hasAnyChange(
     diff,
     digest === undefined ? ["url", "checksum", "checksum_url", "triggers"] : ["checksum"],
@@ -101,15 +101,15 @@ function applyDownload({
 }: ApplyRequest<DownloadSettings, FileFacts | null>): readonly Operation[] {
   const { path } = desired;
   const download = {
-    ...write(desired, `download ${path}`, fetchTo(desired, newFile)),
+    ...writeOperation(desired, `download ${path}`, downloadToFile(desired, newFile)),
     ...fetchAdvice(desired.authorization),
   };
   if (facts === null) return [download];
   const other = describeNonFile(path, desired, facts);
   if (other !== undefined) return [refuse(other)];
   if (facts.kind !== "file" || facts.sha256 !== desired.sha256) return [download];
-  const squatted = refuseUntrustedFile(path, facts, desired);
-  if (squatted) return [squatted];
+  const untrustedRefusal = refuseUntrustedFile(path, facts, desired);
+  if (untrustedRefusal) return [untrustedRefusal];
   const adjust = adjustMetadata(path, desired, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;
   // Other users could swap the file in this directory, so the owner and mode are set on a new copy instead of the
@@ -117,7 +117,7 @@ function applyDownload({
   if (facts.hidden) return [download];
   const copy = script`${printPinnedFile(path, false, "")} >${newFile} || exit`;
   return [
-    write(
+    writeOperation(
       desired,
       `set the owner and mode of ${path}`,
       lines([copy, verifyChecksum(desired.sha256, newFile)]),
@@ -136,7 +136,7 @@ function refuse(problem: string, cause?: FailureCause): Refusal {
 
 const newFile = raw('"$held"');
 
-const write = (desired: Desired<DownloadSettings>, purpose: string, produce: Script): Operation => ({
+const writeOperation = (desired: Desired<DownloadSettings>, purpose: string, produce: Script): Operation => ({
   do: "script",
   script: lines([
     programCheckFunctions,
@@ -144,6 +144,6 @@ const write = (desired: Desired<DownloadSettings>, purpose: string, produce: Scr
   ]),
   purpose,
   own: true,
-  timeout: timeoutOf(desired),
+  timeout: getTimeout(desired),
   work: `download ${desired.path}`,
 });

@@ -35,9 +35,9 @@ import fetchLibrary from "./fetch.sh";
 export const checkUrl = (
   url: string,
   show: Show,
-  instead = "use the authorization setting instead",
+  credentialsAdvice = "use the authorization setting instead",
 ): string | undefined =>
-  rejectUrlCredentials(url, instead) ??
+  rejectUrlCredentials(url, credentialsAdvice) ??
   matching(
     /^(https?|ftp):\/\/[^\s/]\S*$/,
     "a URL that starts with https://, http:// or ftp:// and contains no whitespace",
@@ -56,7 +56,7 @@ const algorithms: Readonly<Record<number, string>> = {
  * Returns the lowercase digest of a checksum in the form `ALGORITHM:HEX` or `HEX`, or undefined if the checksum is
  * unset or invalid.
  */
-export function digestOf(checksum: string | null | undefined): string | undefined {
+export function parseDigest(checksum: string | null | undefined): string | undefined {
   if (!checksum) return undefined;
   const [, named, digits = ""] = /^(?:(\w+):)?([0-9a-f]+)$/.exec(checksum.toLowerCase()) ?? [];
   const algorithm = algorithms[digits.length];
@@ -64,7 +64,7 @@ export function digestOf(checksum: string | null | undefined): string | undefine
 }
 
 export const checkChecksum = (checksum: string): string | undefined =>
-  digestOf(checksum) === undefined
+  parseDigest(checksum) === undefined
     ? 'must be "sha256:" followed by 64 hexadecimal digits, or a sha512, sha384, sha1 or md5 checksum in the same form'
     : undefined;
 
@@ -74,32 +74,32 @@ const defaultAttempts = 3;
  * The common flags of the transfer settings. They control only how a file is downloaded, so changing them does not
  * change the host.
  */
-const transfer = { optional: true, hostEffect: false } as const;
+const transferFlags = { optional: true, hostEffect: false } as const;
 
 export const fetchSettings = {
   checksum: string({
-    ...transfer,
+    ...transferFlags,
     oneOf: "checksum",
     description:
       "The expected checksum of the content, in the form `sha256:HEX`. The algorithms `sha512`, `sha384`, `sha1` and `md5` are also supported. The algorithm prefix is optional.",
     check: checkChecksum,
-    equivalent: (a, b) => digestOf(a) === digestOf(b),
+    equivalent: (a, b) => parseDigest(a) === parseDigest(b),
   }),
   checksum_url: string({
-    ...transfer,
+    ...transferFlags,
     oneOf: "checksum",
     description:
       "The URL of a checksum file, such as `SHA256SUMS`. The file must contain either a line for the file name in `url`, or a single checksum without a name.",
     check: checkUrl,
   }),
   headers: stringMap({
-    ...transfer,
+    ...transferFlags,
     description:
       "Additional HTTP headers, as a map from name to value. They are stored in the state, so use `authorization` for credentials. They are sent only to the server in `url`. This setting requires curl on the host.",
     check: entries(matching(/^[\w-]+$/, "an HTTP header name"), rejectLineBreaks),
   }),
   authorization: string({
-    ...transfer,
+    ...transferFlags,
     sensitive: true,
     writeOnly: "authorized",
     description:
@@ -112,13 +112,13 @@ export const fetchSettings = {
     description: "True if `authorization` is set, and null otherwise.",
   }),
   ca_file: string({
-    ...transfer,
+    ...transferFlags,
     description:
       "The path of a file on the host that contains the CA certificates to trust. If `checksum` is not set or `authorization` is set, the step rejects a file that another user can modify. Defaults to the system's trust store.",
     check: hostPath,
   }),
   proxy: string({
-    ...transfer,
+    ...transferFlags,
     description:
       "The URL of a proxy server, such as `http://proxy:3128`. It must not contain credentials, because it is shown in plans and stored in the state. Defaults to the proxy that the host's environment variables specify.",
     check: (url, show) =>
@@ -128,7 +128,7 @@ export const fetchSettings = {
       ) ?? matching(/^\w+:\/\/\S+$/, "a URL")(url, show),
   }),
   attempts: number({
-    ...transfer,
+    ...transferFlags,
     description: `The maximum number of download attempts. The delay between attempts starts at one second and grows by one second each time. Permanent errors, such as HTTP 404, are not retried. Defaults to ${defaultAttempts}.`,
     check: wholeNumber(1),
   }),
@@ -154,7 +154,7 @@ export const fetchAdvice = (authorization: string | null): { readonly advice?: s
  * The exit status of curl for an unusable CA file. The trust check uses the same status, so that {@link fetchAdvice}
  * can explain it when the output is hidden.
  */
-const unusableAuthorities = 77;
+const badCaFileStatus = 77;
 
 /**
  * Returns a script that downloads and verifies `settings.url`. The script exits on failure, and requires
@@ -162,7 +162,7 @@ const unusableAuthorities = 77;
  *
  * @param file the destination path, as a shell word
  */
-export function fetchTo(settings: FetchRequest, file: Script): Script {
+export function downloadToFile(settings: FetchRequest, file: Script): Script {
   const {
     url,
     checksum = null,
@@ -171,15 +171,20 @@ export function fetchTo(settings: FetchRequest, file: Script): Script {
     authorization = null,
   } = settings;
   // A checksum protects the content, but not the credentials of the request.
-  const needsTrust = digestOf(checksum) === undefined || authorization !== null;
+  const needsTrust = parseDigest(checksum) === undefined || authorization !== null;
   return lines([
     ...(authorities !== null && needsTrust
-      ? [script`( ${requireTrustedTrees([authorities])} ) || exit ${unusableAuthorities}`]
+      ? [script`( ${requireTrustedTrees([authorities])} ) || exit ${badCaFileStatus}`]
       : []),
-    functions(settings),
+    fetchFunctions(settings),
     ...(list === null
-      ? [get(settings, url, file), verifyChecksum(checksum, file)]
-      : [get(settings, list, file), lookUp(url, file), get(settings, url, file), verify(file)]),
+      ? [downloadUrl(settings, url, file), verifyChecksum(checksum, file)]
+      : [
+          downloadUrl(settings, list, file),
+          lookUpChecksum(url, file),
+          downloadUrl(settings, url, file),
+          verifyDigest(file),
+        ]),
   ]);
 }
 
@@ -188,11 +193,11 @@ export function fetchTo(settings: FetchRequest, file: Script): Script {
  * is null.
  */
 export function verifyChecksum(checksum: string | null, file: Script): Script {
-  const digest = digestOf(checksum);
-  return digest === undefined ? raw("") : lines([script`c3x_digest=${digest}`, verify(file)]);
+  const digest = parseDigest(checksum);
+  return digest === undefined ? raw("") : lines([script`c3x_digest=${digest}`, verifyDigest(file)]);
 }
 
-const verify = (file: Script): Script => script`case \${#c3x_digest} in
+const verifyDigest = (file: Script): Script => script`case \${#c3x_digest} in
 ${lines(Object.entries(algorithms).map(([digits, name]) => script`  ${digits}) c3x_algorithm=${name} ;;`))}
   *) c3x_fail 'the file at checksum_url has no checksum for the file name in url' ;;
 esac
@@ -202,30 +207,30 @@ if [ "\${c3x_actual%% *}" != "$c3x_digest" ]; then
   exit 65
 fi`;
 
-const originOf = (url: string): string => url.split("/", 3).join("/");
+const getOrigin = (url: string): string => url.split("/", 3).join("/");
 
 /**
  * Returns a script that downloads one URL. curl reads the URL and headers from its standard input, so that they do not
  * appear in `ps`.
  */
-function get(settings: FetchRequest, url: string, file: Script): Script {
+function downloadUrl(settings: FetchRequest, url: string, file: Script): Script {
   const { authorization = null } = settings;
   const all = [
     ...knownEntries(settings.headers),
     ...(authorization === null ? [] : [["Authorization", authorization]]),
   ];
-  const headers = originOf(url) === originOf(settings.url) ? all : [];
+  const headers = getOrigin(url) === getOrigin(settings.url) ? all : [];
   const configuration = headers.map((header) => `header = "${header.join(": ").replace(/["\\]/g, "\\$&")}"`);
   return lines([
     ...(headers.length > 0 ? [raw("c3x_need curl")] : []),
-    script`c3x_get ${url} ${configuration.join("\n")} ${file} ${originOf(url)}`,
+    script`c3x_get ${url} ${configuration.join("\n")} ${file} ${getOrigin(url)}`,
   ]);
 }
 
-function functions(settings: FetchRequest): Script {
+function fetchFunctions(settings: FetchRequest): Script {
   const { proxy = null } = settings;
   return script`${proxy === null ? raw("") : script`export http_proxy=${proxy} https_proxy=${proxy} ftp_proxy=${proxy}`}
-c3x_ca=${settings.ca_file ?? ""} c3x_pinned=${digestOf(settings.checksum) ?? ""}
+c3x_ca=${settings.ca_file ?? ""} c3x_pinned=${parseDigest(settings.checksum) ?? ""}
 c3x_max_attempts=${settings.attempts ?? defaultAttempts}
 ${raw(fetchLibrary)}`;
 }
@@ -236,7 +241,7 @@ ${raw(fetchLibrary)}`;
  * a name matches any file. If a file name occurs in several directories, the line that matches the longest suffix of
  * the URL's path is used.
  */
-const bestLine = String.raw`BEGIN { depth = split(ENVIRON["c3x_path"], wanted, "/") }
+const findChecksumProgram = String.raw`BEGIN { depth = split(ENVIRON["c3x_path"], wanted, "/") }
 { sub(/[ \t\r]+$/, ""); digest = $1; name = $0; sub(/^[ \t]*[^ \t]+[ \t]*\*?/, "", name) }
 /^[A-Za-z0-9-]+ ?\(.*\) ?= / { digest = $NF; name = $0; sub(/^[^(]*\(/, "", name); sub(/\) ?= [^ ]*$/, "", name) }
 digest !~ /^[0-9a-fA-F]+$/ { next }
@@ -255,5 +260,5 @@ END { print tolower(found) }`;
  *
  * @param list the path of the checksum file, as a shell word
  */
-export const lookUp = (url: string, list: Script): Script =>
-  script`c3x_digest=$(c3x_path=${percentDecode(url.replace(/[?#].*/, "")).replaceAll("\0", "")} awk ${bestLine} <${list})`;
+export const lookUpChecksum = (url: string, list: Script): Script =>
+  script`c3x_digest=$(c3x_path=${percentDecode(url.replace(/[?#].*/, "")).replaceAll("\0", "")} awk ${findChecksumProgram} <${list})`;

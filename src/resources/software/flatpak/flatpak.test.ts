@@ -2,18 +2,18 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { flatpakKind as kind } from "./flatpak.ts";
 
 const [name, ref, commit] = ["org.test.One", "org.test.One/x86_64/stable", "a".repeat(64)];
-const answer = encodeResponse({
+const hostOutput = encodeResponse({
   flatpak: "",
   list: `${ref}\tfirst`,
   remote: "first",
   [`${ref}/active`]: commit,
 });
 const flags = "--system --noninteractive -y";
-const { read, observe } = withHostOutput(kind, answer);
+const { read, observe } = withHostOutput(kind, hostOutput);
 
 test.each<[PlainObject, PlainObject]>([
   [{ name }, { state: null, remote: null, commit: null }],
@@ -31,11 +31,14 @@ test.each<[PlainObject, PlainObject]>([
 test.each<[PlainObject, readonly unknown[]]>([
   [{ name, remote: "first", commit }, []],
   [{ name, drift: { ignore: ["remote", "commit"] } }, []],
-  [{ name: "org.test.Two" }, [running(`flatpak install ${flags} org.test.Two//`)]],
-  [{ name, commit: "b".repeat(64) }, [running(`flatpak update ${flags} --commit=${"b".repeat(64)} ${ref}`)]],
+  [{ name: "org.test.Two" }, [scriptContaining(`flatpak install ${flags} org.test.Two//`)]],
+  [
+    { name, commit: "b".repeat(64) },
+    [scriptContaining(`flatpak update ${flags} --commit=${"b".repeat(64)} ${ref}`)],
+  ],
   [
     { name, remote: "second", remote_url: "https://example.com/a" },
-    [running("--from second https://example.com/a"), running(`--reinstall second ${ref}`)],
+    [scriptContaining("--from second https://example.com/a"), scriptContaining(`--reinstall second ${ref}`)],
   ],
   [{ name, remote: "second" }, [{ do: "refuse", code: "unknown-flatpak-remote" }]],
 ])("returns the expected operations for %j", (settings, operations) => {
@@ -43,6 +46,8 @@ test.each<[PlainObject, readonly unknown[]]>([
 });
 
 test("uninstalls on deletion, unless the step declared the application absent", () => {
-  expect(kind.remove(...read({ name }))).toMatchObject([running(`flatpak uninstall ${flags} ${ref}`)]);
+  expect(kind.remove(...read({ name }))).toMatchObject([
+    scriptContaining(`flatpak uninstall ${flags} ${ref}`),
+  ]);
   expect(kind.remove(...read({ name, state: "absent" }))).toEqual([]);
 });

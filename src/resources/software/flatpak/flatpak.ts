@@ -28,8 +28,8 @@ import {
   script,
   walkFunctions,
 } from "../../framework/index.ts";
-import { onlyRoot } from "../package/with-lock.ts";
-import { timeoutOf } from "../shared/settings.ts";
+import { requireRootScript } from "../package/with-lock.ts";
+import { getTimeout } from "../shared/settings.ts";
 import { type FlatpakFacts, flatpakFacts } from "./facts.ts";
 import { type FlatpakSettings, flatpakSettings } from "./schema.ts";
 
@@ -105,8 +105,8 @@ function listCommands(
   desired: Desired<FlatpakSettings>,
   { installed, remotes }: FlatpakFacts,
 ): readonly (readonly string[])[] {
-  const quietly = ["--system", "--noninteractive", "-y"];
-  if (desired.state === "absent") return installed.map(({ ref }) => ["uninstall", ...quietly, ref]);
+  const commonFlags = ["--system", "--noninteractive", "-y"];
+  if (desired.state === "absent") return installed.map(({ ref }) => ["uninstall", ...commonFlags, ref]);
   const { remote, remote_url: url, commit } = desired;
   const [found] = installed;
   // A slash forces an exact match. Without it, flatpak would install an application with a similar name.
@@ -117,10 +117,10 @@ function listCommands(
       ? [["remote-add", "--system", "--if-not-exists", "--from", remote, url]]
       : []),
     ...(installs
-      ? [["install", ...quietly, ...(found ? ["--reinstall"] : []), ...(remote ? [remote] : []), ref]]
+      ? [["install", ...commonFlags, ...(found ? ["--reinstall"] : []), ...(remote ? [remote] : []), ref]]
       : []),
     ...(commit && (installs || commit !== found.commit)
-      ? [["update", ...quietly, `--commit=${commit}`, ref]]
+      ? [["update", ...commonFlags, `--commit=${commit}`, ref]]
       : []),
   ];
 }
@@ -145,14 +145,14 @@ const requireTrustedRemote = (url: string): Script =>
 function buildOperations(desired: Desired<FlatpakSettings>, facts: FlatpakFacts): readonly Operation[] {
   return listCommands(desired, facts).map((words) => ({
     do: "script",
-    script: script`${onlyRoot}
+    script: script`${requireRootScript}
 ${words[0] === "remote-add" && desired.remote_url !== null ? requireTrustedRemote(desired.remote_url) : script``}
 umask 022
 flatpak ${words}`,
     purpose: `run flatpak ${words[0]} for ${desired.name}`,
     subject: `flatpak ${words[0]} for ${desired.name}`,
     own: true,
-    timeout: timeoutOf(desired),
+    timeout: getTimeout(desired),
     work: "flatpak",
   }));
 }

@@ -5,7 +5,7 @@
 
 import { type Desired, lines, raw, type Script, script } from "../../framework/index.ts";
 import beginScript from "./begin-checkout.sh";
-import { gitEnvironment, gitTrustChecks, trustRootsRepository } from "./facts.ts";
+import { allowRootOwnedRepository, gitEnvironment, gitTrustChecks } from "./facts.ts";
 import fetchCommitScript from "./fetch-commit.sh";
 import prepareSwitchLibrary from "./prepare-switch.sh";
 import resolveRefScript from "./resolve-ref.sh";
@@ -21,7 +21,7 @@ export function checkOut(desired: Desired<GitSettings>): Script {
     gitEnvironment(desired.ssh_key_file ?? undefined),
     gitTrustChecks,
     script`c3x_require_trusted_checkout . && c3x_require_trusted_url ${desired.url} || exit`,
-    trustRootsRepository(desired.url),
+    allowRootOwnedRepository(desired.url),
     script`url=${desired.url} ref=${desired.ref ?? "HEAD"} commit=${desired.commit ?? ""} branch=${desired.branch ?? ""}
 depth=${desired.depth ?? ""} discard=${policy === "discard" ? "--force" : ""}`,
     raw(beginScript),
@@ -29,7 +29,7 @@ depth=${desired.depth ?? ""} discard=${policy === "discard" ? "--force" : ""}`,
     isCommit(desired.ref) ? raw('commit=$ref branch="" source=') : raw(resolveRefScript),
     ...(policy === "discard" ? [] : [findLocalCommits]),
     raw(fetchCommitScript),
-    ...(keys.length === 0 ? [] : [verify(keys)]),
+    ...(keys.length === 0 ? [] : [verifySignature(keys)]),
     raw(prepareSwitchLibrary),
     raw(switchTreeScript),
     ...(desired.submodules ? [raw(updateSubmodulesScript)] : []),
@@ -51,7 +51,7 @@ const findLocalCommits = script`local_commits=$(git rev-list --ignore-missing HE
  * Returns a script that verifies the signature of the tag or commit. It uses a temporary key ring and allowed signers
  * file that contain only the given keys. See git-verify-commit(1) and "ALLOWED SIGNERS" in ssh-keygen(1).
  */
-function verify(keys: readonly string[]): Script {
+function verifySignature(keys: readonly string[]): Script {
   const signers = keys.filter((key) => !isPgpKey(key)).map((key) => `* ${key.trim()}\n`);
   const pgp = keys.filter(isPgpKey);
   return script`keys=$(mktemp -d) && printf %s ${signers.join("")} >"$keys/signers" && echo no-autostart >"$keys/gpg.conf" || exit

@@ -33,7 +33,7 @@ import {
   trustChecks,
   unreadable,
 } from "../../framework/index.ts";
-import { asOwner, reportLocation, reportOwner, unsafeLocation } from "../shared/as-owner.ts";
+import { asOwnerFunctions, parseUnsafeLocation, reportLocation, reportOwner } from "../shared/as-owner.ts";
 import { type GitSettings, isCommit } from "./schema.ts";
 import trustLibrary from "./trust.sh";
 
@@ -91,7 +91,7 @@ export GIT_SSH_COMMAND=${ssh}`
  * user, even if that user is root. `c3x_require_trusted_url` must succeed first, because the path could otherwise be a
  * link to any repository that root owns.
  */
-export function trustRootsRepository(url: string): Script {
+export function allowRootOwnedRepository(url: string): Script {
   const path = /^(?:file:\/\/)?(\/.*)/.exec(url)?.[1];
   return path === undefined
     ? raw("c3x_upload=")
@@ -99,7 +99,7 @@ export function trustRootsRepository(url: string): Script {
 [ "$(stat -Lc %u -- ${path} ${`${path}/.git`} 2>/dev/null | uniq)" != 0 ] || c3x_upload='--upload-pack=git -c "safe.directory=*" upload-pack'`;
 }
 
-const status = script`${gitEnvironment()}
+const statusScript = script`${gitEnvironment()}
 ${gitTrustChecks}
 c3x_require_trusted_checkout . || exit
 git -c core.fsmonitor= -c core.quotePath=false status --porcelain=v2 --branch --untracked-files=no --no-renames || exit
@@ -112,12 +112,12 @@ echo '# end'`;
  * prevents them, or a child process that keeps the pipe open, from blocking the query.
  */
 const functions = script`${reportLocation}
-${asOwner}
+${asOwnerFunctions}
 ${reportOwner}
 ${reportSlowRead}
 c3x_refuse() { c3x_section unreadable "$1"; c3x_section cause "$c3x_cause"; exit; }
 ! c3x_has timeout || c3x_limit='timeout -s KILL 25'
-c3x_status=${status.text}
+c3x_status=${statusScript.text}
 c3x_checkout() (
   c3x_programs git
   c3x_cd "$1"
@@ -142,12 +142,12 @@ export const gitFacts: FactQuery<GitFacts, GitSubject, Planned<GitSettings>> = {
       subjects.map((subject) => script`c3x_checkout ${subject}`),
       functions,
     ),
-  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(foundOf),
+  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseGitFacts),
   // A manually configured remote URL may contain a password.
   hidesResponse: true,
 };
 
-function foundOf(record: Sections): ReadResult<GitFacts> {
+function parseGitFacts(record: Sections): ReadResult<GitFacts> {
   const why = record.get("unreadable");
   if (why !== undefined) return unreadable(why, parseFailureCause(record.get("cause")));
   const { text, cause } = takeCauseLines(record.get("status") ?? "");
@@ -156,7 +156,7 @@ function foundOf(record: Sections): ReadResult<GitFacts> {
     return unreadable(`cannot be read by git: ${printed[0] ?? "the command printed no output"}`, cause);
   const checkout = parseCheckout(printed);
   return (
-    unsafeLocation(record) ?? {
+    parseUnsafeLocation(record) ?? {
       state: "present",
       facts: {
         hasGit: record.hasProgram("git"),
@@ -202,11 +202,11 @@ c3x_require_trusted_url ${url} || exit`;
     const list = (names: readonly string[]) =>
       lines([
         checkout === undefined
-          ? script`${asOwner}
+          ? script`${asOwnerFunctions}
 cd / && c3x_user=${definiteValue(settings.owner) ?? ""}
 [ "$(id -u)" = 0 ] || c3x_user=`
-          : lines([enterDirectory(settings.path, true), asOwner, raw("c3x_find_owner")]),
-        script`c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, trustRootsRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
+          : lines([enterDirectory(settings.path, true), asOwnerFunctions, raw("c3x_find_owner")]),
+        script`c3x_as_user ${lines([gitEnvironment(definiteValue(settings.ssh_key_file)), requireTrust, allowRootOwnedRepository(url), script`git ls-remote \${c3x_upload:+"$c3x_upload"} -- ${url} ${names}`]).text}`,
       ]);
     if (purpose === "refresh" && checkout !== undefined && branch !== undefined && settings.update !== false)
       return { type: "slow", script: list([`refs/heads/${branch}`]), timeout: listTimeout };

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { gitKind } from "./git.ts";
 
 const url = "https://example.com/shop.git";
@@ -37,12 +37,17 @@ test.each<[string, string[], PlainObject, string[]]>([
 
 test.each<[string, string[], PlainObject, object[]]>([
   ["leaves an up-to-date checkout alone", [], {}, []],
-  ["checks out the planned commit", [], { commit: "b".repeat(40) }, [running(`commit=${"b".repeat(40)}`)]],
+  [
+    "checks out the planned commit",
+    [],
+    { commit: "b".repeat(40) },
+    [scriptContaining(`commit=${"b".repeat(40)}`)],
+  ],
   [
     "discards edits if local_changes is discard",
     [edit],
     { local_changes: "discard" },
-    [running("discard=--force")],
+    [scriptContaining("discard=--force")],
   ],
   ["leaves externally managed content alone", [edit], { commit: null, branch: null, modified: null }, []],
 ])("%s", (_, entries, settings, operations) => {
@@ -60,7 +65,7 @@ test("refuses a directory that contains other files", () => {
 });
 
 test("checks for local data before a deletion, unless on_remove is delete", () => {
-  const check = [running("c3x_has_no_local_files")];
+  const check = [scriptContaining("c3x_has_no_local_files")];
   expect(gitKind.remove(...checkout().read(applied))).toMatchObject(check);
   const forced = gitKind.remove(...checkout().read({ ...applied, on_remove: "delete" }));
   expect(forced).toMatchObject([{ do: "script" }]);

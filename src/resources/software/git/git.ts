@@ -51,8 +51,8 @@ import {
   truncateDriftList,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { asOwner, describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
-import { isEdited, timeoutOf } from "../shared/settings.ts";
+import { asOwnerFunctions, describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
+import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
 import {
   type Checkout,
@@ -143,7 +143,7 @@ const listDrift = (
   checkout: Checkout,
   settings: Pick<Stored<GitSettings>, "owner" | "local_changes" | "submodules">,
 ): readonly string[] => [
-  ...describeOtherOwner(settings.owner, checkout.owner),
+  ...describeOwnerMismatch(settings.owner, checkout.owner),
   ...(settings.local_changes === "keep"
     ? []
     : [...checkout.editedFiles, ...(settings.submodules ? checkout.staleSubmodules : [])]),
@@ -225,8 +225,8 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   const { desired, facts } = request;
   const { path } = desired;
   const { checkout } = facts;
-  const squatted = refuseUntrustedEntry(path, checkout?.squatter, definiteValue(desired.owner));
-  if (squatted !== undefined) return [squatted];
+  const untrustedRefusal = refuseUntrustedEntry(path, checkout?.squatter, definiteValue(desired.owner));
+  if (untrustedRefusal !== undefined) return [untrustedRefusal];
   const staysOnTarget = checkout?.url === desired.url && !isEdited(request, ["ref"]);
   // With drift mode "warn", the host's current commit is kept.
   const target =
@@ -245,7 +245,7 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
       script: runAsOwner(desired, checkOut(target)),
       purpose: `check out ${path}`,
       own: true,
-      timeout: timeoutOf(desired),
+      timeout: getTimeout(desired),
       work: `git ${path}`,
     },
   ];
@@ -260,7 +260,7 @@ function deleteCheckout({ prior, facts }: DeleteRequest<GitSettings, GitFacts>):
   if (facts.checkout === undefined) return [];
   const isDisposable = lines([gitEnvironment(), gitTrustChecks, raw(isDisposableScript)]);
   const ifDisposable = script`(${enterDirectory(path, true)}
-${asOwner}
+${asOwnerFunctions}
 c3x_find_owner
 c3x_as_user ${isDisposable.text} >/dev/null) || { ${reportKept}; exit; }
 ${removeWithContents(path)}`;

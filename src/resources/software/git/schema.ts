@@ -15,7 +15,7 @@ import {
   stringList,
   wholeNumber,
 } from "../../framework/index.ts";
-import { directoryOwner } from "../shared/as-owner.ts";
+import { directoryOwnerSetting } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 
 /** Checks whether a value is a full SHA-1 or SHA-256 commit hash. */
@@ -24,12 +24,12 @@ export const isCommit = (ref: unknown): ref is string =>
 
 export const isPgpKey = (key: string): boolean => key.includes("-----BEGIN PGP PUBLIC KEY BLOCK-----");
 
-const sshKey = matching(
+const checkSshKey = matching(
   /^(ssh|ecdsa|sk)-\S+ [A-Za-z0-9+/=]+( .*)?\n?$/,
   'a public key such as "ssh-ed25519 AAAA…"',
 );
 
-const checkedOut = { computed: true, observed: true, follows: ["path"] } as const;
+const checkoutFlags = { computed: true, observed: true, follows: ["path"] } as const;
 
 export const gitSettings = {
   path: {
@@ -89,9 +89,9 @@ export const gitSettings = {
     check: (keys, show) =>
       keys.length === 0
         ? "must contain at least one key. To skip signature verification, remove the setting"
-        : each((key) => (isPgpKey(key) ? undefined : sshKey(key, () => "")))(keys, show),
+        : each((key) => (isPgpKey(key) ? undefined : checkSshKey(key, () => "")))(keys, show),
   }),
-  owner: directoryOwner("git"),
+  owner: directoryOwnerSetting("git"),
   ssh_key_file: string({
     optional: true,
     hostEffect: false,
@@ -100,13 +100,13 @@ export const gitSettings = {
     check: hostPath,
   }),
   timeout,
-  commit: string({ ...checkedOut, description: "The commit that is checked out." }),
+  commit: string({ ...checkoutFlags, description: "The commit that is checked out." }),
   branch: string({
-    ...checkedOut,
+    ...checkoutFlags,
     description: "The branch that is checked out, or null if a tag or commit is checked out.",
   }),
   upstream: string({
-    ...checkedOut,
+    ...checkoutFlags,
     description:
       "The latest commit of the followed remote branch if it differs from the applied commit, and null otherwise.",
   }),

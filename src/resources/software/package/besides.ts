@@ -14,11 +14,11 @@ import {
   warningDiagnostic,
   wildcardRegExp,
 } from "../../framework/index.ts";
-import { namesOf, namingSetting } from "./names.ts";
+import { getNameSetting, getPackageNames } from "./names.ts";
 import type { PackageSettings } from "./schema.ts";
-import type { Effect, Simulation } from "./transaction.ts";
+import type { PackageEffect, Simulation } from "./transaction.ts";
 
-const effectsOf = (simulation: Simulation | undefined): readonly Effect[] =>
+const getEffects = (simulation: Simulation | undefined): readonly PackageEffect[] =>
   simulation !== undefined && "effects" in simulation ? simulation.effects : [];
 
 /**
@@ -35,10 +35,13 @@ export function listSideEffects(
   const text = (["remove", "clean", "change", "install"] as const).flatMap((word) =>
     effects.filter(({ does }) => does === word).map(describeEffect),
   );
-  return { text, removes: removedPackages(simulation).filter((name) => matches(allowed, name)) };
+  return {
+    text,
+    removes: listRemovedPackages(simulation).filter((name) => matchesAnyPattern(allowed, name)),
+  };
 }
 
-function describeEffect(effect: Effect): string {
+function describeEffect(effect: PackageEffect): string {
   switch (effect.does) {
     case "install":
       return `installs ${effect.name} ${effect.version}`.trimEnd();
@@ -53,13 +56,16 @@ function describeEffect(effect: Effect): string {
   }
 }
 
-const removedPackages = (simulation: Simulation | undefined): readonly string[] =>
-  effectsOf(simulation).flatMap(({ does, name }) => (does === "remove" ? [name] : []));
+const listRemovedPackages = (simulation: Simulation | undefined): readonly string[] =>
+  getEffects(simulation).flatMap(({ does, name }) => (does === "remove" ? [name] : []));
 
-type Permissions = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
+type RemovalPermissions = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
 
 /** Returns the names and patterns of the packages that a step may remove as a side effect. */
-export const removable = (planned: Permissions, named: ReadonlySet<string>): readonly string[] => [
+export const listRemovablePatterns = (
+  planned: RemovalPermissions,
+  named: ReadonlySet<string>,
+): readonly string[] => [
   ...new Set([...knownStrings(planned.allow_removal), ...knownStrings(planned.removed_later), ...named]),
 ];
 
@@ -67,14 +73,14 @@ export const removable = (planned: Permissions, named: ReadonlySet<string>): rea
  * Returns the packages that an apply may remove. If the plan listed removals, the result is limited to those packages
  * and the packages that other steps remove explicitly.
  */
-export const allowedRemovals = (
-  planned: Permissions,
+export const listAllowedRemovals = (
+  planned: RemovalPermissions,
   { named, shown }: PlannedRemovals,
 ): readonly string[] =>
-  shown === undefined ? removable(planned, named) : [...new Set([...shown, ...named])];
+  shown === undefined ? listRemovablePatterns(planned, named) : [...new Set([...shown, ...named])];
 
 /** Checks whether a package name matches any of the wildcard patterns. */
-export const matches = (patterns: readonly string[], name: string): boolean =>
+export const matchesAnyPattern = (patterns: readonly string[], name: string): boolean =>
   patterns.some((pattern) => wildcardRegExp(pattern).test(name));
 
 /**
@@ -87,27 +93,27 @@ export function checkSideEffects(
   planned: Planned<PackageSettings>,
   simulation: Simulation | undefined,
   { named }: PlannedRemovals,
-  others: boolean,
+  hasOtherChanges: boolean,
 ): readonly Diagnostic[] {
-  const allowed = removable(planned, named);
-  const unasked = removedPackages(simulation)
-    .filter((name) => !matches(allowed, name))
+  const allowed = listRemovablePatterns(planned, named);
+  const unrequested = listRemovedPackages(simulation)
+    .filter((name) => !matchesAnyPattern(allowed, name))
     .sort();
-  const held = effectsOf(simulation).flatMap(({ does, name }) => (does === "held" ? [name] : []));
-  const diagnostic = others ? warningDiagnostic : errorDiagnostic;
-  const attribute = at(namingSetting(planned));
-  const then = others
+  const held = getEffects(simulation).flatMap(({ does, name }) => (does === "held" ? [name] : []));
+  const diagnostic = hasOtherChanges ? warningDiagnostic : errorDiagnostic;
+  const attribute = at(getNameSetting(planned));
+  const consequence = hasOtherChanges
     ? "The apply will fail at this step unless an earlier change resolves the conflict. "
     : "";
-  const subject = namesOf(planned).join(", ");
+  const subject = getPackageNames(planned).join(", ");
   return [
-    ...(unasked.length === 0
+    ...(unrequested.length === 0
       ? []
       : [
           diagnostic(
             "unrequested-package-removal",
             "Change would remove other packages",
-            `To change ${subject}, the package manager would also remove ${unasked.join(", ")}. ${then}To allow the removal, list ${unasked.length === 1 ? "that package" : "those packages"} in a package step with state = "absent", or set allow_removal = [${unasked.map((name) => JSON.stringify(name)).join(", ")}].`,
+            `To change ${subject}, the package manager would also remove ${unrequested.join(", ")}. ${consequence}To allow the removal, list ${unrequested.length === 1 ? "that package" : "those packages"} in a package step with state = "absent", or set allow_removal = [${unrequested.map((name) => JSON.stringify(name)).join(", ")}].`,
             { attribute },
           ),
         ]),
@@ -117,7 +123,7 @@ export function checkSideEffects(
           diagnostic(
             "held-package-change",
             "Change would affect held packages",
-            `To change ${subject}, the package manager would also have to change ${held.join(", ")}, which ${held.length === 1 ? "is" : "are"} held on the host. ${then}Release ${held.length === 1 ? "it" : "them"} with hold = false in a separate package step.`,
+            `To change ${subject}, the package manager would also have to change ${held.join(", ")}, which ${held.length === 1 ? "is" : "are"} held on the host. ${consequence}Release ${held.length === 1 ? "it" : "them"} with hold = false in a separate package step.`,
             { attribute },
           ),
         ]),

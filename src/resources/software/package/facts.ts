@@ -24,13 +24,13 @@ import {
 } from "../../framework/index.ts";
 import { apk } from "./apk/apk.ts";
 import { apt } from "./apt/apt.ts";
-import { dnfLike } from "./dnf/dnf.ts";
-import type { Change, Inventory, PackageManager } from "./manager.ts";
-import { isRemoval, namesOf } from "./names.ts";
-import { neededChange } from "./needed-change.ts";
+import { createDnfManager } from "./dnf/dnf.ts";
+import type { Inventory, PackageChange, PackageManager } from "./manager.ts";
+import { getPackageNames, isRemoval } from "./names.ts";
+import { findRequiredChange } from "./needed-change.ts";
 import { pacman } from "./pacman/pacman.ts";
 import type { PackageSettings } from "./schema.ts";
-import { askSimulation, parseSimulation, type Simulation } from "./transaction.ts";
+import { parseSimulation, querySimulation, type Simulation } from "./transaction.ts";
 import { zypper } from "./zypper/zypper.ts";
 
 export interface PackageFacts extends Inventory {
@@ -39,7 +39,14 @@ export interface PackageFacts extends Inventory {
   readonly simulation?: Simulation;
 }
 
-export const managers: readonly PackageManager[] = [apt, dnfLike("dnf"), dnfLike("yum"), zypper, apk, pacman];
+export const managers: readonly PackageManager[] = [
+  apt,
+  createDnfManager("dnf"),
+  createDnfManager("yum"),
+  zypper,
+  apk,
+  pacman,
+];
 
 /**
  * Returns a script that detects the host's package manager, prints its name, and runs the script for that package
@@ -50,31 +57,37 @@ c3x_manager
 ${buildCaseStatement(raw("$c3x_manager"), scripts)}`;
 
 export const packageFacts: FactQuery<PackageFacts, readonly string[], Planned<PackageSettings>> = {
-  subject: namesOf,
+  subject: getPackageNames,
   buildScript: (subjects) =>
-    tidy(withManager(new Map(managers.map((manager) => [manager.name, manager.ask(all(subjects))])))),
+    tidy(
+      withManager(
+        new Map(managers.map((manager) => [manager.name, manager.queryInstalled(uniqueNames(subjects))])),
+      ),
+    ),
   parse(stdout, subjects) {
     const text = stdout.toString("utf8");
     const word = text.split("\n", 1)[0]!;
     const manager = managers.find(({ name }) => name === word);
     if (manager === undefined) return subjects.map(() => unknownManager(word));
-    const { interrupted, packages } = manager.parse(text.slice(word.length + 1), all(subjects));
+    const { interrupted, packages } = manager.parse(text.slice(word.length + 1), uniqueNames(subjects));
     return subjects.map((names) => {
       const own = new Map(names.map((name) => [name, packages.get(name)!]));
       const facts = { manager, interrupted, packages: own };
-      return withRealNames<PackageFacts>({ state: "present", facts }, realNamesOf(own));
+      return withRealNames<PackageFacts>({ state: "present", facts }, collectRealNames(own));
     });
   },
 };
 
-function realNamesOf(packages: Inventory["packages"]): RealNames | undefined {
-  const named = [...packages].flatMap(([asked, { realName }]) =>
-    realName === undefined ? [] : [[asked, realName] as const],
+function collectRealNames(packages: Inventory["packages"]): RealNames | undefined {
+  const named = [...packages].flatMap(([queriedNames, { realName }]) =>
+    realName === undefined ? [] : [[queriedNames, realName] as const],
   );
   return named.length === 0 ? undefined : Object.fromEntries(named);
 }
 
-const all = (subjects: readonly (readonly string[])[]): readonly string[] => [...new Set(subjects.flat())];
+const uniqueNames = (subjects: readonly (readonly string[])[]): readonly string[] => [
+  ...new Set(subjects.flat()),
+];
 
 function unknownManager(word: string): ReadResult<PackageFacts> {
   if (word === "") throw new ResponseError("the host did not report its package manager");
@@ -85,57 +98,67 @@ function unknownManager(word: string): ReadResult<PackageFacts> {
   return { state: "unreadable", why };
 }
 
-const simulationPart = /^simulation\n[\s\S]*?^simulated\n/m;
+const simulationPattern = /^simulation\n[\s\S]*?^simulated\n/m;
 
 /**
  * Returns the details query, which runs after the simulation. It skips the available versions if a successful
  * simulation has already proved that the packages exist.
  */
-function askMore(
+function buildDetailsQuery(
   manager: PackageManager,
   names: readonly string[],
   available: boolean,
-  change: Change | undefined,
+  change: PackageChange | undefined,
 ): Script {
-  const all = manager.askMore(names, available);
+  const all = manager.queryDetails(names, available);
   if (change === undefined || manager.transaction(change).guarded === undefined) return all;
   return script`if [ -n "$c3x_possible" ]; then
-${manager.askMore(names, false)}
+${manager.queryDetails(names, false)}
 else
 ${all}
 fi`;
 }
 
-const isAllOf = (purpose: ReadPurpose, { asksReasons }: PackageManager): boolean =>
-  isPlanRead(purpose) || (purpose === "act" && asksReasons === true);
+const needsDetailsForAll = (
+  purpose: ReadPurpose,
+  { needsDetailsForAutomatic: asksReasons }: PackageManager,
+): boolean => isPlanRead(purpose) || (purpose === "act" && asksReasons === true);
 
 /**
  * Queries providers and available versions, and simulates the pending change. It does not run if all packages are up to
  * date during a refresh.
  */
-export const missingPackages: FollowUpHooks<PackageSettings, PackageFacts> = {
+export const packageDetailsQuery: FollowUpHooks<PackageSettings, PackageFacts> = {
   buildProbe({ settings, facts, purpose }) {
     const { manager, packages } = facts;
     const missing = [...packages].filter(([, one]) => one.state !== "installed").map(([name]) => name);
-    const asked = isRemoval(settings) ? [] : isAllOf(purpose, manager) ? [...packages.keys()] : missing;
+    const queriedNames = isRemoval(settings)
+      ? []
+      : needsDetailsForAll(purpose, manager)
+        ? [...packages.keys()]
+        : missing;
     const change =
-      isPlanRead(purpose) && !(settings.state instanceof Unknown) ? neededChange(settings, facts) : undefined;
-    if (asked.length === 0 && change === undefined) return undefined;
+      isPlanRead(purpose) && !(settings.state instanceof Unknown)
+        ? findRequiredChange(settings, facts)
+        : undefined;
+    if (queriedNames.length === 0 && change === undefined) return undefined;
     return {
       type: "script",
       script: lines([
-        ...(change === undefined ? [] : [askSimulation(manager, change)]),
-        ...(asked.length === 0 ? [] : [askMore(manager, asked, isPlanRead(purpose), change)]),
+        ...(change === undefined ? [] : [querySimulation(manager, change)]),
+        ...(queriedNames.length === 0
+          ? []
+          : [buildDetailsQuery(manager, queriedNames, isPlanRead(purpose), change)]),
       ]),
     };
   },
   parse({ response: { stdout }, facts: { manager, ...inventory } }) {
-    const answer = stdout.toString("utf8");
-    const more = answer.replace(simulationPart, "");
+    const output = stdout.toString("utf8");
+    const details = output.replace(simulationPattern, "");
     return {
       manager,
-      ...(answer.startsWith("simulation\n") && { simulation: parseSimulation(answer) }),
-      ...(more === "" ? inventory : manager.parseMore(more, inventory)),
+      ...(output.startsWith("simulation\n") && { simulation: parseSimulation(output) }),
+      ...(details === "" ? inventory : manager.parseDetails(details, inventory)),
     };
   },
 };

@@ -30,10 +30,10 @@ export interface PackageState {
   readonly available?: readonly string[];
 }
 
-export const absent: PackageState = { state: "absent", version: null, held: false, providers: [] };
+export const absentPackage: PackageState = { state: "absent", version: null, held: false, providers: [] };
 
 /** Removes the architecture suffix from a package name, so that `libc6:i386` becomes `libc6`. */
-export const plainName = (name: string): string => name.split(":", 1)[0]!;
+export const stripArchitecture = (name: string): string => name.split(":", 1)[0]!;
 
 /** The state of the queried packages and of the package database. */
 export interface Inventory {
@@ -43,22 +43,22 @@ export interface Inventory {
 }
 
 /** A package to install or remove, optionally with a specific version. */
-export interface Wanted {
+export interface PackageSpec {
   readonly name: string;
   readonly version?: string;
 }
 
 /** The installation or removal that one step performs in a single transaction. */
-export interface Change {
+export interface PackageChange {
   readonly verb: "install" | "remove" | "purge";
   /** The affected packages. The list is never empty, and has no versions for a removal. */
-  readonly packages: readonly Wanted[];
+  readonly packages: readonly PackageSpec[];
   /** Whether the change may override holds on the listed packages. Holds on other packages are never overridden. */
   readonly overHold: boolean;
 }
 
 /** Options for waiting for the package manager's lock. */
-export interface Patience {
+export interface LockWaitOptions {
   /** The number of seconds to wait for another process to release the lock. */
   readonly lockTimeout: number;
 }
@@ -73,7 +73,7 @@ export interface Transaction {
    * Succeeds if all packages exist, and otherwise prints the first unknown name to stderr. If this is unset, the other
    * scripts report unknown names.
    */
-  readonly known?: Script;
+  readonly checkNames?: Script;
   /**
    * Simulates {@link apply} without writing to the host. It prints one of these tab-separated lines per package:
    * - `install NAME VERSION`;
@@ -84,21 +84,21 @@ export interface Transaction {
    */
   readonly simulate: Script;
   /** Performs the change. `$c3x_removes` is non-empty if the change also removes packages that it does not name. */
-  readonly act: Script;
+  readonly apply: Script;
   /**
    * A faster variant that is set if the package manager can check the change by itself. In that case, a successful
    * simulation also proves that the packages exist.
    */
-  readonly guarded?: Guarded;
+  readonly guarded?: GuardedCommand;
 }
 
 /**
  * A command that relies on the package manager's own safety checks. It avoids running `checkNames` and `simulate`, each
  * of which reads all package lists.
  */
-export interface Guarded {
+export interface GuardedCommand {
   /** Performs the change only if all packages exist, no package is removed, and no held package changes. */
-  readonly act: Script;
+  readonly apply: Script;
   /**
    * A shell `case` pattern that matches the output if the package manager made no change because of an unknown name or
    * a required removal.
@@ -111,36 +111,36 @@ export interface PackageManager {
   /** The name that `detectPackageManager` prints on a host that uses this package manager. */
   readonly name: string;
   /** Returns a script that prints the installation state of the packages. */
-  readonly ask: (names: readonly string[]) => Script;
+  readonly queryInstalled: (names: readonly string[]) => Script;
   /**
    * Whether only `queryDetails` reports which packages are automatically installed. By default, `queryInstalled`
    * reports this.
    */
-  readonly asksReasons?: true;
+  readonly needsDetailsForAutomatic?: true;
   /**
    * Parses the output of `queryInstalled`.
    *
    * @throws ResponseError if the output is incomplete or malformed
    */
-  readonly parse: (answer: string, names: readonly string[]) => Inventory;
+  readonly parse: (output: string, names: readonly string[]) => Inventory;
   /**
    * Returns a script that lists the providers of packages that are not installed. If `available` is true, it also lists
    * the versions that can be installed.
    */
-  readonly askMore: (names: readonly string[], available: boolean) => Script;
+  readonly queryDetails: (names: readonly string[], available: boolean) => Script;
   /**
    * Adds the output of `queryDetails` to the inventory.
    *
    * @throws ResponseError if the output is incomplete or malformed
    */
-  readonly parseMore: (answer: string, inventory: Inventory) => Inventory;
+  readonly parseDetails: (output: string, inventory: Inventory) => Inventory;
   /**
    * Prints the name of every package in the host's package lists, one per line. It requires {@link functions}, and is
    * unset if the package manager has no such command.
    */
   readonly allNames?: Script;
   /** The patterns that classify the result of a package manager command. */
-  readonly lock: Lock;
+  readonly lock: ResultPatterns;
   /** The shell functions that the other scripts of this package manager call. */
   readonly functions: Script;
   /**
@@ -148,31 +148,31 @@ export interface PackageManager {
    * packages.
    */
   readonly repair?: Script;
-  readonly lists: Lists;
-  readonly transaction: (change: Change) => Transaction;
+  readonly lists: PackageLists;
+  readonly transaction: (change: PackageChange) => Transaction;
   readonly hold: (names: readonly string[]) => Script;
   readonly unhold: (names: readonly string[]) => Script;
   /**
    * Returns a script that marks packages as manually installed, so that they remain when the packages that depend on
    * them are removed.
    */
-  readonly keep: (names: readonly string[]) => Script;
+  readonly markManual: (names: readonly string[]) => Script;
 }
 
 /** Shell `case` patterns that classify the result of a command. They are matched against the string `STATUS OUTPUT`. */
-export interface Lock {
+export interface ResultPatterns {
   /** Matches a command that failed because another process holds the lock. */
   readonly locked: Script;
   /** Matches a command that succeeded. The default matches exit status 0. */
-  readonly fine?: Script;
+  readonly succeeded?: Script;
   /**
    * A shell filter that selects the error messages from the output. If it selects nothing, the full output is shown.
    */
-  readonly reporting?: Script;
+  readonly errorFilter?: Script;
 }
 
 /** Describes how to update a package manager's package lists and how to check their age. */
-export interface Lists {
+export interface PackageLists {
   /** The path of a file whose modification time is the time of the last complete update. */
   readonly stamp: string;
   /**
@@ -188,7 +188,7 @@ export interface Lists {
    * Shell `case` patterns for errors that updating the lists may resolve. An unknown package name is always treated as
    * such an error.
    */
-  readonly curable: Script;
+  readonly retryableErrors: Script;
 }
 
 /**
@@ -197,7 +197,7 @@ export interface Lists {
  *
  * @param versions a script that prints the available versions, newest first
  */
-export function withVersion(name: string, version: string | undefined, versions: Script): Script {
+export function formatVersionedName(name: string, version: string | undefined, versions: Script): Script {
   if (version === undefined) return script`${name}`;
   if (!version.includes("*")) return script`${`${name}=${version}`}`;
   const pattern = raw(version.split("*").map(quote).join("*"));

@@ -4,7 +4,7 @@ import { knownStrings, type Planned } from "../../framework/index.ts";
 import type { PackageSettings } from "./schema.ts";
 
 /** Returns the names of a step's packages, sorted and without duplicates. */
-export const namesOf = ({
+export const getPackageNames = ({
   name,
   names,
 }: Pick<Planned<PackageSettings>, "name" | "names">): readonly string[] =>
@@ -15,5 +15,5 @@ export const isRemoval = ({ state }: { readonly state: Planned<PackageSettings>[
   state === "absent" || state === "purged";
 
 /** Returns the setting that a diagnostic about the step's packages points to. */
-export const namingSetting = ({ name }: Pick<Planned<PackageSettings>, "name">): "name" | "names" =>
+export const getNameSetting = ({ name }: Pick<Planned<PackageSettings>, "name">): "name" | "names" =>
   typeof name === "string" ? "name" : "names";

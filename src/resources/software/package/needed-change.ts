@@ -1,9 +1,9 @@
 /** @module Determines the package change that a host needs, and the holds that block it. */
 
 import { isSameSet, type Planned, type Stored } from "../../framework/index.ts";
-import type { Change, Inventory } from "./manager.ts";
-import { isRemoval, namesOf } from "./names.ts";
-import { isInState, toInstall } from "./observe.ts";
+import type { Inventory, PackageChange } from "./manager.ts";
+import { getPackageNames, isRemoval } from "./names.ts";
+import { isInState, listPackagesToInstall } from "./observe.ts";
 import type { PackageSettings } from "./schema.ts";
 import type { Simulation } from "./transaction.ts";
 
@@ -11,11 +11,16 @@ import type { Simulation } from "./transaction.ts";
  * Returns the installation or removal that the host needs, or undefined if the packages are up to date. Removing a
  * virtual package never removes its providers.
  */
-export function neededChange(planned: Planned<PackageSettings>, facts: Inventory): Change | undefined {
+export function findRequiredChange(
+  planned: Planned<PackageSettings>,
+  facts: Inventory,
+): PackageChange | undefined {
   const removes = isRemoval(planned);
   const names = removes
-    ? [...facts.packages].filter(([, one]) => !isInState(planned.state, one)).map(([name]) => name)
-    : toInstall(planned, facts);
+    ? [...facts.packages]
+        .filter(([, packageState]) => !isInState(planned.state, packageState))
+        .map(([name]) => name)
+    : listPackagesToInstall(planned, facts);
   if (names.length === 0) return undefined;
   const version = !removes && typeof planned.version === "string" ? { version: planned.version } : {};
   return {
@@ -30,12 +35,12 @@ export function neededChange(planned: Planned<PackageSettings>, facts: Inventory
  * same request as the details query. It may therefore include a name that turns out to be a virtual or unknown package,
  * in which case its result does not apply.
  */
-export function simulationOf(
+export function findMatchingSimulation(
   planned: Planned<PackageSettings>,
   facts: Inventory & { readonly simulation?: Simulation },
 ): Simulation | undefined {
   const { simulation, packages } = facts;
-  const names = neededChange(planned, facts)?.packages.map(({ name }) => name) ?? [];
+  const names = findRequiredChange(planned, facts)?.packages.map(({ name }) => name) ?? [];
   const isKnown = isRemoval(planned) || names.every((name) => packages.get(name)!.available?.length !== 0);
   return simulation !== undefined && isKnown && isSameSet(names, simulation.of) ? simulation : undefined;
 }
@@ -46,9 +51,9 @@ export function simulationOf(
  *
  * @param prior the stored object, in which `hold` is null unless the configuration had set it
  */
-export function heldByOthers(
+export function findExternalHolds(
   planned: Planned<PackageSettings>,
-  change: Change,
+  change: PackageChange,
   facts: Inventory,
   prior: Stored<PackageSettings> | undefined,
 ): readonly string[] {
@@ -57,24 +62,27 @@ export function heldByOthers(
 }
 
 /** Returns the error detail for packages that were held outside Conn3x. */
-export const heldText = (names: readonly string[], planned: Planned<PackageSettings>): string => {
-  const what = `${names.join(", ")} ${names.length === 1 ? "has" : "have"} a hold that Conn3x did not set`;
+export const describeExternalHolds = (
+  names: readonly string[],
+  planned: Planned<PackageSettings>,
+): string => {
+  const problem = `${names.join(", ")} ${names.length === 1 ? "has" : "have"} a hold that Conn3x did not set`;
   return isRemoval(planned)
-    ? `On the host, ${what}. Set hold = false to release and remove ${names.length === 1 ? "it" : "them"}.`
-    : `On the host, ${what}. Set hold = true to change the version and keep the hold, or hold = false to release the hold.`;
+    ? `On the host, ${problem}. Set hold = false to release and remove ${names.length === 1 ? "it" : "them"}.`
+    : `On the host, ${problem}. Set hold = true to change the version and keep the hold, or hold = false to release the hold.`;
 };
 
 /** Returns the packages to mark as manually installed. For a virtual package, these are its providers. */
-export function toKeep(
+export function listPackagesToMarkManual(
   planned: Planned<PackageSettings>,
   facts: Inventory,
-  change: Change | undefined,
+  change: PackageChange | undefined,
 ): readonly string[] {
   if (planned.automatic !== false || isRemoval(planned)) return [];
   const changed = new Set(change?.packages.map(({ name }) => name));
-  return namesOf(planned).flatMap((name) => {
-    const one = facts.packages.get(name)!;
-    if (one.automatic !== true || changed.has(name)) return [];
-    return one.state === "installed" ? [name] : one.providers;
+  return getPackageNames(planned).flatMap((name) => {
+    const packageState = facts.packages.get(name)!;
+    if (packageState.automatic !== true || changed.has(name)) return [];
+    return packageState.state === "installed" ? [name] : packageState.providers;
   });
 }

@@ -1,19 +1,22 @@
 /** @module Converts the state of packages on the host into values of the step's settings. */
 import type { PartialValues, Planned, Stored } from "../../framework/index.ts";
 import type { Inventory, PackageState } from "./manager.ts";
-import { isRemoval, namesOf } from "./names.ts";
+import { getPackageNames, isRemoval } from "./names.ts";
 import type { InstallState, PackageSettings } from "./schema.ts";
-import { fitsVersion } from "./schema.ts";
+import { matchesVersion } from "./schema.ts";
 
 /** Checks whether a package is in the desired state, regardless of its version. */
-export function isInState(state: Planned<PackageSettings>["state"], one: PackageState): boolean {
+export function isInState(state: Planned<PackageSettings>["state"], packageState: PackageState): boolean {
   switch (state) {
     case "absent":
-      return one.state === "absent" || one.state === "configured";
+      return packageState.state === "absent" || packageState.state === "configured";
     case "purged":
-      return one.state === "absent";
+      return packageState.state === "absent";
     default:
-      return one.state === "installed" || (one.state !== "broken" && one.providers.length > 0);
+      return (
+        packageState.state === "installed" ||
+        (packageState.state !== "broken" && packageState.providers.length > 0)
+      );
   }
 }
 
@@ -26,9 +29,11 @@ export function observePackages(
   { packages }: Inventory,
 ): PartialValues<PackageSettings> {
   const states = [...packages.values()];
-  const drifted = [...packages].filter(([, one]) => !isInState(settings.state, one)).map(([name]) => name);
+  const drifted = [...packages]
+    .filter(([, packageState]) => !isInState(settings.state, packageState))
+    .map(([name]) => name);
   const marks = {
-    hold: states.length > 0 && states.every((one) => one.held),
+    hold: states.length > 0 && states.every((packageState) => packageState.held),
     automatic: observeAutomatic(states, settings),
   };
   if (settings.name === null)
@@ -66,13 +71,18 @@ const installStates: Readonly<Record<PackageState["state"], InstallState>> = {
 };
 
 const observeVersion = (wanted: string | null, version: string | null): string | null =>
-  wanted !== null && version !== null && fitsVersion(wanted, version) ? wanted : version;
+  wanted !== null && version !== null && matchesVersion(wanted, version) ? wanted : version;
 
 /** Returns the names of the packages that are missing or have a different version than the configured one. */
-export function toInstall(planned: Planned<PackageSettings>, { packages }: Inventory): readonly string[] {
-  return namesOf(planned).filter((name) => {
-    const one = packages.get(name)!;
-    if (!isInState(planned.state, one)) return true;
-    return typeof planned.version === "string" && !fitsVersion(planned.version, one.version ?? "");
+export function listPackagesToInstall(
+  planned: Planned<PackageSettings>,
+  { packages }: Inventory,
+): readonly string[] {
+  return getPackageNames(planned).filter((name) => {
+    const packageState = packages.get(name)!;
+    if (!isInState(planned.state, packageState)) return true;
+    return (
+      typeof planned.version === "string" && !matchesVersion(planned.version, packageState.version ?? "")
+    );
   });
 }

@@ -10,24 +10,29 @@ import type {
   Script,
   Stored,
 } from "../../framework/index.ts";
-import { allowedRemovals } from "./besides.ts";
+import { listAllowedRemovals } from "./besides.ts";
 import type { PackageFacts } from "./facts.ts";
-import type { Change, Patience } from "./manager.ts";
-import { isRemoval, namesOf } from "./names.ts";
-import { heldByOthers, heldText, neededChange, toKeep } from "./needed-change.ts";
+import type { LockWaitOptions, PackageChange } from "./manager.ts";
+import { getPackageNames, isRemoval } from "./names.ts";
+import {
+  describeExternalHolds,
+  findExternalHolds,
+  findRequiredChange,
+  listPackagesToMarkManual,
+} from "./needed-change.ts";
 import type { PackageSettings } from "./schema.ts";
-import { carryOut, withTool } from "./transaction.ts";
+import { buildTransactionScript, withPackageManager } from "./transaction.ts";
 
 /** The defaults of `cache_valid_time` and `lock_timeout`, in seconds. */
-const standard = { age: 3600, lockTimeout: 300 };
+const defaults = { age: 3600, lockTimeout: 300 };
 
 /**
  * The timeout of one operation, in seconds. It prevents a maintainer script that waits for input from blocking a run
  * indefinitely.
  */
-const longest = 3600;
+const operationTimeout = 3600;
 
-const nothingNamed: PlannedRemovals = { named: new Set() };
+const noRemovals: PlannedRemovals = { named: new Set() };
 
 /** Refuses an apply or a deletion on a host whose packages cannot be read. A plan reports nothing. */
 export function refuseUnreadableHost({
@@ -41,7 +46,7 @@ export function refuseUnreadableHost({
     refusal(
       "package-management-unavailable",
       "Cannot manage packages",
-      `On the host, ${namesOf(settings).join(", ")} ${why}.`,
+      `On the host, ${getPackageNames(settings).join(", ")} ${why}.`,
     ),
   ];
 }
@@ -55,22 +60,26 @@ export function changePackages(
   desired: Desired<PackageSettings>,
   facts: PackageFacts,
   prior: Stored<PackageSettings> | undefined,
-  removals: PlannedRemovals = nothingNamed,
+  removals: PlannedRemovals = noRemovals,
 ): readonly Operation[] {
   const { manager } = facts;
-  const patience: Patience = { lockTimeout: desired.lock_timeout ?? standard.lockTimeout };
-  const tool = (purpose: string, body: Script) => operation(purpose, withTool(manager, patience, body));
-  const change = neededChange(desired, facts);
-  const held = change === undefined ? [] : heldByOthers(desired, change, facts, prior);
-  if (held.length > 0) return [refusal("package-held", "Package is held", heldText(held, desired))];
+  const lockOptions: LockWaitOptions = { lockTimeout: desired.lock_timeout ?? defaults.lockTimeout };
+  const tool = (purpose: string, body: Script) =>
+    operation(purpose, withPackageManager(manager, lockOptions, body));
+  const change = findRequiredChange(desired, facts);
+  const held = change === undefined ? [] : findExternalHolds(desired, change, facts, prior);
+  if (held.length > 0)
+    return [refusal("package-held", "Package is held", describeExternalHolds(held, desired))];
   const { release, hold } = planHolds(desired, facts, change, prior);
-  const keep = toKeep(desired, facts, change);
+  const keep = listPackagesToMarkManual(desired, facts, change);
   const operations = [
     ...(release.length > 0
       ? [tool(`release the hold on ${release.join(", ")}`, manager.unhold(release))]
       : []),
-    ...(change === undefined ? [] : [runTransaction(desired, facts, change, removals, patience)]),
-    ...(keep.length > 0 ? [tool(`mark ${keep.join(", ")} as manually installed`, manager.keep(keep))] : []),
+    ...(change === undefined ? [] : [runTransaction(desired, facts, change, removals, lockOptions)]),
+    ...(keep.length > 0
+      ? [tool(`mark ${keep.join(", ")} as manually installed`, manager.markManual(keep))]
+      : []),
     ...(hold.length > 0 ? [tool(`hold ${hold.join(", ")}`, manager.hold(hold))] : []),
   ];
   if (operations.length === 0 || !facts.interrupted || manager.repair === undefined) return operations;
@@ -87,17 +96,17 @@ const refusal = (code: string, summary: string, detail: string): Refusal => ({
 function runTransaction(
   desired: Desired<PackageSettings>,
   { manager }: PackageFacts,
-  change: Change,
+  change: PackageChange,
   removals: PlannedRemovals,
-  patience: Patience,
+  lockOptions: LockWaitOptions,
 ): Operation {
   const names = change.packages.map(({ name }) => name).join(", ");
-  const listsAge = desired.update_cache === false ? undefined : (desired.cache_valid_time ?? standard.age);
-  const script = carryOut(
+  const listsAge = desired.update_cache === false ? undefined : (desired.cache_valid_time ?? defaults.age);
+  const script = buildTransactionScript(
     manager,
     change,
-    { removable: allowedRemovals(desired, removals), listsAge },
-    patience,
+    { removable: listAllowedRemovals(desired, removals), listsAge },
+    lockOptions,
   );
   return {
     ...operation(`${change.verb === "install" ? "install" : "remove"} ${names}`, script),
@@ -112,17 +121,17 @@ function runTransaction(
 function planHolds(
   desired: Desired<PackageSettings>,
   { packages }: PackageFacts,
-  change: Change | undefined,
+  change: PackageChange | undefined,
   prior: Stored<PackageSettings> | undefined,
 ): { readonly release: readonly string[]; readonly hold: readonly string[] } {
-  const held = namesOf(desired).filter((name) => packages.get(name)!.held);
+  const held = getPackageNames(desired).filter((name) => packages.get(name)!.held);
   const changed = new Set(change?.packages.map(({ name }) => name));
   if (isRemoval(desired)) {
-    const isOurs = desired.hold === false || prior?.hold === true;
-    return { release: isOurs ? held : [], hold: [] };
+    const isManagedHold = desired.hold === false || prior?.hold === true;
+    return { release: isManagedHold ? held : [], hold: [] };
   }
   if (desired.hold === false) return { release: held, hold: [] };
-  const wanted = desired.hold === true ? namesOf(desired) : held;
+  const wanted = desired.hold === true ? getPackageNames(desired) : held;
   return {
     release: [],
     hold: wanted.filter((name) => changed.has(name) || !packages.get(name)!.held),
@@ -134,7 +143,7 @@ const operation = (purpose: string, script: Script) => ({
   script,
   purpose,
   own: true,
-  timeout: longest,
+  timeout: operationTimeout,
   work: "packages",
 });
 

@@ -9,7 +9,7 @@ import type { PackageFacts } from "./facts.ts";
 import type { PackageState } from "./manager.ts";
 import { packageKind } from "./package.ts";
 
-const want = (settings: PlainObject): PlainObject => ({
+const packageObject = (settings: PlainObject): PlainObject => ({
   name: null,
   names: null,
   version: null,
@@ -47,8 +47,10 @@ const found = (
   state: "present",
   facts: facts(packages, interrupted),
 });
-const purposes = (settings: PlainObject, there: ReadResult<PackageFacts>) =>
-  packageKind.operate(want(settings), there).map((operation) => (operation as ScriptOperation).purpose);
+const listPurposes = (settings: PlainObject, hostState: ReadResult<PackageFacts>) =>
+  packageKind
+    .operate(packageObject(settings), hostState)
+    .map((operation) => (operation as ScriptOperation).purpose);
 
 describe("operate", () => {
   test.each<[PlainObject, StateName, readonly (string | undefined)[]]>([
@@ -83,42 +85,56 @@ describe("operate", () => {
     [{ hold: true, version: "2.0" }, "held", ["install p", "hold p"]],
     [{ hold: true }, "absent", ["install p", "hold p"]],
   ])("returns the expected operations for %j if the package is %s", (settings, state, expected) => {
-    expect(purposes({ name: "p", ...settings }, found({ p: states[state] }))).toEqual(expected);
+    expect(listPurposes({ name: "p", ...settings }, found({ p: states[state] }))).toEqual(expected);
   });
 
   test("installs only the missing packages, in one transaction", () => {
-    const there = found({ a: states.absent, b: states.installed, c: states.absent });
-    expect(purposes({ names: ["c", "a", "b"] }, there)).toEqual(["install a, c"]);
+    const hostState = found({ a: states.absent, b: states.installed, c: states.absent });
+    expect(listPurposes({ names: ["c", "a", "b"] }, hostState)).toEqual(["install a, c"]);
   });
 
   test("completes an interrupted installation first, but only if a change is needed", () => {
-    const there = found({ p: states.absent }, true);
-    expect(purposes({ name: "p" }, there)).toEqual(["finish an interrupted installation", "install p"]);
-    expect(purposes({ name: "p" }, found({ p: states.installed }, true))).toEqual([]);
+    const hostState = found({ p: states.absent }, true);
+    expect(listPurposes({ name: "p" }, hostState)).toEqual([
+      "finish an interrupted installation",
+      "install p",
+    ]);
+    expect(listPurposes({ name: "p" }, found({ p: states.installed }, true))).toEqual([]);
   });
 
   test("installs the exact version and allows a downgrade", () => {
-    const operations = packageKind.operate(want({ name: "p", version: "1.0" }), found({ p: states.absent }));
+    const operations = packageKind.operate(
+      packageObject({ name: "p", version: "1.0" }),
+      found({ p: states.absent }),
+    );
     const { script } = operations.at(-1) as ScriptOperation;
     expect(script.text).toContain('c3x_apt "$@" --allow-downgrades install -- p=1.0\n');
   });
 
   test("refuses to apply if the package manager is not supported", () => {
     const why = "cannot be managed: …";
-    expect(packageKind.operate(want({ name: "p" }), { state: "unreadable", why })).toMatchObject([
+    expect(packageKind.operate(packageObject({ name: "p" }), { state: "unreadable", why })).toMatchObject([
       { do: "refuse" },
     ]);
   });
 });
 
 describe("follow-up query", () => {
-  const { buildProbe: ask } = packageKind.followUp!;
-  const asks = (settings: PlainObject, state: StateName, look: ReadPurpose): readonly string[] => {
-    const question = ask(facts({ p: states[state] }), want({ name: "p", ...settings }), look);
-    if (question === undefined) return [];
-    if (question.type !== "script") throw new Error(question.type);
+  const { buildProbe: buildFollowUp } = packageKind.followUp!;
+  const listQueries = (
+    settings: PlainObject,
+    state: StateName,
+    readPurpose: ReadPurpose,
+  ): readonly string[] => {
+    const probe = buildFollowUp(
+      facts({ p: states[state] }),
+      packageObject({ name: "p", ...settings }),
+      readPurpose,
+    );
+    if (probe === undefined) return [];
+    if (probe.type !== "script") throw new Error(probe.type);
     return ["providers", "available", "simulation"].filter((part) =>
-      question.script.text.includes(`echo ${part}`),
+      probe.script.text.includes(`echo ${part}`),
     );
   };
   const all = ["providers", "available", "simulation"];
@@ -137,8 +153,8 @@ describe("follow-up query", () => {
     [{}, "absent", "in_place", providers],
   ])(
     "selects the queries for %j if the package is %s and the purpose is %s",
-    (settings, state, look, parts) => {
-      expect(asks(settings, state, look)).toEqual(parts);
+    (settings, state, readPurpose, parts) => {
+      expect(listQueries(settings, state, readPurpose)).toEqual(parts);
     },
   );
 });
@@ -150,20 +166,22 @@ describe("side effects", () => {
   ] as const;
   test("ignores a simulation that covered a different change", () => {
     const simulation = { of: ["p", "q"], effects };
-    const there = { ...facts({ p: states.installed, q: states.provided }), simulation };
-    const object = want({ names: ["p", "q"], version: null, state: "present" });
-    expect(packageKind.sideEffects!(there, object, { named: new Set() })).toBeUndefined();
+    const hostState = { ...facts({ p: states.installed, q: states.provided }), simulation };
+    const object = packageObject({ names: ["p", "q"], version: null, state: "present" });
+    expect(packageKind.sideEffects!(hostState, object, { named: new Set() })).toBeUndefined();
     const unknown = {
       ...facts({ p: { ...states.absent, available: [] } }),
       simulation: { of: ["p"], effects },
     };
-    expect(packageKind.sideEffects!(unknown, want({ name: "p" }), { named: new Set() })).toBeUndefined();
+    expect(
+      packageKind.sideEffects!(unknown, packageObject({ name: "p" }), { named: new Set() }),
+    ).toBeUndefined();
   });
-  const checked = (settings: PlainObject, named: readonly string[] = [], others = false) => {
-    const there = { ...facts({ p: states.installed }), simulation: { of: ["p"], effects } };
-    const around = { removals: { named: new Set(named) }, hasOtherChanges: others };
-    const object = want({ name: "p", state: "absent", ...settings });
-    return packageKind.planCheck!(object, { state: "present", facts: there }, around);
+  const runPlanCheck = (settings: PlainObject, named: readonly string[] = [], others = false) => {
+    const hostState = { ...facts({ p: states.installed }), simulation: { of: ["p"], effects } };
+    const context = { removals: { named: new Set(named) }, hasOtherChanges: others };
+    const object = packageObject({ name: "p", state: "absent", ...settings });
+    return packageKind.planCheck!(object, { state: "present", facts: hostState }, context);
   };
   test.each<[PlainObject, readonly string[], string | undefined]>([
     [{}, [], '["x-use1", "x-use2"]'],
@@ -173,7 +191,7 @@ describe("side effects", () => {
     [{ allow_removal: ["*"] }, [], undefined],
   ])("with %j and other steps removing %j, rejects the removal of %s", (settings, named, list) => {
     for (const others of [true, false]) {
-      const problems = checked(settings, named, others);
+      const problems = runPlanCheck(settings, named, others);
       expect(problems.map(({ severity }) => severity)).toEqual(
         list === undefined ? [] : [others ? "warning" : "error"],
       );
@@ -183,12 +201,12 @@ describe("side effects", () => {
 });
 
 describe("facts", () => {
-  const parse = (answer: string, ...names: readonly string[]) =>
-    packageKind.facts.parse(Buffer.from(answer), [names]);
+  const parse = (output: string, ...names: readonly string[]) =>
+    packageKind.facts.parse(Buffer.from(output), [names]);
 
   test("reads the packages of several steps in one query", () => {
-    const answer = "apt\namd64\nwhole\na\tall\tinstall\tinstalled\t1.0\nstatus 1\n";
-    const reported = packageKind.facts.parse(Buffer.from(answer), [["a"], ["a", "b"]]);
+    const output = "apt\namd64\nwhole\na\tall\tinstall\tinstalled\t1.0\nstatus 1\n";
+    const reported = packageKind.facts.parse(Buffer.from(output), [["a"], ["a", "b"]]);
     expect(reported).toMatchObject([{ state: "present" }, { state: "present" }]);
     expect([...(reported[1] as { facts: PackageFacts }).facts.packages.keys()]).toEqual(["a", "b"]);
     expect(packageKind.facts.buildScript([["a"], ["a", "b"]]).text).toContain("-- a b 2>/dev/null");
@@ -206,7 +224,7 @@ describe("facts", () => {
 
 describe("observe", () => {
   const observe = (settings: PlainObject, packages: Readonly<Record<string, PackageState>>) =>
-    packageKind.observe(facts(packages), want(settings));
+    packageKind.observe(facts(packages), packageObject(settings));
 
   test.each<[PlainObject, StateName, PlainObject]>([
     [{}, "installed", { state: null, version: "1.0", hold: false }],
@@ -231,7 +249,7 @@ describe("observe", () => {
 
 describe("plan_check", () => {
   const check = (settings: PlainObject, state: PackageState) =>
-    packageKind.planCheck?.(want({ name: "p", ...settings }), found({ p: state }));
+    packageKind.planCheck?.(packageObject({ name: "p", ...settings }), found({ p: state }));
   const none = { ...states.absent, available: [] };
   const some = { ...states.absent, available: ["2.0", "1.0"] };
 
@@ -276,13 +294,13 @@ describe("check", () => {
     ["Version requires a single package", { names: ["a"], version: "1" }],
     ["Cannot set the version of an absent package", { name: "a", version: "1", state: "absent" }],
   ])("reports the error: %s", (summary, settings) => {
-    expect(packageKind.check?.(want(settings))).toMatchObject([{ summary }]);
+    expect(packageKind.check?.(packageObject(settings))).toMatchObject([{ summary }]);
   });
   test.each<PlainObject>([
     { name: new Unknown(), names: new Unknown(), version: new Unknown(), state: "present" },
     { name: "a", names: new Unknown(), version: "1", state: "present" },
     { name: "a", version: new Unknown(), state: "absent" },
   ])("accepts %j because the unknown values may be valid", (settings) => {
-    expect(packageKind.check?.(want(settings))).toEqual([]);
+    expect(packageKind.check?.(packageObject(settings))).toEqual([]);
   });
 });

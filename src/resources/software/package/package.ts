@@ -27,13 +27,18 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { checkSideEffects, listSideEffects, removable } from "./besides.ts";
-import { missingPackages, type PackageFacts, packageFacts } from "./facts.ts";
-import { isRemoval, namesOf, namingSetting } from "./names.ts";
-import { heldByOthers, heldText, neededChange, simulationOf } from "./needed-change.ts";
-import { observePackages, toInstall } from "./observe.ts";
+import { checkSideEffects, listRemovablePatterns, listSideEffects } from "./besides.ts";
+import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
+import { getNameSetting, getPackageNames, isRemoval } from "./names.ts";
+import {
+  describeExternalHolds,
+  findExternalHolds,
+  findMatchingSimulation,
+  findRequiredChange,
+} from "./needed-change.ts";
+import { listPackagesToInstall, observePackages } from "./observe.ts";
 import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operate.ts";
-import { fitsVersion, type PackageSettings, packageSettings } from "./schema.ts";
+import { matchesVersion, type PackageSettings, packageSettings } from "./schema.ts";
 import { packageBatch } from "./series.ts";
 
 export const packageKind = defineStep({
@@ -49,15 +54,15 @@ export const packageKind = defineStep({
   settings: packageSettings,
   validate: validatePackage,
   occupies: {
-    id: { from: ["name", "names"], format: ({ settings }) => namesOf(settings).join(", ") },
+    id: { from: ["name", "names"], format: ({ settings }) => getPackageNames(settings).join(", ") },
     // A package manager runs one transaction at a time.
     lock: () => "packages",
-    provides: ({ settings }) => (isRemoval(settings) ? [] : namesOf(settings)),
-    removes: ({ settings }) => (isRemoval(settings) ? namesOf(settings) : []),
+    provides: ({ settings }) => (isRemoval(settings) ? [] : getPackageNames(settings)),
+    removes: ({ settings }) => (isRemoval(settings) ? getPackageNames(settings) : []),
   },
   read: {
     query: packageFacts,
-    followUp: missingPackages,
+    followUp: packageDetailsQuery,
     isPresent: ({ facts }) => [...facts.packages.values()].some(({ state }) => state !== "absent"),
     values: ({ settings, facts }) => observePackages(settings, facts),
     differences: {
@@ -96,7 +101,7 @@ export const packageKind = defineStep({
     modify: planComputedValues,
     check: checkChange,
     sideEffects: ({ planned, facts, removals }) =>
-      listSideEffects(simulationOf(planned, facts), removable(planned, removals.named)),
+      listSideEffects(findMatchingSimulation(planned, facts), listRemovablePatterns(planned, removals.named)),
   },
   apply: ({ desired, facts, prior, removals }) => changePackages(desired, facts, prior, removals),
   delete: deletePackages,
@@ -171,7 +176,7 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
   return [];
 }
 
-const alone: PlanContext = { removals: { named: new Set() }, hasOtherChanges: false };
+const emptyPlanContext: PlanContext = { removals: { named: new Set() }, hasOtherChanges: false };
 
 const interruptedWarning = warningDiagnostic(
   "unfinished-package-installation",
@@ -184,51 +189,61 @@ function checkChange({
   planned,
   facts,
   prior,
-  context: { removals: going, hasOtherChanges: others } = alone,
+  context: { removals: plannedRemovals, hasOtherChanges: hasOtherHostChanges } = emptyPlanContext,
 }: CheckRequest<PackageSettings, PackageFacts>): Problems {
-  const change = neededChange(planned, facts);
+  const change = findRequiredChange(planned, facts);
   if (change === undefined) return [];
-  const held = heldByOthers(planned, change, facts, prior);
-  const unknown = isRemoval(planned) ? [] : unknownPackages(planned, facts);
-  const diagnostic = others ? warningDiagnostic : errorDiagnostic;
+  const held = findExternalHolds(planned, change, facts, prior);
+  const unknown = isRemoval(planned) ? [] : reportUnknownPackages(planned, facts);
+  const diagnostic = hasOtherHostChanges ? warningDiagnostic : errorDiagnostic;
   return [
     ...(held.length === 0
       ? []
       : [
-          diagnostic("package-held", "Package is held", heldText(held, planned), {
-            attribute: at(namingSetting(planned)),
+          diagnostic("package-held", "Package is held", describeExternalHolds(held, planned), {
+            attribute: at(getNameSetting(planned)),
           }),
         ]),
     ...(facts.interrupted ? [interruptedWarning] : []),
     ...unknown,
     // A change with an unknown package cannot be simulated.
-    ...(unknown.length > 0 ? [] : checkSideEffects(planned, simulationOf(planned, facts), going, others)),
+    ...(unknown.length > 0
+      ? []
+      : checkSideEffects(
+          planned,
+          findMatchingSimulation(planned, facts),
+          plannedRemovals,
+          hasOtherHostChanges,
+        )),
   ];
 }
 
 /** Reports packages and versions that the host's lists lack. This is only a warning if the apply updates the lists first. */
-function unknownPackages(planned: Planned<PackageSettings>, facts: PackageFacts): readonly Diagnostic[] {
+function reportUnknownPackages(
+  planned: Planned<PackageSettings>,
+  facts: PackageFacts,
+): readonly Diagnostic[] {
   const diagnostic = planned.update_cache === false ? errorDiagnostic : warningDiagnostic;
   const version = definiteValue(planned.version);
-  return toInstall(planned, facts).flatMap((name) => {
+  return listPackagesToInstall(planned, facts).flatMap((name) => {
     const { available } = facts.packages.get(name)!;
     if (available === undefined) return [];
-    const fits = version === undefined || available.some((one) => fitsVersion(version, one));
+    const fits = version === undefined || available.some((one) => matchesVersion(version, one));
     if (available.length > 0 && fits) return [];
-    const [attribute, what] =
+    const [attribute, problem] =
       available.length > 0
         ? [
             "version",
             `do not contain version ${version} of ${name}. The available versions are ${available.join(", ")}`,
           ]
-        : [namingSetting(planned), `do not contain ${name}`];
+        : [getNameSetting(planned), `do not contain ${name}`];
     const hint = available.length > 0 ? "" : didYouMean(name, facts.simulation?.similar ?? []);
     const advice = planned.update_cache === false ? "" : " The apply will update the lists and try again.";
     return [
       diagnostic(
         "unknown-package",
         "Package not found",
-        `The host's package lists ${what}.${hint}${advice}`,
+        `The host's package lists ${problem}.${hint}${advice}`,
         {
           attribute: at(attribute),
         },

@@ -2,17 +2,17 @@
  * @module Queries the RPM database on behalf of dnf, yum and zypper. See "Query options" and "--queryformat" in rpm(8).
  */
 import { ResponseError, type Script, script } from "../../framework/index.ts";
-import { absent, type Inventory, type PackageState, plainName } from "./manager.ts";
+import { absentPackage, type Inventory, type PackageState, stripArchitecture } from "./manager.ts";
 
 /** Converts a name with an architecture to RPM's syntax, so that `glibc:i686` becomes `glibc.i686`. */
-export const rpmName = (name: string): string => name.replace(":", ".");
+export const toRpmName = (name: string): string => name.replace(":", ".");
 
 /**
  * Returns a script that queries all packages with one rpm process. For a package that is not installed, rpm prints a
  * message without tabs.
  */
-export const askRpm = (names: readonly string[]): Script => script`echo rpm
-rpm -q --qf '%{NAME}\t%{ARCH}\t%{EPOCHNUM}\t%{VERSION}-%{RELEASE}\n' -- ${names.map(rpmName)} 2>/dev/null
+export const queryRpm = (names: readonly string[]): Script => script`echo rpm
+rpm -q --qf '%{NAME}\t%{ARCH}\t%{EPOCHNUM}\t%{VERSION}-%{RELEASE}\n' -- ${names.map(toRpmName)} 2>/dev/null
 echo end`;
 
 /**
@@ -22,27 +22,27 @@ echo end`;
  * @throws ResponseError if the output is incomplete
  */
 export function parseRpm(
-  answer: string,
+  output: string,
   names: readonly string[],
   marks: (name: string) => Pick<PackageState, "held" | "automatic">,
 ): ReadonlyMap<string, PackageState> {
-  const reported = /^rpm\n([\s\S]*?)^end$/m.exec(answer)?.[1];
+  const reported = /^rpm\n([\s\S]*?)^end$/m.exec(output)?.[1];
   if (reported === undefined) throw new ResponseError("rpm did not list the installed packages");
   const rows = reported
     .split("\n")
     .map((line) => line.split("\t"))
     .filter((row) => row.length === 4);
   return new Map(
-    names.map((asked) => {
-      const [name, architecture] = asked.split(":");
+    names.map((requestedName) => {
+      const [name, architecture] = requestedName.split(":");
       // If several versions are installed, as with kernels, the last one is the newest.
       const row = rows.findLast((one) => one[0] === name && [one[1], undefined].includes(architecture));
-      if (row === undefined) return [asked, absent];
+      if (row === undefined) return [requestedName, absentPackage];
       const [, , epoch, version] = row;
       const full = epoch === "0" ? version! : `${epoch}:${version}`;
       const isItself = architecture !== undefined && rows.findLast((one) => one[0] === name) === row;
       return [
-        asked,
+        requestedName,
         {
           state: "installed",
           version: full,
@@ -59,11 +59,11 @@ export function parseRpm(
  * Returns a script that finds the installed providers of the names. It prints `PACKAGE<tab>CAPABILITY` for every
  * capability of each provider.
  */
-export const askProviders = (names: readonly string[]): Script => script`echo providers
+export const queryProviders = (names: readonly string[]): Script => script`echo providers
 rpm -q --whatprovides --qf '[%{=NAME}\t%{PROVIDENAME}\n]' -- ${names} 2>/dev/null`;
 
 /** A package version that is available in a repository. */
-export interface Offer {
+export interface AvailablePackage {
   readonly name: string;
   readonly architecture: string;
   readonly version: string;
@@ -77,23 +77,24 @@ export interface Offer {
  * @param parseListing parses the package manager's listing
  * @throws ResponseError if the output is incomplete
  */
-export function parseOffers(
-  answer: string,
+export function parseRpmDetails(
+  output: string,
   inventory: Inventory,
-  offersOf: (listed: string) => readonly Offer[],
+  parseListing: (listed: string) => readonly AvailablePackage[],
 ): Inventory {
-  const parts = /^providers\n([\s\S]*?)^(?:reasons\n[\s\S]*?^)?available\n([\s\S]*?)^end$/m.exec(answer);
+  const parts = /^providers\n([\s\S]*?)^(?:reasons\n[\s\S]*?^)?available\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("the package manager did not list the available packages");
   const [, providers, listed] = parts;
-  const offers = offersOf(listed!);
-  const packages = [...inventory.packages].map(([asked, state]): [string, PackageState] => {
-    const [name, architecture] = asked.split(":");
-    const standIns = state.state === "installed" ? [] : providersOf(providers!, plainName(asked));
-    const versions = offers
+  const availablePackages = parseListing(listed!);
+  const packages = [...inventory.packages].map(([requestedName, state]): [string, PackageState] => {
+    const [name, architecture] = requestedName.split(":");
+    const installedProviders =
+      state.state === "installed" ? [] : findProviders(providers!, stripArchitecture(requestedName));
+    const versions = availablePackages
       .filter((offer) => offer.name === name && [offer.architecture, undefined].includes(architecture))
       .map(({ version }) => version);
     const available = listed === "" ? {} : { available: [...new Set(versions)] };
-    return [asked, { ...state, providers: standIns, ...available }];
+    return [requestedName, { ...state, providers: installedProviders, ...available }];
   });
   return { ...inventory, packages: new Map(packages) };
 }
@@ -103,7 +104,7 @@ export function parseOffers(
  *
  * @param text the output of {@link queryProviders} without its first line
  */
-function providersOf(text: string, name: string): readonly string[] {
+function findProviders(text: string, name: string): readonly string[] {
   const rows = text.split("\n").map((line) => line.split("\t"));
-  return [...new Set(rows.filter(([, what]) => what === name).map(([provider]) => provider!))];
+  return [...new Set(rows.filter(([, capability]) => capability === name).map(([provider]) => provider!))];
 }

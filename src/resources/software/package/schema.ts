@@ -16,7 +16,7 @@ import {
  * architecture after a colon. Package managers would interpret a trailing `-` as a removal, and an asterisk as a
  * pattern.
  */
-function badName(name: string, show: Show): string | undefined {
+function checkPackageName(name: string, show: Show): string | undefined {
   if (/[=<>]/.test(name))
     return `must be a package name without a version${show(`, not "${name}"`)}. Use the version setting instead`;
   if (name.endsWith("-"))
@@ -30,13 +30,13 @@ function badName(name: string, show: Show): string | undefined {
 }
 
 /** Checks whether a version matches the configured version, in which a trailing asterisk matches any suffix. */
-export const fitsVersion = (wanted: string, version: string): boolean =>
+export const matchesVersion = (wanted: string, version: string): boolean =>
   wanted.endsWith("*") ? version.startsWith(wanted.slice(0, -1)) : wanted === version;
 
-const notNegative = (value: number): string | undefined =>
+const checkSeconds = (value: number): string | undefined =>
   value >= 0 && Number.isInteger(value) ? undefined : "must be a whole number of seconds, 0 or more";
 
-const badPattern = (names: readonly string[], show: Show): string | undefined => {
+const checkPatterns = (names: readonly string[], show: Show): string | undefined => {
   const bad = names.find((name) => !/^[A-Za-z0-9*?][A-Za-z0-9+._:*?-]*$/.test(name));
   return bad === undefined
     ? undefined
@@ -70,7 +70,7 @@ export const packageSettings = {
     oneOf: "names",
     description:
       "The exact name of the package. With apt, dnf, yum and zypper, you can append a foreign architecture, as in `libc6:i386`. A virtual package counts as installed if any package that provides it is installed. Exactly one of `name` and `names` is required.",
-    check: badName,
+    check: checkPackageName,
   }),
   names: stringList({
     optional: true,
@@ -82,11 +82,11 @@ export const packageSettings = {
     check: (names, show) =>
       names.length === 0
         ? "must contain at least one package name"
-        : names.map((name) => badName(name, show)).find(Boolean),
+        : names.map((name) => checkPackageName(name, show)).find(Boolean),
     equivalent: isSameSet,
   }),
   version: string({
-    fits: fitsVersion,
+    fits: matchesVersion,
     optional: true,
     computed: true,
     observed: true,
@@ -118,7 +118,7 @@ export const packageSettings = {
     hostEffect: false,
     description:
       'The names of other packages that the step may remove, because they depend on a package that is being removed or conflict with one that is being installed. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The apply never removes a package whose removal the plan did not show. You do not need to list packages that other package steps in the circuit remove. Defaults to an empty list.',
-    check: badPattern,
+    check: checkPatterns,
   }),
   removed_later: stringList({
     optional: true,
@@ -140,14 +140,14 @@ export const packageSettings = {
     hostEffect: false,
     description:
       "The number of seconds for which the package lists are considered current after an update. An update that downloaded only some of the lists does not count. Defaults to 3600.",
-    check: notNegative,
+    check: checkSeconds,
   }),
   lock_timeout: number({
     optional: true,
     hostEffect: false,
     description:
       "The number of seconds to wait for another process, such as unattended-upgrades, to release the package manager's lock. Defaults to 300.",
-    check: notNegative,
+    check: checkSeconds,
   }),
   on_remove: onRemoveKeepByDefault("the packages are uninstalled"),
 };

@@ -1,7 +1,7 @@
 /** @module Merges adjacent steps that only install packages into one package manager transaction. */
 import type { BatchHooks, Config, Stored } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
-import { isRemoval, namesOf } from "./names.ts";
+import { getPackageNames, isRemoval } from "./names.ts";
 import { changePackages } from "./operate.ts";
 import type { PackageSettings } from "./schema.ts";
 
@@ -32,7 +32,7 @@ const onlyInstalls = (config: Config<PackageSettings>): boolean =>
  * `pgdg-redhat-repo`. Later steps may need that repository, so they cannot join the same transaction.
  */
 const addsSources = (settings: Stored<PackageSettings>): boolean =>
-  namesOf(settings).some((name) => /(^|-)(release|repos?|keyring|apt-config)\d*(-|$)/.test(name));
+  getPackageNames(settings).some((name) => /(^|-)(release|repos?|keyring|apt-config)\d*(-|$)/.test(name));
 
 const sharedOptions = ["update_cache", "cache_valid_time", "lock_timeout", "automatic"] as const;
 

@@ -11,10 +11,10 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { allowedRemovals, listSideEffects, matches } from "./besides.ts";
+import { listAllowedRemovals, listSideEffects, matchesAnyPattern } from "./besides.ts";
 import { managers } from "./facts.ts";
-import type { Change } from "./manager.ts";
-import { askSimulation, carryOut, parseSimulation } from "./transaction.ts";
+import type { PackageChange } from "./manager.ts";
+import { buildTransactionScript, parseSimulation, querySimulation } from "./transaction.ts";
 
 let root: string;
 beforeEach(() => {
@@ -30,7 +30,7 @@ function fake(name: string, body: string): void {
   chmodSync(join(root, name), 0o755);
 }
 const fixture = (name: string) => `cat ${join(import.meta.dirname, "fixtures", name)}.txt`;
-const acts = () => `echo "$*" >>${root}/acted`;
+const recordCall = () => `echo "$*" >>${root}/acted`;
 
 const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["/usr/bin/busybox", "sh"]].filter(
   ([program]) => spawnSync(program!, ["--help"]).error === undefined,
@@ -62,7 +62,7 @@ const tools: Readonly<Record<string, () => void>> = {
     fake(
       "apt-get",
       `case "$*" in *-s*remove*) ${fixture("apt-remove")} ;; *-s*) ${fixture("apt-install")} ;;
-*--no-remove*x-rival) echo 'E: Packages need to be removed but remove is disabled.' >&2; exit 100 ;; *) ${acts()} ;; esac`,
+*--no-remove*x-rival) echo 'E: Packages need to be removed but remove is disabled.' >&2; exit 100 ;; *) ${recordCall()} ;; esac`,
     );
     fake("apt-cache", `for p in "$@"; do echo "$p:"; done`);
     fake("dpkg", "echo amd64");
@@ -72,17 +72,17 @@ const tools: Readonly<Record<string, () => void>> = {
       "dnf",
       `case "$*" in
 *repoquery*) printf 'x-new\\tnoarch\\t1.0-1\\nx-rival\\tnoarch\\t1.0-1\\n' ;;
-*assumeno*remove*) ${fixture("dnf-remove")}; exit 1 ;; *assumeno*) ${fixture("dnf-install")}; exit 1 ;; *) ${acts()} ;; esac`,
+*assumeno*remove*) ${fixture("dnf-remove")}; exit 1 ;; *assumeno*) ${fixture("dnf-install")}; exit 1 ;; *) ${recordCall()} ;; esac`,
     );
     fake("rpm", "exit 1");
   },
   yum() {
-    fake("yum", `case "$*" in *assumeno*) cat <<'E'\n${yum}\nE\nexit 1 ;; *) ${acts()} ;; esac`);
+    fake("yum", `case "$*" in *assumeno*) cat <<'E'\n${yum}\nE\nexit 1 ;; *) ${recordCall()} ;; esac`);
   },
   zypper() {
     fake(
       "zypper",
-      `case "$*" in *remove*dry-run*) ${fixture("zypper-remove")} ;; *dry-run*) ${fixture("zypper-install")} ;; *) ${acts()} ;; esac`,
+      `case "$*" in *remove*dry-run*) ${fixture("zypper-remove")} ;; *dry-run*) ${fixture("zypper-install")} ;; *) ${recordCall()} ;; esac`,
     );
   },
   apk() {
@@ -93,7 +93,7 @@ const tools: Readonly<Record<string, () => void>> = {
 *simulate*del*x-lib*) printf 'World updated, but the following packages are not removed due to:\\n  x-lib: x-use1 x-use2\\n' ;;
 *simulate*del*) printf '(1/2) Purging x-use1 (1.0-r0)\\n(2/2) Purging x-lib (1.0-r0)\\nOK: 5 MiB in 14 packages\\n' ;;
 *simulate*add*) printf '(1/4) Purging x-use1 (1.0-r0)\\n(2/4) Upgrading x-lib (1.0-r0 -> 2.0-r0)\\n(3/4) Installing x-new (1.0-r0)\\n(4/4) Installing x-rival (1.0-r0)\\nOK: 5 MiB in 14 packages\\n' ;;
-*) ${acts()} ;; esac`,
+*) ${recordCall()} ;; esac`,
     );
   },
   pacman() {
@@ -105,12 +105,12 @@ const tools: Readonly<Record<string, () => void>> = {
 -Q) ${fixture("pacman-installed")} ;;
 -Qi) ${fixture("pacman-details")} ;;
 -Si*) ${fixture("pacman-available")} ;;
-*) ${acts()} ;; esac`,
+*) ${recordCall()} ;; esac`,
     );
   },
 };
 
-const change = (verb: Change["verb"], ...names: readonly string[]): Change => ({
+const change = (verb: PackageChange["verb"], ...names: readonly string[]): PackageChange => ({
   verb,
   packages: names.map((name) => ({ name })),
   overHold: false,
@@ -118,7 +118,7 @@ const change = (verb: Change["verb"], ...names: readonly string[]): Change => ({
 
 const four = ["removes x-use1 1.0", "removes x-use2 1.0", "removes x-use3 1.0", "removes x-use4 1.0"];
 const two = ["removes x-use1 1.0-1", "removes x-use2 1.0-1"];
-const expected: readonly (readonly [string, Change, readonly string[]])[] = [
+const expected: readonly (readonly [string, PackageChange, readonly string[]])[] = [
   ["apt", change("remove", "x-lib"), four],
   [
     "apt",
@@ -144,26 +144,36 @@ const expected: readonly (readonly [string, Change, readonly string[]])[] = [
 describe.each(shells)("in %s", (...shell) => {
   test.each(expected)(
     "%s reports the side effects of %j and refuses removals that are not allowed",
-    (name, what, effects) => {
+    (name, packageChange, effects) => {
       tools[name]!();
       const manager = managers.find((one) => one.name === name)!;
-      const asked = run(askSimulation(manager, what).text, shell);
-      expect(asked.stderr).toBe("");
-      expect(listSideEffects(parseSimulation(asked.stdout), [])?.text.toSorted()).toEqual(effects.toSorted());
-      const going = effects.filter(
+      const simulated = run(querySimulation(manager, packageChange).text, shell);
+      expect(simulated.stderr).toBe("");
+      expect(listSideEffects(parseSimulation(simulated.stdout), [])?.text.toSorted()).toEqual(
+        effects.toSorted(),
+      );
+      const removals = effects.filter(
         (text) => text.startsWith("removes") && !text.includes("no longer needed"),
       );
-      const carry = (removable: readonly string[]) =>
-        run(carryOut(manager, what, { removable, listsAge: undefined }, { lockTimeout: 0 }).text, shell);
-      if (going.length > 0) {
-        const refused = carry([]);
+      const applyChange = (removable: readonly string[]) =>
+        run(
+          buildTransactionScript(
+            manager,
+            packageChange,
+            { removable, listsAge: undefined },
+            { lockTimeout: 0 },
+          ).text,
+          shell,
+        );
+      if (removals.length > 0) {
+        const refused = applyChange([]);
         expect(refused.status).toBe(86);
-        for (const text of going) expect(refused.stderr).toContain(text.split(" ")[1]);
+        for (const text of removals) expect(refused.stderr).toContain(text.split(" ")[1]);
         expect(() => readFileSync(join(root, "acted"))).toThrow();
       }
-      const allowed = carry(["x-use*"]);
+      const allowed = applyChange(["x-use*"]);
       expect({ status: allowed.status, stderr: allowed.stderr }).toEqual({ status: 0, stderr: "" });
-      expect(readFileSync(join(root, "acted"), "utf8")).toContain(what.packages[0]!.name);
+      expect(readFileSync(join(root, "acted"), "utf8")).toContain(packageChange.packages[0]!.name);
     },
   );
 });
@@ -171,8 +181,8 @@ describe.each(shells)("in %s", (...shell) => {
 test("allows only the removals that the plan showed or that another step requests", () => {
   const object = { allow_removal: ["x-*"], removed_later: ["y"] };
   const named = new Set(["z"]);
-  expect(allowedRemovals(object, { named })).toEqual(["x-*", "y", "z"]);
-  expect(allowedRemovals(object, { named, shown: ["x-use1"] })).toEqual(["x-use1", "z"]);
+  expect(listAllowedRemovals(object, { named })).toEqual(["x-*", "y", "z"]);
+  expect(listAllowedRemovals(object, { named, shown: ["x-use1"] })).toEqual(["x-use1", "z"]);
 });
 
 test.each([
@@ -183,5 +193,5 @@ test.each([
   ["*", "anything:i386", true],
   ["x", "x1", false],
 ])("matches the pattern %s against %s: %s", (pattern, name, expected) => {
-  expect(matches([pattern], name)).toBe(expected);
+  expect(matchesAnyPattern([pattern], name)).toBe(expected);
 });

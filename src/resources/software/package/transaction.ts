@@ -7,12 +7,12 @@
  */
 
 import { lines, ResponseError, raw, type Script, script } from "../../framework/index.ts";
-import type { Change, Guarded, PackageManager, Patience } from "./manager.ts";
+import type { GuardedCommand, LockWaitOptions, PackageChange, PackageManager } from "./manager.ts";
 import sideEffectsLibrary from "./side-effects.sh";
-import { onlyRoot, tryWithLock } from "./with-lock.ts";
+import { requireRootScript, tryWithLock } from "./with-lock.ts";
 
 /** The effect of a change on a package that the change does not name. */
-export type Effect =
+export type PackageEffect =
   | { readonly does: "install" | "remove" | "clean"; readonly name: string; readonly version: string }
   | { readonly does: "change"; readonly name: string; readonly from: string; readonly to: string }
   | { readonly does: "held"; readonly name: string };
@@ -23,19 +23,19 @@ export type Simulation = {
   readonly of: readonly string[];
   /** Available packages with similar names. They are listed only if the change is impossible. */
   readonly similar?: readonly string[];
-} & ({ readonly effects: readonly Effect[] } | { readonly impossible: string });
+} & ({ readonly effects: readonly PackageEffect[] } | { readonly impossible: string });
 
 /** The exit status with which `side-effects.sh` refuses a change. Newer package lists are not tried after it. */
-const refused = 86;
+const refusalStatus = 86;
 
 /** Converts a package name or wildcard pattern to a shell `case` pattern. Unsafe characters are replaced with `?`. */
-const pattern = (name: string): string => name.replace(/[^A-Za-z0-9+._:*?-]/g, "?");
+const toCasePattern = (name: string): string => name.replace(/[^A-Za-z0-9+._:*?-]/g, "?");
 
 /**
  * Returns the shell functions for a simulation. `c3x_simulate` runs it, and `c3x_others` selects the effects on
  * packages that the change does not name.
  */
-function simulating(manager: PackageManager, change: Change): Script {
+function simulationFunctions(manager: PackageManager, change: PackageChange): Script {
   const names = change.packages.map(({ name }) => name);
   // If an installation would remove one of its own packages, that removal still counts as a side effect.
   const own = change.verb === "install" ? raw("install | change | held") : raw("*");
@@ -62,7 +62,7 @@ c3x_others() {
  * Returns a script that lists candidates for a spelling suggestion. A host has tens of thousands of package names, so
  * the script prints only those with a similar length and the same beginning or ending as a requested name.
  */
-const listSimilar = ({ allNames }: PackageManager, { verb, packages }: Change): Script =>
+const listSimilar = ({ allNames }: PackageManager, { verb, packages }: PackageChange): Script =>
   allNames === undefined || verb !== "install"
     ? raw(":")
     : script`{ ${allNames}; } 2>/dev/null | awk -v names=${packages.map(({ name }) => name).join(" ")} '
@@ -79,11 +79,14 @@ BEGIN { split(names, wanted, " ") }
  * Returns a script that simulates a change and prints its side effects. It neither writes to the host nor waits for the
  * lock. It sets `c3x_possible` to `y` if the simulation succeeds, and to an empty string otherwise.
  */
-export const askSimulation = (manager: PackageManager, change: Change): Script => script`echo simulation
+export const querySimulation = (
+  manager: PackageManager,
+  change: PackageChange,
+): Script => script`echo simulation
 printf 'of\t%s\n' ${change.packages.map(({ name }) => name)}
 (
 ${tryWithLock({ lockTimeout: 0 }, manager.lock)}
-${simulating(manager, change)}
+${simulationFunctions(manager, change)}
 c3x_plans=yes
 c3x_list=$(c3x_simulate 2>&1) || { printf '%s\n' "$c3x_list" | sed 's/^/impossible	/'; ${listSimilar(manager, change)}; exit 1; }
 printf '%s\n' "$c3x_list" | c3x_others
@@ -95,21 +98,21 @@ echo simulated`;
  *
  * @throws ResponseError if the output contains no simulation result
  */
-export function parseSimulation(answer: string): Simulation {
-  const reported = /^simulation\n([\s\S]*?)^simulated$/m.exec(answer)?.[1];
+export function parseSimulation(output: string): Simulation {
+  const reported = /^simulation\n([\s\S]*?)^simulated$/m.exec(output)?.[1];
   if (reported === undefined)
     throw new ResponseError("the package manager did not return the result of the simulation");
   const rows = reported.split("\n").map((line) => line.split("\t"));
-  const complaints = rows.filter(([word]) => word === "impossible").map(([, ...text]) => text.join(" "));
+  const errors = rows.filter(([word]) => word === "impossible").map(([, ...text]) => text.join(" "));
   const names = (label: string) =>
     rows.flatMap(([word, name]) => (word === label && name !== undefined ? [name] : []));
   const [of, similar] = [names("of"), names("similar").sort()];
-  if (complaints.length > 0)
-    return { of, impossible: complaints.join("\n").trim(), ...(similar.length > 0 && { similar }) };
-  return { of, effects: rows.flatMap(effectOf) };
+  if (errors.length > 0)
+    return { of, impossible: errors.join("\n").trim(), ...(similar.length > 0 && { similar }) };
+  return { of, effects: rows.flatMap(parseEffect) };
 }
 
-function effectOf([does, name = "", one = "", two = ""]: readonly string[]): readonly Effect[] {
+function parseEffect([does, name = "", one = "", two = ""]: readonly string[]): readonly PackageEffect[] {
   switch (does) {
     case "install":
     case "remove":
@@ -125,7 +128,7 @@ function effectOf([does, name = "", one = "", two = ""]: readonly string[]): rea
 }
 
 /** The options that control side effects and list updates during a package change. */
-export interface Allowance {
+export interface TransactionOptions {
   /** The names and patterns of the packages that may be removed as a side effect. */
   readonly removable: readonly string[];
   /**
@@ -139,21 +142,21 @@ export interface Allowance {
  * Returns the script that performs a package change. It fails before changing any package if the change would remove a
  * package without permission or modify a held package.
  */
-export function carryOut(
+export function buildTransactionScript(
   manager: PackageManager,
-  change: Change,
-  { removable, listsAge }: Allowance,
-  patience: Patience,
+  change: PackageChange,
+  { removable, listsAge }: TransactionOptions,
+  lockOptions: LockWaitOptions,
 ): Script {
-  const { known, act, guarded } = manager.transaction(change);
+  const { checkNames: known, apply: act, guarded } = manager.transaction(change);
   const fetches = change.verb === "install" && listsAge !== undefined;
-  const may = raw(["''", ...removable.map(pattern)].join(" | "));
+  const removablePattern = raw(["''", ...removable.map(toCasePattern)].join(" | "));
   return lines([
-    onlyRoot,
+    requireRootScript,
     raw("c3x_plans="),
-    tryWithLock(patience, manager.lock),
-    simulating(manager, change),
-    script`c3x_may_go() { case "$1" in ${may}) ;; *) return 1 ;; esac; }
+    tryWithLock(lockOptions, manager.lock),
+    simulationFunctions(manager, change),
+    script`c3x_may_go() { case "$1" in ${removablePattern}) ;; *) return 1 ;; esac; }
 ${raw(sideEffectsLibrary)}
 c3x_attempt() {
   ${guarded === undefined ? raw("") : tryGuarded(guarded)}
@@ -163,7 +166,7 @@ c3x_attempt() {
   c3x_check_side_effects || return
   ${act}
 }`,
-    fetches ? withLists(manager, listsAge) : raw("c3x_attempt"),
+    fetches ? withListUpdate(manager, listsAge) : raw("c3x_attempt"),
   ]);
 }
 
@@ -172,7 +175,10 @@ c3x_attempt() {
  * refuses the change, execution continues so that the simulation can find the cause and check whether the change is
  * allowed.
  */
-const tryGuarded = ({ act, refused }: Guarded): Script => script`c3x_first=$({ ${act}; } 2>&1) && return
+const tryGuarded = ({
+  apply: act,
+  refused,
+}: GuardedCommand): Script => script`c3x_first=$({ ${act}; } 2>&1) && return
   c3x_status=$?
   case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 
@@ -183,7 +189,7 @@ const tryGuarded = ({ act, refused }: Guarded): Script => script`c3x_first=$({ $
  * A partial update does not count as an update. It is not an error either, because another source may provide the
  * package.
  */
-const withLists = ({ lists }: PackageManager, age: number): Script => script`c3x_refresh() {
+const withListUpdate = ({ lists }: PackageManager, age: number): Script => script`c3x_refresh() {
 ${lists.refresh}
 }
 c3x_fetch() {
@@ -202,8 +208,8 @@ c3x_output=$(c3x_attempt 2>&1)
 c3x_status=$?
 case "$c3x_status $c3x_output" in
   '0 '*) exit 0 ;;
-  '${refused} '*) ;;
-  *'package lists do not contain '* | ${lists.curable})
+  '${refusalStatus} '*) ;;
+  *'package lists do not contain '* | ${lists.retryableErrors})
     c3x_fetch
     c3x_attempt
     exit ;;
@@ -215,5 +221,8 @@ exit "$c3x_status"`;
  * Wraps a script that runs package manager commands outside a transaction. The result requires root, and defines
  * `c3x_try` and the package manager's shell functions.
  */
-export const withTool = (manager: PackageManager, patience: Patience, body: Script): Script =>
-  lines([onlyRoot, tryWithLock(patience, manager.lock), manager.functions, body]);
+export const withPackageManager = (
+  manager: PackageManager,
+  lockOptions: LockWaitOptions,
+  body: Script,
+): Script => lines([requireRootScript, tryWithLock(lockOptions, manager.lock), manager.functions, body]);

@@ -3,10 +3,10 @@
  * their output, so that a lost connection cannot interrupt a command by closing its output stream.
  */
 import { raw, type Script, script } from "../../framework/index.ts";
-import type { Lock, Patience } from "./manager.ts";
+import type { LockWaitOptions, ResultPatterns } from "./manager.ts";
 
 /** A script that exits with an error unless it runs as root. */
-export const onlyRoot: Script = raw(
+export const requireRootScript: Script = raw(
   `if [ "$(id -u)" != 0 ]; then echo 'managing packages requires root. Set become in the ssh block.' >&2; exit 1; fi`,
 );
 
@@ -15,8 +15,8 @@ export const onlyRoot: Script = raw(
  * stores its output in `$c3x_out`.
  */
 export const tryWithLock = (
-  { lockTimeout }: Patience,
-  { locked, fine = raw("'0 '*"), reporting }: Lock,
+  { lockTimeout }: LockWaitOptions,
+  { locked, succeeded: fine = raw("'0 '*"), errorFilter: reporting }: ResultPatterns,
 ): Script => script`c3x_deadline=$(($(date +%s) + ${lockTimeout}))
 c3x_print_output() {
   ${reporting === undefined ? raw("") : script`printf '%s\n' "$1" | ${reporting} >&2 ||`}

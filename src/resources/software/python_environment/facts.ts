@@ -17,10 +17,10 @@ import {
   script,
   unreadable,
 } from "../../framework/index.ts";
-import { reportLocation, reportOwner, unsafeLocation } from "../shared/as-owner.ts";
+import { parseUnsafeLocation, reportLocation, reportOwner } from "../shared/as-owner.ts";
 import factsLibrary from "./facts.sh";
 import newestRequirementsLibrary from "./newest-requirements.sh";
-import { type EnvironmentSettings, environmentSettings, projectOf } from "./schema.ts";
+import { type EnvironmentSettings, environmentSettings, parseProjectName } from "./schema.ts";
 
 export interface EnvironmentFacts extends ResolvedDirectory {
   /**
@@ -61,29 +61,29 @@ export const environmentFacts: FactQuery<
       subjects.map((subject) => script`c3x_environment ${subject}`),
       functions,
     ),
-  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(foundOf),
+  parse: (stdout, subjects) => parseRecords(stdout, subjects.length).map(parseEnvironmentFacts),
 };
 
-function foundOf(record: Sections): ReadResult<EnvironmentFacts> {
+function parseEnvironmentFacts(record: Sections): ReadResult<EnvironmentFacts> {
   if (record.has("hidden"))
     return unreadable("is in a directory that the user cannot access", "search-denied");
   const projects = record.all("project").flatMap((file) => {
     const [, name, version] =
       /^([A-Za-z0-9][\w.-]*?)-(\d[\w.!+]*)(?:-py[\d.]+)?\.(?:dist|egg)-info$/.exec(file) ?? [];
-    return name === undefined ? [] : [[projectOf(name), version!] as const];
+    return name === undefined ? [] : [[parseProjectName(name), version!] as const];
   });
   const facts = {
-    condition: conditionOf(record),
+    condition: parseCondition(record),
     versions: new Map(projects),
     hasNewerRequirements: record.has("newer"),
     realPath: record.get("real"),
     owner: record.get("owner"),
     otherInterpreters: record.has("no_python") ? record.all("interpreter") : undefined,
   };
-  return unsafeLocation(record) ?? { state: "present", facts };
+  return parseUnsafeLocation(record) ?? { state: "present", facts };
 }
 
-function conditionOf(record: Sections): EnvironmentFacts["condition"] {
+function parseCondition(record: Sections): EnvironmentFacts["condition"] {
   if (record.has("environment")) return record.has("broken") ? "broken" : "working";
   return record.has("occupied") ? "occupied" : "absent";
 }

@@ -31,7 +31,7 @@ export const emptyEnvironment: Script = lines([requireTrustedEnvironment, raw(em
  * A Python program that creates an environment without pip and without `bin/activate`. The missing `bin/activate` marks
  * the environment as incomplete.
  */
-const createBare = `import sys, venv
+const createBareProgram = `import sys, venv
 class Builder(venv.EnvBuilder):
     def setup_scripts(self, context):
         pass
@@ -42,14 +42,14 @@ Builder(symlinks=True).create(sys.argv[1])`;
  * would run `python -m ensurepip` inside the environment (CPython gh-98251). That command imports from the working
  * directory, so another user's data directory named `html` would shadow the standard module.
  */
-function venv(desired: Desired<EnvironmentSettings>, how: EnvironmentChange["venv"]): Script {
+function buildVenvScript(desired: Desired<EnvironmentSettings>, action: EnvironmentChange["venv"]): Script {
   const options = desired.system_site_packages ? ["--system-site-packages"] : [];
   const { python } = desired;
   const configure = script`${python} -I -m venv --without-pip ${options} "$environment" >&2`;
-  const make = script`( cd / && ${python} -I -c ${createBare} "$environment" &&
+  const make = script`( cd / && ${python} -I -c ${createBareProgram} "$environment" &&
 "$environment/bin/python" -I -m ensurepip --upgrade --default-pip >/dev/null && ${configure} )`;
   const requireEnsurepip = script`${python} -I -c 'import ensurepip' || c3x_fail ${`${python} cannot create virtual environments. Install its venv package.`}`;
-  switch (how) {
+  switch (action) {
     case "keep":
       return raw("");
     case "configure":
@@ -60,7 +60,7 @@ function venv(desired: Desired<EnvironmentSettings>, how: EnvironmentChange["ven
 ${make} || { rm -rf bin include lib lib64 share .gitignore pyvenv.cfg; exit 1; }`;
     case "switch":
       return script`# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-if [ bin/python -ef "$(command -v ${python})" ]; then ${venv(desired, "configure")}; else ${venv(desired, "rebuild")}; fi`;
+if [ bin/python -ef "$(command -v ${python})" ]; then ${buildVenvScript(desired, "configure")}; else ${buildVenvScript(desired, "rebuild")}; fi`;
     case "rebuild":
       return script`${requireEnsurepip}
 rm -rf bin/python bin/python3 bin/python3.* bin/activate lib/python3.* && ${make} || exit`;
@@ -94,7 +94,7 @@ ${body} ) || exit`;
 c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-version-check --no-cache-dir "$@"; }`,
     requireTrustedEnvironment,
     requireTrustedSettings(desired),
-    venv(desired, change.venv),
+    buildVenvScript(desired, change.venv),
     ...(runsPip ? [inDirectory(requireTrustedReferences(file))] : []),
     // Packages are uninstalled only after the new list has been installed successfully. The second installation
     // restores any of them that another package still depends on.

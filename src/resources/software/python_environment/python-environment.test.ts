@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
-import { running, withHostOutput } from "../shared/host-output.test-helper.ts";
+import { scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
 import { pythonEnvironmentKind as kind } from "./python-environment.ts";
 
 const applied = {
@@ -26,19 +26,24 @@ test.each<[Record<string, string>, string[]]>([
 
 test.each<[string, Record<string, string>, PlainObject, object[]]>([
   ["leaves an up-to-date environment alone", working, {}, []],
-  ["creates a missing environment with python3", {}, { versions: null }, [running("python3 -I -m venv")]],
-  ["restores the recorded version", upgraded, {}, [running("typing-extensions==4.12.2")]],
+  [
+    "creates a missing environment with python3",
+    {},
+    { versions: null },
+    [scriptContaining("python3 -I -m venv")],
+  ],
+  ["restores the recorded version", upgraded, {}, [scriptContaining("typing-extensions==4.12.2")]],
   [
     "uninstalls a package that was removed from the list",
     working,
     { packages: [], versions: null },
-    [running("uninstall -y typing-extensions")],
+    [scriptContaining("uninstall -y typing-extensions")],
   ],
   [
     "enables the system site packages",
     working,
     { system_site_packages: true, versions: null },
-    [running("--system-site-packages")],
+    [scriptContaining("--system-site-packages")],
   ],
   ["leaves externally managed content alone", upgraded, { differing: null }, []],
   ["refuses a missing interpreter", { no_python: "" }, {}, [{ do: "refuse", code: "interpreter-not-found" }]],
@@ -55,6 +60,6 @@ test.each<[string, Record<string, string>, PlainObject, object[]]>([
 });
 
 test("deletes only a directory that is an environment", () => {
-  expect(kind.remove(...host(working).read(applied))).toMatchObject([running("rm -f pyvenv.cfg")]);
+  expect(kind.remove(...host(working).read(applied))).toMatchObject([scriptContaining("rm -f pyvenv.cfg")]);
   expect(kind.remove(...host({ occupied: "" }).read(applied))).toEqual([]);
 });

@@ -34,11 +34,11 @@ import {
   truncateDriftList,
   Unknown,
 } from "../../framework/index.ts";
-import { describeOtherOwner, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
-import { isEdited, timeoutOf } from "../shared/settings.ts";
+import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/as-owner.ts";
+import { getTimeout, isEdited } from "../shared/settings.ts";
 import { type EnvironmentFacts, environmentFacts } from "./facts.ts";
 import { type EnvironmentChange, emptyEnvironment, installEnvironment } from "./install.ts";
-import { type EnvironmentSettings, environmentSettings, projectOf } from "./schema.ts";
+import { type EnvironmentSettings, environmentSettings, parseProjectName } from "./schema.ts";
 
 const exists = ({ condition }: EnvironmentFacts): boolean =>
   condition === "working" || condition === "broken";
@@ -90,7 +90,7 @@ const listDrift = (
   { condition, versions, hasNewerRequirements, owner }: EnvironmentFacts,
   settings: Pick<Stored<EnvironmentSettings>, "owner" | "versions">,
 ): readonly string[] => [
-  ...describeOtherOwner(settings.owner, owner),
+  ...describeOwnerMismatch(settings.owner, owner),
   ...(condition === "broken" ? ["the interpreter is missing or has a different version"] : []),
   ...(hasNewerRequirements ? ["the requirements file has changed"] : []),
   ...knownEntries(settings.versions)
@@ -157,11 +157,11 @@ function applyEnvironment(
   )
     return [];
   const venv = chooseVenvChange(request);
-  const wanted = new Set(["pip", ...(desired.packages ?? []).map(projectOf)]);
+  const wanted = new Set(["pip", ...(desired.packages ?? []).map(parseProjectName)]);
   const isRepair = venv === "keep" && !facts.hasNewerRequirements && !isEdited(request, requirementSettings);
   const change = {
     venv,
-    uninstall: (prior?.packages ?? []).map(projectOf).filter((name) => !wanted.has(name)),
+    uninstall: (prior?.packages ?? []).map(parseProjectName).filter((name) => !wanted.has(name)),
     constraints: isRepair
       ? knownEntries(prior?.versions).map(([name, version]) => `${name}==${version}`)
       : [],
@@ -173,7 +173,7 @@ function applyEnvironment(
       script: install,
       purpose: `set up the environment ${path}`,
       own: true,
-      timeout: timeoutOf(desired),
+      timeout: getTimeout(desired),
       work: `pip ${path}`,
     },
   ];

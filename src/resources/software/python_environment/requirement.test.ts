@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { checkRequirement, requirementUrl } from "./requirement.ts";
+import { checkRequirement, parseRequirementUrl } from "./requirement.ts";
 
 const check = (requirement: string) => checkRequirement(requirement, (text) => text);
 
@@ -46,6 +46,6 @@ test.each([
 });
 
 test("finds the URL of a requirement without its marker", () => {
-  expect(requirementUrl("shop[all]@file:///srv/shop;os_name=='posix'")).toBe("file:///srv/shop");
-  expect(requirementUrl("shop==1.0")).toBeUndefined();
+  expect(parseRequirementUrl("shop[all]@file:///srv/shop;os_name=='posix'")).toBe("file:///srv/shop");
+  expect(parseRequirementUrl("shop==1.0")).toBeUndefined();
 });

@@ -24,7 +24,7 @@ const parse = (requirement: string) => syntax.exec(requirement.replace(new RegEx
  * Matches options, variables, escapes and `..` path segments. pip resolves even `name @ https://…/../..` as a local
  * path.
  */
-const specialToPip = / -|\$\{|\\|[/=](?:\.|%2e){2}(?:[/#&@ ;[]|%2f|$)/i;
+const pipSyntaxPattern = / -|\$\{|\\|[/=](?:\.|%2e){2}(?:[/#&@ ;[]|%2f|$)/i;
 
 /** Matches a requirement that pip would treat as a file name because it ends in one of pip's `ARCHIVE_EXTENSIONS`. */
 const archiveName =
@@ -35,11 +35,12 @@ export const checkRequirement: Check<string> = allOf(
   matching(/^[ -~]*$/, "one line of printable ASCII characters"),
   (requirement, show) => {
     const text = parse(requirement)?.[0];
-    return text !== undefined && !specialToPip.test(text) && !archiveName.test(text)
+    return text !== undefined && !pipSyntaxPattern.test(text) && !archiveName.test(text)
       ? undefined
       : `must be a requirement such as "flask", "flask==3.0.3" or "shop @ file:///srv/shop"${show(`, not ${JSON.stringify(requirement)}`)}. Put pip's options, variables and relative paths into a requirements_file`;
   },
 );
 
 /** Returns the URL of a requirement in the form `NAME @ URL`, or undefined for any other requirement. */
-export const requirementUrl = (requirement: string): string | undefined => parse(requirement)?.groups?.url;
+export const parseRequirementUrl = (requirement: string): string | undefined =>
+  parse(requirement)?.groups?.url;

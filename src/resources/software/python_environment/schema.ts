@@ -16,18 +16,18 @@ import {
   stringList,
   stringMap,
 } from "../../framework/index.ts";
-import { directoryOwner } from "../shared/as-owner.ts";
+import { directoryOwnerSetting } from "../shared/as-owner.ts";
 import { timeout } from "../shared/settings.ts";
 import { checkRequirement } from "./requirement.ts";
 
 /** Returns the project name of a requirement (PEP 508), normalised according to PEP 503. */
-export const projectOf = (requirement: string): string =>
+export const parseProjectName = (requirement: string): string =>
   /^[\w.-]*/
     .exec(requirement)![0]
     .toLowerCase()
     .replace(/[-_.]+/g, "-");
 
-const location = (url: string, show: Show) =>
+const checkLocation = (url: string, show: Show) =>
   rejectUrlCredentials(url, "store the credentials in the owner's .netrc file instead") ??
   matching(/^(\w+:\/)?\/\S+$/, "a URL or an absolute path")(url, show);
 
@@ -66,16 +66,16 @@ export const environmentSettings = {
     optional: true,
     hostEffect: false,
     description: "The URL of the package index. Defaults to the index in pip's configuration on the host.",
-    check: location,
+    check: checkLocation,
   }),
   find_links: stringList({
     optional: true,
     hostEffect: false,
     description:
       "URLs or directories on the host in which pip searches for wheels. If this is set, pip uses a package index only if `index_url` is also set.",
-    check: each(location),
+    check: each(checkLocation),
   }),
-  owner: directoryOwner("pip"),
+  owner: directoryOwnerSetting("pip"),
   timeout,
   versions: stringMap({
     computed: true,

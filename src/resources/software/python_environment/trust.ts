@@ -4,8 +4,8 @@
  */
 
 import { type Desired, type Script, script, trustChecks } from "../../framework/index.ts";
-import { localPath } from "../shared/settings.ts";
-import { requirementUrl } from "./requirement.ts";
+import { toLocalPath } from "../shared/settings.ts";
+import { parseRequirementUrl } from "./requirement.ts";
 import type { EnvironmentSettings } from "./schema.ts";
 
 /** Prints the files that installed projects have outside site-packages, from their `RECORD`, as `./PATH`. */
@@ -29,8 +29,8 @@ export function requireTrustedSettings(desired: Desired<EnvironmentSettings>): S
   const paths = [
     ...[desired.requirements_file, desired.index_url].flatMap((location) => location ?? []),
     ...(desired.find_links ?? []),
-    ...(desired.packages ?? []).flatMap((requirement) => requirementUrl(requirement) ?? []),
-  ].flatMap((location) => localPath(location) ?? []);
+    ...(desired.packages ?? []).flatMap((requirement) => parseRequirementUrl(requirement) ?? []),
+  ].flatMap((location) => toLocalPath(location) ?? []);
   return script`interpreter=$(command -v ${desired.python})
 home=$(sed -n 's/^home *= *//p' pyvenv.cfg 2>/dev/null)
 c3x_require_trusted "\${home:-.}" && c3x_require_trusted_tree "\${interpreter:-bin}" share ${paths} || exit

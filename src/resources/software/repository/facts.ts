@@ -27,7 +27,7 @@ export type RepositorySubject = { readonly name: string; readonly key_name: stri
  * Returns the repository's file paths for every package manager. All of them are read, because the host's package
  * manager is detected in the same query.
  */
-const candidates = (subject: RepositorySubject): readonly string[] =>
+const listCandidatePaths = (subject: RepositorySubject): readonly string[] =>
   [...formats.values()].flatMap((format) => [format.path(subject), format.keyPath(subject)]);
 
 export const repositoryFacts = defineTextQuery<
@@ -37,7 +37,7 @@ export const repositoryFacts = defineTextQuery<
   Planned<RepositorySettings>
 >({
   subject: ({ name, key_name }) => ({ name, key_name: definiteValue(key_name) ?? null }),
-  files: (subject) => candidates(subject).map((path) => [path, true]),
+  files: (subject) => listCandidatePaths(subject).map((path) => [path, true]),
   extraQuery: {
     buildScript: () => script`${detectPackageManager}
 c3x_manager`,
@@ -53,7 +53,7 @@ c3x_manager`,
         why: `cannot be managed because the host does not use one of the supported package managers (${[...formats.keys()].join(", ")})${hint}`,
       };
     }
-    const content = (path: string) => files[candidates(subject).indexOf(path)]!.content;
+    const content = (path: string) => files[listCandidatePaths(subject).indexOf(path)]!.content;
     const key = content(format.keyPath(subject));
     const definition = content(format.path(subject))?.toString("utf8") ?? null;
     return {

@@ -27,7 +27,7 @@ test("overrides apt fields case-insensitively, and omits a field whose option is
 
 test("renders an apk repository as one line, and stores its key under key_name", () => {
   const apk = formats.get("apk")!;
-  expect(apk.withSwitch(apk.render(vendor), false)).toBe("#https://example.com/repo\n");
+  expect(apk.addEnabledFlag(apk.render(vendor), false)).toBe("#https://example.com/repo\n");
   expect(apk.check!(vendor)).toMatchObject([{ summary: "Missing key name" }]);
   expect(apk.keyPath({ ...vendor, key_name: "a@b.rsa.pub" })).toBe("/etc/apk/keys/a@b.rsa.pub");
 });
@@ -36,8 +36,8 @@ test.each([...formats])(
   "%s: reads the enabled flag back and separates it from the definition",
   (_, format) => {
     for (const enabled of [true, false]) {
-      const text = format.withSwitch(format.render(vendor), enabled);
-      expect([format.disabled.test(text), format.withoutSwitch(text)]).toEqual([
+      const text = format.addEnabledFlag(format.render(vendor), enabled);
+      expect([format.disabled.test(text), format.removeEnabledFlag(text)]).toEqual([
         !enabled,
         format.render(vendor),
       ]);

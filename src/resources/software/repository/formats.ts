@@ -21,27 +21,32 @@ type Repository = Settings<RepositorySettings>;
 type FileNames = Pick<Repository, "name" | "key_name">;
 
 /** The settings that determine the text of a repository's definition. */
-export type Definition = Pick<Repository, "name" | (typeof definitionSettings | typeof keySettings)[number]>;
+export type RepositoryDefinition = Pick<
+  Repository,
+  "name" | (typeof definitionSettings | typeof keySettings)[number]
+>;
 
 /** Describes how one package manager stores, activates and verifies a repository. */
 export interface RepositoryFormat {
   readonly path: (settings: FileNames) => string;
   readonly keyPath: (settings: FileNames) => string;
   /** Renders the definition without the enabled flag, which may be externally managed. */
-  readonly render: (settings: Definition) => string;
-  readonly withSwitch: (definition: string, enabled: boolean) => string;
-  readonly withoutSwitch: (text: string) => string;
+  readonly render: (settings: RepositoryDefinition) => string;
+  readonly addEnabledFlag: (definition: string, enabled: boolean) => string;
+  readonly removeEnabledFlag: (text: string) => string;
   /** Matches the definition of a disabled repository. */
   readonly disabled: RegExp;
   /** Reports settings that this package manager requires or does not support. Some planned values may be unknown. */
-  readonly check?: (planned: Pick<Planned<RepositorySettings>, keyof Definition>) => readonly Diagnostic[];
+  readonly check?: (
+    planned: Pick<Planned<RepositorySettings>, keyof RepositoryDefinition>,
+  ) => readonly Diagnostic[];
   /**
    * Returns a script that makes the package manager load the new files. This script and `refresh` can call the package
    * manager's `functions`.
    */
-  readonly activate?: (settings: Definition) => Script;
+  readonly activate?: (settings: RepositoryDefinition) => Script;
   /** Returns a script that fetches only this repository's index, and fails if the index is unusable. */
-  readonly refresh: (settings: Definition) => Script;
+  readonly refresh: (settings: RepositoryDefinition) => Script;
 }
 
 export const hasKey = ({
@@ -51,11 +56,11 @@ export const hasKey = ({
 
 /** Renders the generated fields, overridden by the user's `options`. Field names are case-insensitive. */
 function renderFields(
-  settings: Definition,
+  settings: RepositoryDefinition,
   separator: string,
-  own: Readonly<Record<string, string>>,
+  generatedFields: Readonly<Record<string, string>>,
 ): string {
-  const all = [...Object.entries(own), ...knownEntries(settings.options)];
+  const all = [...Object.entries(generatedFields), ...knownEntries(settings.options)];
   const fields = new Map(
     all.map(([name, value]) => [name.toLowerCase(), value === "" ? "" : `${name}${separator}${value}\n`]),
   );
@@ -63,7 +68,7 @@ function renderFields(
 }
 
 /** Checks whether an apt suite is the path of a flat repository. */
-export const isFlat = (suite: string): boolean => suite.endsWith("/");
+export const isFlatSuite = (suite: string): boolean => suite.endsWith("/");
 
 const apt: RepositoryFormat = {
   path: ({ name }) => `/etc/apt/sources.list.d/${name}.sources`,
@@ -73,13 +78,13 @@ const apt: RepositoryFormat = {
       Types: "deb",
       URIs: settings.url,
       Suites: settings.suites?.join(" ") ?? "",
-      Components: settings.components?.join(" ") || (settings.suites?.some(isFlat) ? "" : "main"),
+      Components: settings.components?.join(" ") || (settings.suites?.some(isFlatSuite) ? "" : "main"),
       Architectures: settings.architectures?.join(" ") ?? "",
       "Signed-By": hasKey(settings) ? apt.keyPath(settings) : "",
       Trusted: settings.trusted ? "yes" : "",
     }),
-  withSwitch: (definition, enabled) => `${definition}Enabled: ${enabled ? "yes" : "no"}\n`,
-  withoutSwitch: (text) => text.replace(/^Enabled:.*\n?/im, ""),
+  addEnabledFlag: (definition, enabled) => `${definition}Enabled: ${enabled ? "yes" : "no"}\n`,
+  removeEnabledFlag: (text) => text.replace(/^Enabled:.*\n?/im, ""),
   disabled: /^Enabled:\s*(no|false|off|0)\s*$/im,
   check: ({ suites }) =>
     suites === null || (Array.isArray(suites) && suites.length === 0)
@@ -109,7 +114,7 @@ const rpmKeyPath = ({ name }: FileNames): string => `/etc/pki/rpm-gpg/RPM-GPG-KE
 
 const rpmFormat = (
   directory: string,
-  more: Readonly<Record<string, string>>,
+  extraFields: Readonly<Record<string, string>>,
 ): Omit<RepositoryFormat, "refresh"> => ({
   path: ({ name }) => `${directory}/${name}.repo`,
   keyPath: rpmKeyPath,
@@ -117,12 +122,12 @@ const rpmFormat = (
     `[${settings.name}]\n${renderFields(settings, "=", {
       name: settings.name,
       baseurl: settings.url,
-      ...more,
+      ...extraFields,
       gpgcheck: settings.trusted ? "0" : "1",
       gpgkey: hasKey(settings) ? `file://${rpmKeyPath(settings)}` : "",
     })}`,
-  withSwitch: (definition, enabled) => `${definition}enabled=${enabled ? 1 : 0}\n`,
-  withoutSwitch: (text) => text.replace(/^enabled\s*=.*\n?/im, ""),
+  addEnabledFlag: (definition, enabled) => `${definition}enabled=${enabled ? 1 : 0}\n`,
+  removeEnabledFlag: (text) => text.replace(/^enabled\s*=.*\n?/im, ""),
   disabled: /^enabled\s*=\s*(no|false|off|0)\s*$/im,
   check: ({ url }) =>
     typeof url === "string" && url.includes(",")
@@ -156,8 +161,8 @@ const apk: RepositoryFormat = {
   path: ({ name }) => `/etc/apk/repositories.d/${name}.list`,
   keyPath: ({ name, key_name: keyName }) => `/etc/apk/keys/${keyName ?? name}`,
   render: ({ url }) => `${url}\n`,
-  withSwitch: (definition, enabled) => (enabled ? definition : `#${definition}`),
-  withoutSwitch: (text) => text.replace(/^#/, ""),
+  addEnabledFlag: (definition, enabled) => (enabled ? definition : `#${definition}`),
+  removeEnabledFlag: (text) => text.replace(/^#/, ""),
   disabled: /^#/,
   check: (settings) => [
     ...(settings.trusted === true

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { apt } from "../package/apt/apt.ts";
-import { running } from "../shared/host-output.test-helper.ts";
+import { scriptContaining } from "../shared/host-output.test-helper.ts";
 import { formats } from "./formats.ts";
 import { repositoryKind as kind } from "./repository.ts";
 
@@ -29,8 +29,8 @@ test("reads the enabled flag separately from the definition, and reads the URL f
 
 test.each<[string, PlainObject, string | null, readonly unknown[]]>([
   ["leaves an up-to-date file alone", {}, enabled, []],
-  ["writes a missing file", {}, null, [running(enabled)]],
-  ["enables a repository by default", {}, disabled, [running(enabled)]],
+  ["writes a missing file", {}, null, [scriptContaining(enabled)]],
+  ["enables a repository by default", {}, disabled, [scriptContaining(enabled)]],
   [
     "keeps an externally managed enabled flag",
     { enabled: false, drift: { ignore: ["enabled"] } },
@@ -44,6 +44,6 @@ test.each<[string, PlainObject, string | null, readonly unknown[]]>([
 
 test.each([true, false])("deletes the key only if the step created it: %s", (createdKey) => {
   const operations = kind.remove(vendor({ key: "KEY" }), present(facts(enabled)), createdKey);
-  expect(operations).toMatchObject([running("/etc/apt/sources.list.d/vendor.sources")]);
+  expect(operations).toMatchObject([scriptContaining("/etc/apt/sources.list.d/vendor.sources")]);
   expect(JSON.stringify(operations).includes("/etc/apt/keyrings/vendor.asc")).toBe(createdKey);
 });

@@ -29,7 +29,7 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { type RepositoryFacts, repositoryFacts } from "./facts.ts";
-import { formats, hasKey, isFlat } from "./formats.ts";
+import { formats, hasKey, isFlatSuite } from "./formats.ts";
 import { definitionSettings, keySettings, type RepositorySettings, repositorySettings } from "./schema.ts";
 import { deleteRepository, writeRepository } from "./write.ts";
 
@@ -111,7 +111,7 @@ function validateRepository({ config }: ValidateRequest<RepositorySettings>): Pr
         "The setting key_checksum can only be used together with key_url. Set key_url, or remove key_checksum.",
       ),
     ];
-  if (knownStrings(config.suites).some(isFlat) && knownStrings(config.components).length > 0)
+  if (knownStrings(config.suites).some(isFlatSuite) && knownStrings(config.components).length > 0)
     return [
       errorAt(
         "components",
@@ -131,7 +131,7 @@ function readValues(
     url: settings.url ?? /^(?:URIs:|baseurl\s*=|(?=\w+:\/))\s*(\S+)/im.exec(definition ?? "")?.[1] ?? "",
     manager: manager.name,
     enabled: !format.disabled.test(definition ?? ""),
-    rendered: definition && format.withoutSwitch(definition),
+    rendered: definition && format.removeEnabledFlag(definition),
     key_sha256: hasKey(settings) ? keySha256 : null,
   };
 }
@@ -163,18 +163,23 @@ function setUpRepository({
   const { format } = facts;
   const { enabled } = desired;
   const rendered = desired.rendered ?? format.render(desired);
-  const seen = readValues(desired, facts);
+  const observed = readValues(desired, facts);
   const writesKey = hasKey(desired) && (facts.keySha256 === null || desired.key_sha256 !== facts.keySha256);
   const keyPath = (settings: Stored<RepositorySettings> | undefined) =>
     settings && hasKey(settings) ? format.keyPath(settings) : undefined;
   const obsoleteKey = keyPath(prior) === keyPath(desired) ? undefined : keyPath(prior);
-  if (seen.rendered === rendered && seen.enabled === enabled && !writesKey && obsoleteKey === undefined)
+  if (
+    observed.rendered === rendered &&
+    observed.enabled === enabled &&
+    !writesKey &&
+    obsoleteKey === undefined
+  )
     return [];
   return [
     {
       do: "script",
       script: writeRepository(desired, facts, {
-        definition: format.withSwitch(rendered, enabled),
+        definition: format.addEnabledFlag(rendered, enabled),
         writesKey,
         obsoleteKey,
       }),

@@ -30,7 +30,7 @@ export const keySettings = ["key", "key_url", "key_checksum", "key_name"] as con
  * Validates suites, components and architectures. apt appends them to the URL, so `..` would select a repository other
  * than the one at `url`.
  */
-const words = each(
+const checkAptWords = each(
   allOf(
     matching(/^[^\s#]+$/, "a single word"),
     matching(
@@ -39,7 +39,7 @@ const words = each(
     ),
   ),
 );
-const fileName = matching(
+const checkFileName = matching(
   /^[A-Za-z0-9][\w.-]*$/,
   "a name that contains only letters, digits, dots, dashes and underscores (apt ignores files with other names)",
 );
@@ -52,7 +52,7 @@ export const repositorySettings = {
     identity: true,
     description:
       "The name of the repository. It also determines the name of its file: `/etc/apt/sources.list.d/NAME.sources`, `/etc/yum.repos.d/NAME.repo`, `/etc/zypp/repos.d/NAME.repo` or `/etc/apk/repositories.d/NAME.list`.",
-    check: fileName,
+    check: checkFileName,
   }),
   url: string({
     required: true,
@@ -74,21 +74,21 @@ export const repositorySettings = {
     inheritsHostValue: true,
     description:
       'The suites to use, such as `["bookworm"]`. For a flat repository, use a path with a trailing slash, such as `["./"]`. This setting applies only to apt, which requires it.',
-    check: words,
+    check: checkAptWords,
   }),
   components: stringList({
     optional: true,
     inheritsHostValue: true,
     description:
       'The components to use. This setting applies only to apt. Defaults to `["main"]`, or to no components for a flat repository.',
-    check: words,
+    check: checkAptWords,
   }),
   architectures: stringList({
     optional: true,
     inheritsHostValue: true,
     description:
       "The architectures for which package lists are downloaded. This setting applies only to apt. Defaults to the architectures that are configured on the host.",
-    check: words,
+    check: checkAptWords,
   }),
   key: string({
     optional: true,

@@ -16,12 +16,12 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import { fetchTo } from "../download/fetch.ts";
-import { withTool } from "../package/transaction.ts";
-import { localPath } from "../shared/settings.ts";
+import { downloadToFile } from "../download/fetch.ts";
+import { withPackageManager } from "../package/transaction.ts";
+import { toLocalPath } from "../shared/settings.ts";
 import armorKeyScript from "./armor-key.sh";
 import type { RepositoryFacts } from "./facts.ts";
-import type { Definition } from "./formats.ts";
+import type { RepositoryDefinition } from "./formats.ts";
 import { hasKey } from "./formats.ts";
 import rollbackScript from "./rollback.sh";
 import type { RepositorySettings } from "./schema.ts";
@@ -38,7 +38,7 @@ export interface RepositoryChange {
  * repository's directory on the host. A signed repository may belong to any user. For a path with a variable such as
  * `$releasever`, the directory before the variable is returned.
  */
-function localSources(desired: Definition): readonly string[] {
+function listLocalSources(desired: RepositoryDefinition): readonly string[] {
   const options = new Map(knownEntries(desired.options).map(([name, value]) => [name.toLowerCase(), value]));
   const words = (...names: string[]) => names.flatMap((name) => options.get(name)?.split(/[\s,]+/) ?? []);
   const isOn = (value: string) => /^(yes|true|on|1)$/i.test(value);
@@ -47,19 +47,19 @@ function localSources(desired: Definition): readonly string[] {
   const isUnsigned =
     desired.trusted || !words("trusted", "allow-insecure").every(isOff) || !words("gpgcheck").every(isOn);
   return [...words("signed-by", "gpgkey"), ...(isUnsigned ? [desired.url, ...words("uris", "baseurl")] : [])]
-    .flatMap((location) => localPath(location.replace(/^(copy|dir):/, "file:")) ?? [])
+    .flatMap((location) => toLocalPath(location.replace(/^(copy|dir):/, "file:")) ?? [])
     .map((path) => (path.includes("$") ? posix.dirname(path.slice(0, path.indexOf("$") + 1)) : path));
 }
 
-const patience = { lockTimeout: 300 };
+const lockOptions = { lockTimeout: 300 };
 
-const put = (path: string, produce: Script): Script =>
+const writeFile = (path: string, produce: Script): Script =>
   script`${produceFile({ path, mode: 0o644, follow: true, parents: true }, produce)} || exit`;
 
-const text = (content: string): Script => script`printf %s ${content} >"$held"`;
+const printContent = (content: string): Script => script`printf %s ${content} >"$held"`;
 
 const downloadKey = (url: string, checksum: string | null): Script => script`key=$c3x_scratch/download
-${fetchTo({ url, checksum }, raw('"$key"'))}
+${downloadToFile({ url, checksum }, raw('"$key"'))}
 ${raw(armorKeyScript)}`;
 
 function produceKey({
@@ -67,7 +67,7 @@ function produceKey({
   key_url: url,
   key_checksum: checksum,
 }: Desired<RepositorySettings>): Script | undefined {
-  if (key !== null) return text(key);
+  if (key !== null) return printContent(key);
   return url === null ? undefined : downloadKey(url, checksum);
 }
 
@@ -81,20 +81,20 @@ export function writeRepository(
   change: RepositoryChange,
 ): Script {
   const [path, keyPath] = [format.path(desired), format.keyPath(desired)];
-  const isTried = desired.update_cache !== false && !format.disabled.test(change.definition);
+  const testsIndex = desired.update_cache !== false && !format.disabled.test(change.definition);
   const key = produceKey(desired);
-  return withTool(
+  return withPackageManager(
     manager,
-    patience,
+    lockOptions,
     lines([
       programCheckFunctions,
-      requireTrustedTrees(localSources(desired)),
+      requireTrustedTrees(listLocalSources(desired)),
       script`c3x_repository_file=${path} c3x_repository_key=${keyPath} c3x_stamp=${manager.lists.stamp}`,
       raw(rollbackScript),
-      ...(change.writesKey && key !== undefined ? [put(keyPath, key)] : []),
-      put(path, text(change.definition)),
+      ...(change.writesKey && key !== undefined ? [writeFile(keyPath, key)] : []),
+      writeFile(path, printContent(change.definition)),
       ...(format.activate ? [script`${format.activate(desired)} || exit`] : []),
-      ...(isTried ? [script`${format.refresh(desired)} || exit`] : []),
+      ...(testsIndex ? [script`${format.refresh(desired)} || exit`] : []),
       raw("trap c3x_finish EXIT"),
       ...(change.obsoleteKey === undefined ? [] : [script`rm -f -- ${change.obsoleteKey}`]),
     ]),

@@ -33,7 +33,7 @@ import reportOwnerLibrary from "./report-owner.sh";
  *
  * @param tool the name of the program that runs as the owner, for the setting's description
  */
-export const directoryOwner = (tool: string) =>
+export const directoryOwnerSetting = (tool: string) =>
   string({
     optional: true,
     description: `The name of the user who owns the directory. ${tool} runs as this user. If this is not set, an existing directory keeps its owner. A new directory then belongs to the effective user, or to the user in whose directory it is created. A different owner on the host is reported as drift. The step never changes the owner of a directory that is not empty. It fails until you change the owner manually or in a \`directory\` step with \`recurse\`.`,
@@ -44,7 +44,7 @@ export const directoryOwner = (tool: string) =>
 export const reportOwner: Script = raw(reportOwnerLibrary);
 
 /** Returns the entry of a drift list for a directory that does not belong to `owner`. The list is empty if `owner` is unset. */
-export function describeOtherOwner(owner: string | null, found: string | undefined): readonly string[] {
+export function describeOwnerMismatch(owner: string | null, found: string | undefined): readonly string[] {
   return owner === null || found === undefined || found.replace(/ \(\d+\)$/, "") === owner
     ? []
     : [`the directory belongs to ${found}, not to ${owner}`];
@@ -59,7 +59,7 @@ export const warnAboutOwner = (
   { path, owner }: { readonly path: string; readonly owner: MaybeUnknown<string | null> },
   found: string | undefined,
 ): readonly Diagnostic[] =>
-  describeOtherOwner(definiteValue(owner) ?? null, found).map((problem) =>
+  describeOwnerMismatch(definiteValue(owner) ?? null, found).map((problem) =>
     warningAt(
       "owner",
       "directory-owner-mismatch",
@@ -85,7 +85,7 @@ const runScript = runAsUser({
  * - `c3x_as_user SCRIPT` runs the script as that user. The script is passed through a pipe, and inherits neither the
  *   terminal nor any other file descriptor.
  */
-export const asOwner: Script = script`${raw(findOwnerLibrary)}
+export const asOwnerFunctions: Script = script`${raw(findOwnerLibrary)}
 c3x_as_user() {
   if [ -z "$c3x_user" ]; then (eval "$1") </dev/null; return; fi
   c3x_script=$1
@@ -105,8 +105,8 @@ export function runAsOwner(
   return lines([
     programCheckFunctions,
     enterOrCreate(path, owner),
-    asOwner,
-    ...(owner === null ? [] : [giveIfEmpty(owner)]),
+    asOwnerFunctions,
+    ...(owner === null ? [] : [chownIfEmpty(owner)]),
     script`c3x_find_owner
 c3x_as_user ${lines([programCheckFunctions, raw("umask 022"), body]).text} || exit
 trap - EXIT`,
@@ -134,7 +134,7 @@ if [ -e "./$c3x_name" ]; then
 else c3x_cd_create "$c3x_reached/$c3x_name" || c3x_refuse "$c3x_reason"; fi
 ${requireNoSquattedParent(owner ?? undefined)}`;
 
-const giveIfEmpty = (
+const chownIfEmpty = (
   owner: string,
 ): Script => script`uid=$(id -u -- ${owner} 2>/dev/null) || c3x_fail ${`the user ${owner} does not exist`}
 if [ "$uid" != "$c3x_owner" ]; then
@@ -146,7 +146,7 @@ fi`;
 export const reportLocation: Script = lines([walkFunctions, raw(reportLocationLibrary)]);
 
 /** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */
-export function unsafeLocation(record: Sections): ReadResult<never> | undefined {
+export function parseUnsafeLocation(record: Sections): ReadResult<never> | undefined {
   const why = record.get("refused");
   return why !== undefined && record.get("cause") === "unsafe-path"
     ? unreadable(why, "unsafe-path")

@@ -30,7 +30,7 @@ export function withHostOutput(kind: StepKind<unknown, Plain>, stdout: Buffer) {
 }
 
 /** Returns a pattern for `toMatchObject` that matches an operation whose script contains the text. */
-export const running = (text: string) => ({
+export const scriptContaining = (text: string) => ({
   do: "script",
   script: { text: expect.stringContaining(text) },
 });

@@ -14,7 +14,7 @@ export const timeout = number({
 });
 
 /** Returns the time limit of a step's work on the host, in seconds. */
-export const timeoutOf = (settings: { readonly timeout: number | null }): number =>
+export const getTimeout = (settings: { readonly timeout: number | null }): number =>
   settings.timeout ?? defaultTimeout;
 
 /**
@@ -34,7 +34,7 @@ export const isEdited = <S>(
  * Returns the host path of an absolute path or a `file:` URL (RFC 8089), or undefined for any other location. For pip's
  * `git+file:` and similar URLs, the revision after the last `@` is removed.
  */
-export function localPath(location: string): string | undefined {
+export function toLocalPath(location: string): string | undefined {
   if (location.startsWith("/")) return location;
   const [, vcs, path] = /^(\w+\+)?file:(?:\/\/[^/]*)?(\/[^#?]*)/i.exec(location) ?? [];
   if (path === undefined) return undefined;

@@ -33,14 +33,14 @@ export type SnapSubject = readonly [name: string, withOptions: boolean];
  * A script that lists the installed snaps. It checks for the snapd socket first, because `snap` would wait for it for
  * two minutes.
  */
-const list = script`list=
+const listSnaps = script`list=
 if c3x_has snap; then
   [ -e /run/snapd.socket ] || c3x_fail 'snapd is not running. Start snapd.socket first'
   list=$(LC_ALL=C.UTF-8 snap list --color=never --unicode=never) || exit
   c3x_section list "$list"
 fi`;
 
-const options = (name: string) => script`case $list in *${`\n${name} `}*)
+const queryOptions = (name: string) => script`case $list in *${`\n${name} `}*)
   options=$(LC_ALL=C.UTF-8 snap get -d ${name} 2>&1) || case $options in *'has no configuration'*) options={} ;; *) c3x_fail "$options" ;; esac
   c3x_section options "$options"
 esac`;
@@ -50,8 +50,8 @@ export const snapFacts: FactQuery<SnapFacts, SnapSubject, Planned<SnapSettings>>
   hidesResponse: true,
   buildScript: (subjects) =>
     buildRecordsScript([
-      list,
-      ...subjects.map(([name, withOptions]) => (withOptions ? options(name) : script``)),
+      listSnaps,
+      ...subjects.map(([name, withOptions]) => (withOptions ? queryOptions(name) : script``)),
     ]),
   parse(stdout, subjects) {
     const [host, ...records] = parseRecords(stdout, subjects.length + 1);

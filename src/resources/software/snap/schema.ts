@@ -15,7 +15,7 @@ import { timeout } from "../shared/settings.ts";
  * Expands a channel to `TRACK/RISK` or `TRACK/RISK/BRANCH`. The track defaults to `latest`, and the risk level to
  * `stable`.
  */
-export function fullChannel(channel: string): string {
+export function expandChannel(channel: string): string {
   if (/^(stable|candidate|beta|edge)(\/|$)/.test(channel)) return `latest/${channel}`;
   return channel.includes("/") ? channel : `${channel}/stable`;
 }
@@ -39,7 +39,7 @@ export const snapSettings = {
     description:
       "The channel to track, such as `1.30/stable`. A risk level such as `edge` is short for `latest/edge`. If this is not set, a new snap uses its default channel, and an installed snap keeps its current channel.",
     check: matching(/^\w[\w.-]*(\/\w[\w.-]*){0,2}$/, 'a channel such as "latest/stable"'),
-    equivalent: (a, b) => fullChannel(a) === fullChannel(b),
+    equivalent: (a, b) => expandChannel(a) === expandChannel(b),
   }),
   classic: bool({
     optional: true,

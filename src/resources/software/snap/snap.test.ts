@@ -10,7 +10,7 @@ a     1.0      4    latest/stable  canonical**  -
 b     1.0      4    5.21/stable/…  canonical**  classic
 c     1.0      4    -              canonical**  -`;
 const options = '{\n\t"ports": {\n\t\t"http": 80\n\t}\n}';
-const answer = encodeResponse({ list }, { options });
+const hostOutput = encodeResponse({ list }, { options });
 
 test.each<[PlainObject, PlainObject]>([
   [{ name: "a", channel: "stable", options: { "ports.http": "80", ports: '{ "http": 80 }' } }, {}],
@@ -24,7 +24,7 @@ test.each<[PlainObject, PlainObject]>([
   [{ name: "d" }, { state: "absent" }],
 ])("reads the settings %j with the drift %j", (settings, drift) => {
   const object = { state: null, channel: null, hold: null, options: null, ...settings };
-  const [found] = snapKind.facts.parse(answer, [snapKind.facts.subject(object)]);
+  const [found] = snapKind.facts.parse(hostOutput, [snapKind.facts.subject(object)]);
   expect(found?.state === "present" && snapKind.observe(found.facts, object)).toEqual({
     ...object,
     ...drift,

@@ -22,10 +22,10 @@ import {
   type Stored,
   script,
 } from "../../framework/index.ts";
-import { onlyRoot, tryWithLock } from "../package/with-lock.ts";
-import { timeoutOf } from "../shared/settings.ts";
+import { requireRootScript, tryWithLock } from "../package/with-lock.ts";
+import { getTimeout } from "../shared/settings.ts";
 import { type InstalledSnap, type SnapFacts, snapFacts } from "./facts.ts";
-import { fullChannel, type SnapSettings, snapSettings } from "./schema.ts";
+import { expandChannel, type SnapSettings, snapSettings } from "./schema.ts";
 
 export const snapKind = defineStep({
   name: "snap",
@@ -54,10 +54,10 @@ export const snapKind = defineStep({
   import: nameImport,
 });
 
-const tracks = ({ tracking }: InstalledSnap, channel: string): boolean =>
+const isTrackingChannel = ({ tracking }: InstalledSnap, channel: string): boolean =>
   tracking.endsWith("/…")
-    ? fullChannel(channel).startsWith(tracking.slice(0, -1))
-    : fullChannel(channel) === tracking;
+    ? expandChannel(channel).startsWith(tracking.slice(0, -1))
+    : expandChannel(channel) === tracking;
 
 /**
  * Returns the value of the option with a dotted key, or undefined if it is not set. If the value is equivalent to the
@@ -90,7 +90,7 @@ function readValues({
   });
   return {
     state: "present",
-    channel: channel === null || tracks(installed, channel) ? channel : installed.tracking,
+    channel: channel === null || isTrackingChannel(installed, channel) ? channel : installed.tracking,
     hold: hold === null ? null : installed.isHeld,
     options: options && Object.fromEntries(hostOptions),
   };
@@ -105,7 +105,7 @@ function listCommands(
   const { name, channel } = desired;
   if (desired.state === "absent") return installed ? [["remove", name]] : [];
   const flags = [
-    ...(channel ? [`--channel=${fullChannel(channel)}`] : []),
+    ...(channel ? [`--channel=${expandChannel(channel)}`] : []),
     ...(desired.classic ? ["--classic"] : []),
   ];
   const options = new Map(knownEntries(desired.options));
@@ -123,7 +123,7 @@ function listCommands(
           ["wait", "system", "seed.loaded"],
           ["install", ...flags, name],
         ]),
-    ...(installed && channel && (isOtherBranch || !tracks(installed, channel))
+    ...(installed && channel && (isOtherBranch || !isTrackingChannel(installed, channel))
       ? [["refresh", ...flags, name]]
       : []),
     ...(changesHold ? [["refresh", desired.hold ? "--hold" : "--unhold", name]] : []),
@@ -135,7 +135,7 @@ function listCommands(
 /**
  * Defines a `c3x_try` that retries while snapd refuses a change because it is automatically refreshing the same snap.
  */
-const patiently = tryWithLock({ lockTimeout: 300 }, { locked: raw("*'change in progress'*") });
+const retryFunctions = tryWithLock({ lockTimeout: 300 }, { locked: raw("*'change in progress'*") });
 
 function buildOperations(
   desired: Desired<SnapSettings>,
@@ -144,14 +144,14 @@ function buildOperations(
 ): readonly Operation[] {
   return listCommands(desired, facts.installed, prior).map((words) => ({
     do: "script",
-    script: script`${onlyRoot}
-${patiently}
+    script: script`${requireRootScript}
+${retryFunctions}
 export LC_ALL=C.UTF-8
 c3x_try snap ${words}`,
     purpose: `run snap ${words[0]} for ${desired.name}`,
     subject: `snap ${words[0]} for ${desired.name}`,
     own: true,
-    timeout: timeoutOf(desired),
+    timeout: getTimeout(desired),
     work: "snap",
   }));
 }

@@ -5,13 +5,13 @@
 
 import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
 import {
-  absent,
-  type Change,
+  absentPackage,
   type Inventory,
+  type PackageChange,
   type PackageManager,
+  type PackageSpec,
   type PackageState,
   type Transaction,
-  type Wanted,
 } from "../manager.ts";
 import apkLibrary from "./apk.sh";
 
@@ -21,16 +21,16 @@ export const apk: PackageManager = {
    * Prints each package's name, version, provided names and failure flags, followed by the explicitly installed
    * packages in `world`.
    */
-  ask: () => script`for f in /lib/apk/db/installed /usr/lib/apk/db/installed; do
+  queryInstalled: () => script`for f in /lib/apk/db/installed /usr/lib/apk/db/installed; do
   if [ -r "$f" ]; then echo installed; grep -E '^([PVpf]:|$)' "$f"; break; fi
 done
 echo world
 cat /etc/apk/world
 echo end`,
   parse: parseInstalled,
-  askMore: (names, available) =>
+  queryDetails: (names, available) =>
     lines([...(available ? [script`apk policy ${names} 2>/dev/null; echo listed`] : []), script`echo end`]),
-  parseMore,
+  parseDetails,
   lock: { locked: raw("*'Unable to lock database'*") },
   functions: raw(apkLibrary),
   repair: script`c3x_apk fix`,
@@ -44,11 +44,11 @@ case "$c3x_out" in
   *ERROR:* | *[1-9]' unavailable'* | *[1-9]' stale'* | *'errors;'*) c3x_print_output "$c3x_out"; return 1 ;;
   *WARNING:*) c3x_print_output "$c3x_out" ;;
 esac`,
-    curable: raw(
+    retryableErrors: raw(
       "*'no such package'* | *'unable to select packages'* | *'package mentioned in index not found'* | *'404'*",
     ),
   },
-  transaction,
+  transaction: buildTransaction,
   hold: (names) =>
     script`for p in ${names}; do
   v=$(apk list --installed "$p" 2>/dev/null | sed -n 's/^\([^ ]*\) .*/\1/p' | head -n 1)
@@ -57,7 +57,7 @@ esac`,
 done`,
   unhold: (names) => script`c3x_apk add ${names}`,
   // Adding a package to `world` marks it as manually installed.
-  keep: (names) => script`c3x_apk add ${names}`,
+  markManual: (names) => script`c3x_apk add ${names}`,
 };
 
 /**
@@ -65,14 +65,14 @@ done`,
  * dependent packages only with `--rdepends`. Without that option, it keeps a package that others depend on and still
  * exits with status 0. It resolves a conflict only by removing packages that are not in `world`.
  */
-function transaction({ verb, packages }: Change): Transaction {
+function buildTransaction({ verb, packages }: PackageChange): Transaction {
   const names = packages.map(({ name }) => name);
   if (verb === "install") {
     return {
-      simulate: script`c3x_dry_run add ${packages.map(constraint)} >/dev/null || return
+      simulate: script`c3x_dry_run add ${packages.map(formatConstraint)} >/dev/null || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation remove`,
-      act: script`c3x_apk add ${packages.map(constraint)} || return
-${letGo(packages)}`,
+      apply: script`c3x_apk add ${packages.map(formatConstraint)} || return
+${unpinVersions(packages)}`,
     };
   }
   const purge = raw(verb === "purge" ? " --purge" : "");
@@ -84,13 +84,13 @@ case "$c3x_out" in
     printf '%s\n' "$c3x_out" | c3x_parse_simulation remove ;;
   *) printf '%s\n' "$c3x_out" | c3x_parse_simulation clean ;;
 esac`,
-    act: script`if [ -n "$c3x_removes" ]; then set -- --rdepends; else set --; fi
+    apply: script`if [ -n "$c3x_removes" ]; then set -- --rdepends; else set --; fi
 c3x_apk del${purge} "$@" ${names}`,
   };
 }
 
 /** Formats a package as an apk constraint, such as `nginx=1.24.0-r1`. A version prefix becomes `nginx=~1.24`. */
-function constraint({ name, version }: Wanted): string {
+function formatConstraint({ name, version }: PackageSpec): string {
   if (version === undefined) return name;
   return version.endsWith("*") ? `${name}=~${version.replace(/[.\-_]?\*$/, "")}` : `${name}=${version}`;
 }
@@ -99,19 +99,19 @@ function constraint({ name, version }: Wanted): string {
  * Returns a script that removes the version constraints from `world` after an installation. They would otherwise hold
  * the packages, which only the `hold` setting should do.
  */
-function letGo(wanted: readonly Wanted[]): Script {
+function unpinVersions(wanted: readonly PackageSpec[]): Script {
   const names = wanted.filter(({ version }) => version !== undefined).map(({ name }) => name);
   return names.length === 0 ? raw(":") : script`c3x_apk add ${names}`;
 }
 
-function parseInstalled(answer: string, names: readonly string[]): Inventory {
-  const parts = /^installed\n([\s\S]*?)^world\n([\s\S]*?)^end$/m.exec(answer);
+function parseInstalled(output: string, names: readonly string[]): Inventory {
+  const parts = /^installed\n([\s\S]*?)^world\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("apk did not list the installed packages");
-  const stanzas = parts[1]!.split("\n\n").map(stanzaOf);
+  const stanzas = parts[1]!.split("\n\n").map(parseStanza);
   const world = parts[2]!.split(/\s+/);
   return {
     interrupted: stanzas.some(({ isBroken }) => isBroken),
-    packages: new Map(names.map((name) => [name, stateOf(name, stanzas, world)])),
+    packages: new Map(names.map((name) => [name, getPackageState(name, stanzas, world)])),
   };
 }
 
@@ -122,24 +122,28 @@ interface Stanza {
   readonly isBroken: boolean;
 }
 
-function stanzaOf(text: string): Stanza {
+function parseStanza(text: string): Stanza {
   const line = (letter: string) => new RegExp(`^${letter}:(.*)$`, "m").exec(text)?.[1];
   const provides = (line("p") ?? "").split(" ").map((entry) => entry.replace(/[=<>~].*/, ""));
   return { name: line("P"), version: line("V"), provides, isBroken: /[fs]/.test(line("f") ?? "") };
 }
 
-function stateOf(name: string, stanzas: readonly Stanza[], world: readonly string[]): PackageState {
+function getPackageState(name: string, stanzas: readonly Stanza[], world: readonly string[]): PackageState {
   const own = stanzas.find((one) => one.name === name);
   const held = world.some((entry) => /^[=<>~]/.test(entry.slice(name.length)) && entry.startsWith(name));
   if (own === undefined) {
     const providers = stanzas.filter((one) => one.provides.includes(name)).map((one) => one.name!);
-    return { ...absent, providers, ...(providers.length === 0 ? {} : { automatic: !isWanted(name, world) }) };
+    return {
+      ...absentPackage,
+      providers,
+      ...(providers.length === 0 ? {} : { automatic: !isInWorld(name, world) }),
+    };
   }
   return {
     state: own.isBroken ? "broken" : "installed",
     version: own.version ?? "",
     held,
-    automatic: !isWanted(name, world),
+    automatic: !isInWorld(name, world),
     providers: [],
   };
 }
@@ -147,20 +151,20 @@ function stateOf(name: string, stanzas: readonly Stanza[], world: readonly strin
 /**
  * Checks whether `world` lists the package. An entry may have a version constraint or a repository tag after the name.
  */
-const isWanted = (name: string, world: readonly string[]): boolean =>
+const isInWorld = (name: string, world: readonly string[]): boolean =>
   world.some((entry) => entry.replace(/[=<>~@].*/, "") === name);
 
 /**
  * Parses the output of `apk policy`. Each package starts with a line such as `nginx policy:`. Its versions are indented
  * by two spaces and end with a colon, and the sources of each version are indented by four spaces.
  */
-function parseMore(answer: string, inventory: Inventory): Inventory {
-  if (!/^end$/m.test(answer)) throw new ResponseError("apk did not list the available packages");
-  if (!/^listed$/m.test(answer)) return inventory;
+function parseDetails(output: string, inventory: Inventory): Inventory {
+  if (!/^end$/m.test(output)) throw new ResponseError("apk did not list the available packages");
+  if (!/^listed$/m.test(output)) return inventory;
   const known = new Map<string, string[]>();
   let version = "";
   let versions: string[] = [];
-  for (const line of answer.split("\n")) {
+  for (const line of output.split("\n")) {
     const name = /^(\S+) policy:$/.exec(line)?.[1];
     if (name !== undefined) {
       versions = [];

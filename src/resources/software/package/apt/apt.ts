@@ -6,9 +6,16 @@
  */
 
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
-import type { Change, Lists, Lock, PackageManager, Transaction, Wanted } from "../manager.ts";
+import type {
+  PackageChange,
+  PackageLists,
+  PackageManager,
+  PackageSpec,
+  ResultPatterns,
+  Transaction,
+} from "../manager.ts";
 import aptLibrary from "./apt.sh";
-import { askInstalled, askMore, parseInstalled, parseMore, readOnlyFunctions } from "./query.ts";
+import { parseDetails, parseInstalled, queryDetails, queryInstalled, readOnlyFunctions } from "./query.ts";
 import refreshScript from "./refresh.sh";
 import repairScript from "./repair.sh";
 
@@ -16,12 +23,12 @@ import repairScript from "./repair.sh";
  * The patterns that detect a held lock. apt's `DPkg::Lock::Timeout` option is not used, because it does not cover all
  * locks and requires apt 1.9.11.
  */
-const lock: Lock = {
+const lock: ResultPatterns = {
   locked: raw(
     "*'Could not get lock'* | *'Unable to lock'* | *'Unable to acquire'* | *'locked by another process'*",
   ),
   // The filter keeps errors, warnings, lines indented by one space, and the providers of a virtual package.
-  reporting: raw(
+  errorFilter: raw(
     "sed -nE '/ is a virtual package provided by:$/,/^You should/{p;d;}; /^(E|W|Err|dpkg):|^ [^ ]/p' | grep .",
   ),
 };
@@ -35,27 +42,27 @@ const repair = raw(repairScript);
  * modification time, unless `APT::Update::Error-Mode` is set, which old versions do not support. The stamp file is
  * shared with apt's timers and other tools.
  */
-const lists: Lists = {
+const lists: PackageLists = {
   stamp: "/var/lib/apt/periodic/update-success-stamp",
   sources: raw("/etc/apt/sources.list /etc/apt/sources.list.d /etc/apt/sources.list.d/*"),
   refresh: raw(refreshScript),
-  curable: raw(
+  retryableErrors: raw(
     "*'404 '* | *'Failed to fetch'* | *'Unable to locate'* | *'was not found'* | *'no installation candidate'*",
   ),
 };
 
-function transaction({ verb, packages, overHold }: Change): Transaction {
+function buildTransaction({ verb, packages, overHold }: PackageChange): Transaction {
   const words = packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
   const flags = raw(`${downgrades}${overHold ? " --allow-change-held-packages" : ""}`);
   const names = packages.map(({ name }) => name);
   return {
-    ...(verb === "install" ? { known: known(names) } : {}),
+    ...(verb === "install" ? { checkNames: checkPackageNames(names) } : {}),
     ...(verb === "install" &&
       !overHold &&
-      packages.every(isLiteral) && {
+      packages.every(isLiteralName) && {
         guarded: {
-          act: script`c3x_apt --no-remove install -- ${names}`,
+          apply: script`c3x_apt --no-remove install -- ${names}`,
           refused: raw("*'E: Packages need to be removed but'* | *'E: Unable to locate package'*"),
         },
       }),
@@ -63,7 +70,7 @@ function transaction({ verb, packages, overHold }: Change): Transaction {
     simulate: script`c3x_holds=${overHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
 c3x_try c3x_read_only apt-get -s -q -y${flags} ${verb} -- ${words} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
-    act: script`if [ -n "$c3x_removes" ]; then set --; else set -- ${verb === "install" ? raw("--no-remove") : raw("")}; fi
+    apply: script`if [ -n "$c3x_removes" ]; then set --; else set -- ${verb === "install" ? raw("--no-remove") : raw("")}; fi
 c3x_apt "$@"${flags} ${verb} -- ${words}`,
   };
 }
@@ -72,14 +79,16 @@ c3x_apt "$@"${flags} ${verb} -- ${words}`,
  * Checks whether apt can interpret the request only as the exact name of one package. With `-y`, apt then refuses to
  * change held packages.
  */
-const isLiteral = ({ name, version }: Wanted): boolean =>
+const isLiteralName = ({ name, version }: PackageSpec): boolean =>
   version === undefined && /^[a-z0-9][a-z0-9-]*[a-z0-9]$/.test(name);
 
 /**
  * Returns a script that fails if a name is not in the package lists. apt would otherwise interpret an unknown name as a
  * pattern, and a trailing `+` as an install request. apt itself rejects a virtual package with several providers.
  */
-const known = (names: readonly string[]): Script => script`c3x_known=$(apt-cache policy -- ${names})
+const checkPackageNames = (
+  names: readonly string[],
+): Script => script`c3x_known=$(apt-cache policy -- ${names})
 c3x_arch=:$(dpkg --print-architecture)
 for p in ${names}; do
   case "
@@ -98,21 +107,21 @@ const hold = (names: readonly string[]): Script => script`c3x_try apt-mark hold 
 
 const unhold = (names: readonly string[]): Script => script`c3x_try apt-mark unhold -- ${names}`;
 
-const keep = (names: readonly string[]): Script => script`c3x_try apt-mark manual -- ${names}`;
+const markManual = (names: readonly string[]): Script => script`c3x_try apt-mark manual -- ${names}`;
 
 export const apt: PackageManager = {
   name: "apt",
   allNames: raw("c3x_read_only apt-cache pkgnames"),
-  ask: askInstalled,
+  queryInstalled: queryInstalled,
   parse: parseInstalled,
-  askMore,
-  parseMore,
+  queryDetails,
+  parseDetails,
   lock,
   functions,
   repair,
   lists,
-  transaction,
+  transaction: buildTransaction,
   hold,
   unhold,
-  keep,
+  markManual,
 };

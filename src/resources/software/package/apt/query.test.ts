@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ResponseError } from "../../../framework/fact-query.ts";
-import { parseInstalled, parseMore } from "./query.ts";
+import { parseDetails, parseInstalled } from "./query.ts";
 
 /** Reads a fixture with output that was captured on Debian 12. */
-const captured = (name: string) => readFileSync(join(import.meta.dirname, `fixtures/${name}.txt`), "utf8");
+const readFixture = (name: string) => readFileSync(join(import.meta.dirname, `fixtures/${name}.txt`), "utf8");
 const names = [
   "conn3x-demo",
   "conn3x-lib",
@@ -21,7 +21,7 @@ const names = [
 ];
 
 describe("parseInstalled", () => {
-  const inventory = parseInstalled(captured("installed"), names);
+  const inventory = parseInstalled(readFixture("installed"), names);
 
   test.each([
     ["conn3x-demo", { state: "configured", version: null, held: false }],
@@ -62,13 +62,13 @@ describe("parseInstalled", () => {
     ["a missing status", "amd64\nwhole\n"],
     ["a row in an unexpected format", "amd64\nwhole\nlibc6 2.36\nstatus 0\n"],
     ["output without the integrity line", "amd64\nstatus 0\n"],
-  ])("rejects %s", (_, answer) => {
-    expect(() => parseInstalled(answer, ["libc6"])).toThrow(ResponseError);
+  ])("rejects %s", (_, output) => {
+    expect(() => parseInstalled(output, ["libc6"])).toThrow(ResponseError);
   });
 });
 
 describe("parseDetails", () => {
-  const { packages } = parseMore(captured("more"), parseInstalled(captured("installed"), names));
+  const { packages } = parseDetails(readFixture("more"), parseInstalled(readFixture("installed"), names));
 
   test.each([
     ["conn3x-demo", ["2.0", "1.0"]],
@@ -91,13 +91,13 @@ describe("parseDetails", () => {
 
   test("rejects incomplete output", () => {
     const inventory = parseInstalled("amd64\nwhole\nstatus 1\n", ["a"]);
-    expect(() => parseMore("providers\n", inventory)).toThrow(ResponseError);
+    expect(() => parseDetails("providers\n", inventory)).toThrow(ResponseError);
   });
 
   test("reports an unlisted package as unavailable only if the host has package lists", () => {
     const inventory = parseInstalled("amd64\nwhole\nstatus 1\n", ["a"]);
     const more = (lists: string) =>
-      parseMore(`providers\navailable\n${lists}end\n`, inventory).packages.get("a");
+      parseDetails(`providers\navailable\n${lists}end\n`, inventory).packages.get("a");
     expect(more("lists\n")?.available).toEqual([]);
     expect(more("")).not.toHaveProperty("available");
   });

@@ -1,7 +1,7 @@
 /** @module Builds the queries for dpkg and apt, and parses their output. See dpkg-query(1) and apt-cache(8). */
 
 import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
-import { absent, type Inventory, type PackageState, plainName } from "../manager.ts";
+import { absentPackage, type Inventory, type PackageState, stripArchitecture } from "../manager.ts";
 import readOnlyLibrary from "./read-only.sh";
 
 /** Defines `c3x_read_only`. */
@@ -12,7 +12,7 @@ export const readOnlyFunctions = raw(readOnlyLibrary);
  * names are unknown, and with 2 if it fails. Each name is also queried without its architecture, because a qualified
  * name does not match an `Architecture: all` package.
  */
-export const askInstalled = (names: readonly string[]): Script =>
+export const queryInstalled = (names: readonly string[]): Script =>
   lines([
     script`dpkg --print-architecture`,
     // This detects partly installed packages and pending database updates. `dpkg --audit` is avoided because it checks
@@ -21,16 +21,16 @@ export const askInstalled = (names: readonly string[]): Script =>
 if grep -Eqs '^Status: .*(reinstreq| half-| unpacked| triggers-)' /var/lib/dpkg/status; then i=interrupted; fi
 for f in /var/lib/dpkg/updates/[0-9]*; do if [ -e "$f" ]; then i=interrupted; fi; done
 echo "$i"`,
-    script`dpkg-query -W -f '\${Package}\t\${Architecture}\t\${db:Status-Want}\t\${db:Status-Status}\t\${Version}\n' -- ${[...new Set(names.flatMap((name) => [name, plainName(name)]))]} 2>/dev/null
+    script`dpkg-query -W -f '\${Package}\t\${Architecture}\t\${db:Status-Want}\t\${db:Status-Status}\t\${Version}\n' -- ${[...new Set(names.flatMap((name) => [name, stripArchitecture(name)]))]} 2>/dev/null
 echo "status $?"`,
-    askAutomatic(names.map(plainName)),
+    queryAutomatic(names.map(stripArchitecture)),
   ]);
 
 /**
  * Returns a script that prints one line for each automatically installed package, like `apt-mark showauto`. An empty
  * `names` selects all packages.
  */
-const askAutomatic = (names: readonly string[] = []): Script =>
+const queryAutomatic = (names: readonly string[] = []): Script =>
   script`if [ -r ${extendedStates} ]; then awk -v n=${` ${names.join(" ")} `} 'BEGIN { RS = "" } /Auto-Installed: 1/ && (n == "  " || index(n, " " $2 " ")) { print "automatic\t" $2 "\t" $4 }' ${extendedStates}; fi`;
 
 const extendedStates = "/var/lib/apt/extended_states";
@@ -39,14 +39,14 @@ const extendedStates = "/var/lib/apt/extended_states";
  * Parses the automatically installed packages as `NAME:ARCHITECTURE`. apt lists an `Architecture: all` package under
  * the native architecture.
  */
-const automaticIn = (text: string): ReadonlySet<string> =>
+const parseAutomatic = (text: string): ReadonlySet<string> =>
   new Set(
     [...text.matchAll(/^automatic\t(\S+)\t(\S+)$/gm)].map(
       ([, name, architecture]) => `${name}:${architecture}`,
     ),
   );
 
-interface Row {
+interface DpkgRow {
   readonly name: string;
   readonly architecture: string;
   readonly want: string;
@@ -59,22 +59,22 @@ interface Row {
  *
  * @throws ResponseError if the output is incomplete or dpkg-query failed
  */
-export function parseInstalled(answer: string, names: readonly string[]): Inventory {
-  const [native, integrity, ...rest] = answer.split("\n");
+export function parseInstalled(output: string, names: readonly string[]): Inventory {
+  const [native, integrity, ...rest] = output.split("\n");
   const end = rest.findLastIndex((line) => line.startsWith("status "));
   const rows = rest.slice(0, end).map(parseRow);
   if (native === undefined || !/^(whole|interrupted)$/.test(integrity ?? "") || end < 0) {
     throw new ResponseError("dpkg did not list the installed packages");
   }
-  const automatic = automaticIn(rest.slice(end).join("\n"));
+  const automatic = parseAutomatic(rest.slice(end).join("\n"));
   if (!["status 0", "status 1"].includes(rest[end]!)) throw new ResponseError("dpkg-query failed");
   return {
     interrupted: integrity === "interrupted",
-    packages: new Map(names.map((name) => [name, stateOf(name, native, rows, automatic)])),
+    packages: new Map(names.map((name) => [name, getPackageState(name, native, rows, automatic)])),
   };
 }
 
-function parseRow(line: string): Row {
+function parseRow(line: string): DpkgRow {
   const [name, architecture, want, status, version, ...more] = line.split("\t");
   if (version === undefined || more.length > 0)
     throw new ResponseError(`dpkg-query printed the unexpected line "${line}"`);
@@ -82,23 +82,23 @@ function parseRow(line: string): Row {
 }
 
 /** Returns the state of one package. A name without an architecture matches the native architecture and `all`. */
-function stateOf(
-  asked: string,
+function getPackageState(
+  requestedName: string,
   native: string,
-  rows: readonly Row[],
+  rows: readonly DpkgRow[],
   automatic: ReadonlySet<string>,
 ): PackageState {
-  const [name, architecture] = asked.split(":");
-  const fits = (row: Row) =>
+  const [name, architecture] = requestedName.split(":");
+  const fits = (row: DpkgRow) =>
     row.name === name &&
     (architecture === undefined || architecture === native
       ? [native, "all"].includes(row.architecture)
       : row.architecture === architecture);
   const row = rows.find(fits);
   const named = architecture === native ? { realName: name! } : {};
-  if (row === undefined || row.status === "not-installed") return { ...absent, ...named };
+  if (row === undefined || row.status === "not-installed") return { ...absentPackage, ...named };
   const held = row.want === "hold";
-  if (row.status === "config-files") return { ...absent, ...named, state: "configured", held };
+  if (row.status === "config-files") return { ...absentPackage, ...named, state: "configured", held };
   const state = row.status === "installed" ? "installed" : "broken";
   const isAutomatic = automatic.has(`${name}:${row.architecture === "all" ? native : row.architecture}`);
   return { state, version: row.version, held, automatic: isAutomatic, providers: [], ...named };
@@ -109,13 +109,13 @@ function stateOf(
  * lists the versions that apt can install. `grep` only reduces the size of the output, and the parser does the exact
  * matching.
  */
-export const askMore = (names: readonly string[], available: boolean): Script =>
+export const queryDetails = (names: readonly string[], available: boolean): Script =>
   lines([
     script`echo providers`,
-    script`dpkg-query -W -f '\${db:Status-Status}\t\${Package}\t\${Provides}\n' | grep -F ${names.flatMap((name) => ["-e", plainName(name)])}`,
-    askAutomatic(),
+    script`dpkg-query -W -f '\${db:Status-Status}\t\${Package}\t\${Provides}\n' | grep -F ${names.flatMap((name) => ["-e", stripArchitecture(name)])}`,
+    queryAutomatic(),
     script`echo available`,
-    ...(available ? [askLists(names)] : []),
+    ...(available ? [queryAvailableVersions(names)] : []),
     script`echo end`,
   ]);
 
@@ -123,7 +123,7 @@ export const askMore = (names: readonly string[], available: boolean): Script =>
  * Returns a script that lists the available versions. It prints nothing if apt has no package lists yet, because every
  * package would then appear to be unavailable.
  */
-const askLists = (names: readonly string[]): Script =>
+const queryAvailableVersions = (names: readonly string[]): Script =>
   script`${readOnlyFunctions}
 for f in /var/lib/apt/lists/*_Packages*; do
   if [ -e "$f" ]; then echo lists; c3x_read_only apt-cache policy -- ${names}; break; fi
@@ -134,21 +134,21 @@ done`;
  *
  * @throws ResponseError if the output is incomplete
  */
-export function parseMore(answer: string, inventory: Inventory): Inventory {
-  const parts = /^providers\n([\s\S]*?)^available\n([\s\S]*?)^end\n$/m.exec(answer);
+export function parseDetails(output: string, inventory: Inventory): Inventory {
+  const parts = /^providers\n([\s\S]*?)^available\n([\s\S]*?)^end\n$/m.exec(output);
   if (parts === null) throw new ResponseError("apt did not list the available packages");
   const providers = parseProviders(parts[1]!);
-  const automatic = new Set([...automaticIn(parts[1]!)].map(plainName));
+  const automatic = new Set([...parseAutomatic(parts[1]!)].map(stripArchitecture));
   const known = parts[2]!.startsWith("lists\n") ? parsePolicy(parts[2]!) : undefined;
   const packages = [...inventory.packages].map(([name, state]): [string, PackageState] => {
-    const plain = plainName(name);
-    const standIns = state.state === "installed" ? [] : (providers.get(plain) ?? []);
-    const available = known === undefined ? undefined : versionsOf(known, name);
+    const plain = stripArchitecture(name);
+    const installedProviders = state.state === "installed" ? [] : (providers.get(plain) ?? []);
+    const available = known === undefined ? undefined : findVersions(known, name);
     return [
       name,
       {
         ...state,
-        ...standing(standIns, automatic),
+        ...describeProviders(installedProviders, automatic),
         ...(available === undefined ? {} : { available }),
       },
     ];
@@ -160,7 +160,7 @@ export function parseMore(answer: string, inventory: Inventory): Inventory {
  * Returns the state fields for the providers of a virtual package. The package counts as automatically installed only
  * if all of its providers are.
  */
-const standing = (providers: readonly string[], automatic: ReadonlySet<string>) =>
+const describeProviders = (providers: readonly string[], automatic: ReadonlySet<string>) =>
   providers.length === 0
     ? { providers }
     : { providers, automatic: providers.every((name) => automatic.has(name)) };
@@ -186,12 +186,12 @@ function parseProviders(text: string): ReadonlyMap<string, readonly string[]> {
  * and lists all matches. Returns undefined for a name that apt lists without versions, which other packages only
  * provide or refer to.
  */
-function versionsOf(
+function findVersions(
   known: ReadonlyMap<string, readonly string[]>,
   name: string,
 ): readonly string[] | undefined {
-  const versions = known.get(name) ?? known.get(plainName(name)) ?? [];
-  const isMentioned = known.has(name) || known.has(plainName(name));
+  const versions = known.get(name) ?? known.get(stripArchitecture(name)) ?? [];
+  const isMentioned = known.has(name) || known.has(stripArchitecture(name));
   return isMentioned && versions.length === 0 ? undefined : versions;
 }
 

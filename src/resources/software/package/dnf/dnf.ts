@@ -5,15 +5,22 @@
 
 import { lines, raw, type Script, script } from "../../../framework/index.ts";
 import {
-  type Change,
   type Inventory,
+  type PackageChange,
   type PackageManager,
+  type PackageSpec,
   type PackageState,
-  plainName,
+  stripArchitecture,
   type Transaction,
-  type Wanted,
 } from "../manager.ts";
-import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
+import {
+  type AvailablePackage,
+  parseRpm,
+  parseRpmDetails,
+  queryProviders,
+  queryRpm,
+  toRpmName,
+} from "../rpm.ts";
 import parseSimulationLibrary from "./parse-simulation.sh";
 
 /** The files in which the versionlock plugins of yum, dnf 4 and dnf 5 store held packages. */
@@ -27,7 +34,7 @@ const lockFiles = raw(
  *
  * @param words the package names as shell words, with or without a version
  */
-const queries: Readonly<Record<"dnf" | "yum", (words: Script) => Script>> = {
+const availableQueries: Readonly<Record<"dnf" | "yum", (words: Script) => Script>> = {
   dnf: (words) => script`dnf -q repoquery --available --qf '%{name}\t%{arch}\t%{evr}\n' ${words} 2>/dev/null`,
   yum: (words) => script`yum -q --showduplicates list available ${words} 2>/dev/null |
   sed -n -e ':a' -e '$!{N;s/\n\([[:blank:]]\)/\1/;ta' -e '}' -e 'P;D' |
@@ -35,35 +42,37 @@ const queries: Readonly<Record<"dnf" | "yum", (words: Script) => Script>> = {
 };
 
 /** Creates the package manager implementation for dnf or yum. */
-export const dnfLike = (tool: "dnf" | "yum"): PackageManager => {
+export const createDnfManager = (tool: "dnf" | "yum"): PackageManager => {
   const program = raw(tool);
   const versionlock = (verb: "add" | "delete", names: readonly string[]): Script =>
     script`${program} -q versionlock --help >/dev/null 2>&1 || { echo 'holding a package requires the versionlock plugin for ${program}. Install it in an earlier step.' >&2; exit 1; }
-c3x_dnf versionlock ${verb} ${names.map(rpmName)}`;
+c3x_dnf versionlock ${verb} ${names.map(toRpmName)}`;
   return {
     name: tool,
-    asksReasons: true,
+    needsDetailsForAutomatic: true,
     ...(tool === "dnf" && { allNames: script`dnf -q -C repoquery --available --qf '%{name}\n'` }),
-    ask: (names) => lines([askRpm(names), script`echo locks`, script`cat ${lockFiles} 2>/dev/null; :`]),
-    parse(answer, names) {
-      const held = heldNames(answer.slice(answer.indexOf("\nlocks\n") + 1));
-      return { interrupted: false, packages: parseRpm(answer, names, (name) => ({ held: held.has(name) })) };
+    queryInstalled: (names) =>
+      lines([queryRpm(names), script`echo locks`, script`cat ${lockFiles} 2>/dev/null; :`]),
+    parse(output, names) {
+      const held = parseHeldNames(output.slice(output.indexOf("\nlocks\n") + 1));
+      return { interrupted: false, packages: parseRpm(output, names, (name) => ({ held: held.has(name) })) };
     },
-    askMore: (names, available) =>
+    queryDetails: (names, available) =>
       lines([
-        askProviders(names),
+        queryProviders(names),
         script`echo reasons`,
-        reasons[tool],
+        installReasonQueries[tool],
         script`echo available`,
-        ...(available ? [queries[tool](script`${names.map(rpmName)}`), script`echo listed`] : []),
+        ...(available ? [availableQueries[tool](script`${names.map(toRpmName)}`), script`echo listed`] : []),
         script`echo end`,
       ]),
-    parseMore: (answer, inventory) => withReasons(answer, parseOffers(answer, inventory, offersOf)),
+    parseDetails: (output, inventory) =>
+      applyInstallReasons(output, parseRpmDetails(output, inventory, parseListing)),
     // Without `exit_on_lock`, the tool would wait for the lock indefinitely, and its message would never be shown.
     lock: {
       locked: raw("'200 '* | *'exit_on_lock'* | *'holding the yum lock'* | *'.rpm.lock'*"),
       // A simulation with `--assumeno` ends with one of these messages.
-      fine: raw("'0 '* | *'Operation aborted'* | *'Exiting on user command'*"),
+      succeeded: raw("'0 '* | *'Operation aborted'* | *'Exiting on user command'*"),
     },
     functions: script`export LC_ALL=C
 unset LANGUAGE
@@ -77,20 +86,20 @@ ${raw(parseSimulationLibrary)}`,
       refresh: script`${program} -q -y --setopt=exit_on_lock=1 --setopt=skip_if_unavailable=0 clean expire-cache >/dev/null 2>&1
 c3x_dnf --setopt=skip_if_unavailable=0 makecache || { c3x_complaint=$c3x_out; c3x_dnf makecache; return 1; }
 case "$c3x_out" in *Error:* | *'Failed to '* | *'Cannot download'*) c3x_print_output "$c3x_out"; return 1 ;; esac`,
-      curable: raw(
+      retryableErrors: raw(
         "*'Unable to find a match'* | *'No match for argument'* | *'No package '* | *'404'* | *'Cannot download'* | *'No more mirrors'*",
       ),
     },
-    transaction: (change) => transaction(tool, change),
+    transaction: (change) => buildTransaction(tool, change),
     // An existing lock is deleted first, because it would continue to allow the old version.
     hold: (names) => script`(${versionlock("delete", names)}) >/dev/null 2>&1
 ${versionlock("add", names)}`,
     unhold: (names) => versionlock("delete", names),
-    keep: (names) =>
+    markManual: (names) =>
       tool === "dnf"
         ? script`case $(dnf --version 2>/dev/null) in dnf5*) set -- user ;; *) set -- install ;; esac
-c3x_dnf mark "$1" ${names.map(rpmName)}`
-        : script`c3x_try yumdb set reason user ${names.map(rpmName)}`,
+c3x_dnf mark "$1" ${names.map(toRpmName)}`
+        : script`c3x_try yumdb set reason user ${names.map(toRpmName)}`,
   };
 };
 
@@ -98,7 +107,7 @@ c3x_dnf mark "$1" ${names.map(rpmName)}`
  * Scripts that print the install reason of each package as `NAME<tab>REASON`. They take about a second, so they run
  * only in the follow-up query.
  */
-const reasons: Readonly<Record<"dnf" | "yum", Script>> = {
+const installReasonQueries: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw("dnf -q -C repoquery --installed --qf '%{name}\\t%{reason}\\n' 2>/dev/null"),
   yum: raw(
     'yumdb get reason 2>/dev/null | awk \'/^[^ ]/ { n = $1 } / reason = dep/ { sub(/-[^-]*-[^-]*$/, "", n); print n "\\tdep" }\'',
@@ -109,15 +118,15 @@ const reasons: Readonly<Record<"dnf" | "yum", Script>> = {
  * Marks packages as automatically installed according to their install reasons. The relevant reasons are `dep` and
  * `weak` in dnf 4, and `Dependency` and `Weak Dependency` in dnf 5.
  */
-function withReasons(answer: string, inventory: Inventory): Inventory {
-  const reported = /^reasons\n([\s\S]*?)^available$/m.exec(answer)?.[1] ?? "";
+function applyInstallReasons(output: string, inventory: Inventory): Inventory {
+  const reported = /^reasons\n([\s\S]*?)^available$/m.exec(output)?.[1] ?? "";
   if (reported === "") return inventory;
   const automatic = new Set(
     reported.split("\n").flatMap((line) => /^(\S+)\t(?:dep|weak)/i.exec(line)?.[1] ?? []),
   );
   const isAutomatic = (name: string, { state, providers }: PackageState) =>
     state === "installed"
-      ? automatic.has(plainName(name))
+      ? automatic.has(stripArchitecture(name))
       : providers.length > 0 && providers.every((one) => automatic.has(one));
   return {
     ...inventory,
@@ -131,7 +140,7 @@ function withReasons(answer: string, inventory: Inventory): Inventory {
  * Scripts that print the available packages that match or provide `$p`. They are a fallback, because each name needs up
  * to two processes that take a second each.
  */
-const slowly: Readonly<Record<"dnf" | "yum", Script>> = {
+const fallbackQueries: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw(
     'dnf -q repoquery --available --whatprovides "$p" 2>/dev/null; dnf -q repoquery --available "$p" 2>/dev/null',
   ),
@@ -142,29 +151,29 @@ const slowly: Readonly<Record<"dnf" | "yum", Script>> = {
  * Builds the scripts for a package change. A removal also removes dependent packages, but keeps dependencies that are
  * no longer needed. `dnf install` can downgrade a package, whereas yum needs the `downgrade` command.
  */
-function transaction(tool: "dnf" | "yum", { verb, packages, overHold }: Change): Transaction {
-  const specs = packages.map(specOf);
-  const over = overHold ? " --disableplugin=versionlock" : "";
+function buildTransaction(tool: "dnf" | "yum", { verb, packages, overHold }: PackageChange): Transaction {
+  const specs = packages.map(formatPackageSpec);
+  const holdOption = overHold ? " --disableplugin=versionlock" : "";
   if (verb !== "install") {
-    const words = script`--setopt=clean_requirements_on_remove=0${raw(over)} remove ${packages.map(({ name }) => rpmName(name))}`;
+    const words = script`--setopt=clean_requirements_on_remove=0${raw(holdOption)} remove ${packages.map(({ name }) => toRpmName(name))}`;
     return {
       simulate: script`c3x_dry_run ${words} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
-      act: script`c3x_dnf ${words}`,
+      apply: script`c3x_dnf ${words}`,
     };
   }
   const isExact = tool === "yum" && packages.some(({ version }) => version !== undefined);
   const erasing = tool === "dnf" ? raw(" --allowerasing") : raw("");
   return {
-    known: known(tool, specs),
-    simulate: script`c3x_dry_run${raw(over)}${erasing} install ${specs} || return
+    checkNames: checkPackageNames(tool, specs),
+    simulate: script`c3x_dry_run${raw(holdOption)}${erasing} install ${specs} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
-    act: lines([
+    apply: lines([
       script`if [ -n "$c3x_removes" ]; then set --${erasing}; else set --; fi`,
       isExact
         ? script`# shellcheck disable=SC2015 # A downgrade is needed if the installation fails or leaves another version.
-c3x_dnf "$@"${raw(over)} install ${specs} && rpm -q -- ${specs.map(withoutEpoch)} >/dev/null || c3x_dnf${raw(over)} downgrade ${specs}`
-        : script`c3x_dnf "$@"${raw(over)} install ${specs}`,
+c3x_dnf "$@"${raw(holdOption)} install ${specs} && rpm -q -- ${specs.map(withoutEpoch)} >/dev/null || c3x_dnf${raw(holdOption)} downgrade ${specs}`
+        : script`c3x_dnf "$@"${raw(holdOption)} install ${specs}`,
     ]),
   };
 }
@@ -173,20 +182,20 @@ c3x_dnf "$@"${raw(over)} install ${specs} && rpm -q -- ${specs.map(withoutEpoch)
  * Returns a script that fails if a package is neither installed nor available. It first queries all names with a single
  * command.
  */
-const known = (tool: "dnf" | "yum", specs: readonly string[]): Script => script`set --
+const checkPackageNames = (tool: "dnf" | "yum", specs: readonly string[]): Script => script`set --
 for p in ${specs}; do rpm -q -- "$p" >/dev/null 2>&1 || set -- "$@" "$p"; done
 if [ $# -gt 0 ]; then
-  c3x_known=$(${queries[tool](raw('"$@"'))} |
+  c3x_known=$(${availableQueries[tool](raw('"$@"'))} |
     awk -F '\t' 'NF == 3 { sub(/^0:/, "", $3); print $1; print $1 "." $2; print $1 "-" $3; print $1 "-" $3 "." $2 }')
 fi
 for p in "$@"; do
-  if ! printf '%s\n' "$c3x_known" | grep -Fqx -e "$p" && [ -z "$(${slowly[tool]})" ]; then
+  if ! printf '%s\n' "$c3x_known" | grep -Fqx -e "$p" && [ -z "$(${fallbackQueries[tool]})" ]; then
     echo "the host's package lists do not contain $p" >&2; return 1
   fi
 done`;
 
 /** Formats a package as an RPM package specification, such as `nginx-1:1.24.0-1.el9.x86_64`. */
-function specOf({ name, version }: Wanted): string {
+function formatPackageSpec({ name, version }: PackageSpec): string {
   const [plain, architecture] = name.split(":");
   return [
     version === undefined ? plain : `${plain}-${version}`,
@@ -201,7 +210,7 @@ const withoutEpoch = (spec: string): string => spec.replace(/-\d+:/, "-");
  * 4), `1:nginx-1.24.0-1.el7.*` (yum) or `name = "nginx"` (dnf 5). An entry that starts with `!` excludes a version and
  * is not a hold.
  */
-function heldNames(text: string): ReadonlySet<string> {
+function parseHeldNames(text: string): ReadonlySet<string> {
   const names = text.split("\n").flatMap((line) => {
     const toml = /^name\s*=\s*"([^"]+)"/.exec(line)?.[1];
     const listed = /^(?:\d+:)?([^!#\s][^\s]*)-(?:\d+:)?[^-\s]+-[^-\s]+$/.exec(line)?.[1];
@@ -211,7 +220,7 @@ function heldNames(text: string): ReadonlySet<string> {
 }
 
 /** Parses lines of the form `NAME<tab>ARCHITECTURE<tab>VERSION`. */
-const offersOf = (listed: string): readonly Offer[] =>
+const parseListing = (listed: string): readonly AvailablePackage[] =>
   listed.split("\n").flatMap((line) => {
     const [name, architecture, version, ...more] = line.split("\t");
     if (version === undefined || more.length > 0) return [];

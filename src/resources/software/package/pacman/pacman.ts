@@ -2,14 +2,14 @@
 
 import { lines, ResponseError, raw, script } from "../../../framework/index.ts";
 import {
-  absent,
-  type Change,
+  absentPackage,
+  formatVersionedName,
   type Inventory,
   joinWords,
+  type PackageChange,
   type PackageManager,
   type PackageState,
   type Transaction,
-  withVersion,
 } from "../manager.ts";
 import installEffectsScript from "./install-effects.sh";
 import pacmanLibrary from "./pacman.sh";
@@ -17,7 +17,7 @@ import pacmanLibrary from "./pacman.sh";
 export const pacman: PackageManager = {
   name: "pacman",
   /** Lists all installed packages, because a query by name fails if one of the packages is not installed. */
-  ask: () => script`echo installed
+  queryInstalled: () => script`echo installed
 pacman -Q
 echo "status $?"
 pacman -Qdq | sed 's/^/automatic /'
@@ -25,7 +25,7 @@ sed -n 's/^[[:blank:]]*IgnorePkg[[:blank:]]*=/ignored/p' /etc/pacman.conf 2>/dev
 echo end`,
   parse: parseInstalled,
   /** Uses `pacman -T`, which prints the names that no installed package provides. */
-  askMore: (names, available) =>
+  queryDetails: (names, available) =>
     lines([
       script`echo missing`,
       script`pacman -T -- ${names}`,
@@ -33,7 +33,7 @@ echo end`,
       ...(available ? [script`pacman -Si -- ${names} 2>/dev/null; echo listed`] : []),
       script`echo end`,
     ]),
-  parseMore,
+  parseDetails,
   allNames: raw("pacman -Slq"),
   lock: { locked: raw("*'unable to lock database'*") },
   functions: raw(pacmanLibrary),
@@ -42,14 +42,14 @@ echo end`,
     sources: raw("/etc/pacman.conf /etc/pacman.d /etc/pacman.d/*"),
     refresh: raw(`c3x_pacman -Sy || return
 case "$c3x_out" in *error:* | *'failed to '*) c3x_print_output "$c3x_out"; return 1 ;; *warning:*) c3x_print_output "$c3x_out" ;; esac`),
-    curable: raw(
+    retryableErrors: raw(
       "*'target not found'* | *'failed retrieving file'* | *'404'* | *'failed to retrieve some files'*",
     ),
   },
-  transaction,
-  hold: (names) => ignored(names),
+  transaction: buildTransaction,
+  hold: (names) => requireIgnorePkg(names),
   unhold: () => cannotHold,
-  keep: (names) => script`c3x_try pacman -D --asexplicit -- ${names}`,
+  markManual: (names) => script`c3x_try pacman -D --asexplicit -- ${names}`,
 };
 
 /**
@@ -58,22 +58,24 @@ case "$c3x_out" in *error:* | *'failed to '*) c3x_print_output "$c3x_out"; retur
  * not detect conflicts, so they are derived from the metadata of the new and the installed packages. pacman changes a
  * package in IgnorePkg if it is requested by name.
  */
-function transaction({ verb, packages }: Change): Transaction {
+function buildTransaction({ verb, packages }: PackageChange): Transaction {
   const versions = (name: string) => script`pacman -Si -- ${name} 2>/dev/null | sed -n 's/^Version *: //p'`;
-  const words = joinWords(packages.map(({ name, version }) => withVersion(name, version, versions(name))));
+  const words = joinWords(
+    packages.map(({ name, version }) => formatVersionedName(name, version, versions(name))),
+  );
   if (verb !== "install") {
     const flag = raw(verb === "purge" ? "n" : "");
     return {
       simulate: script`c3x_dry_run -Rc -- ${words} || return
 printf '%s\n' "$c3x_out" | while read -r c3x_n c3x_v c3x_rest; do [ -z "$c3x_n" ] || printf 'remove\t%s\t%s\n' "$c3x_n" "$c3x_v"; done`,
-      act: script`if [ -n "$c3x_removes" ]; then set -- -R${flag}c; else set -- -R${flag}; fi
+      apply: script`if [ -n "$c3x_removes" ]; then set -- -R${flag}c; else set -- -R${flag}; fi
 c3x_pacman "$@" -- ${words}`,
     };
   }
   return {
     simulate: script`c3x_dry_run -S --needed -- ${words} || return
 ${raw(installEffectsScript)}`,
-    act: script`if [ -n "$c3x_removes" ]; then set -- --ask 4; else set --; fi
+    apply: script`if [ -n "$c3x_removes" ]; then set -- --ask 4; else set --; fi
 c3x_pacman "$@" -S --needed -- ${words}`,
   };
 }
@@ -82,7 +84,7 @@ c3x_pacman "$@" -S --needed -- ${words}`,
  * Returns a script that fails unless IgnorePkg in pacman.conf already lists the packages. pacman has no command that
  * sets a hold.
  */
-const ignored = (names: readonly string[]) =>
+const requireIgnorePkg = (names: readonly string[]) =>
   script`c3x_ignored=" $(sed -n 's/^[[:blank:]]*IgnorePkg[[:blank:]]*=//p' /etc/pacman.conf 2>/dev/null | tr '\n\t' '  ') "
 for p in ${names}; do
   case "$c3x_ignored" in *" $p "*) ;; *) ${cannotHold} ;; esac
@@ -92,8 +94,8 @@ const cannotHold = raw(
   "echo 'pacman has no command to hold a package. Use a line step to edit IgnorePkg in /etc/pacman.conf.' >&2; exit 1",
 );
 
-function parseInstalled(answer: string, names: readonly string[]): Inventory {
-  const parts = /^installed\n([\s\S]*?)^status 0\n([\s\S]*?)^end$/m.exec(answer);
+function parseInstalled(output: string, names: readonly string[]): Inventory {
+  const parts = /^installed\n([\s\S]*?)^status 0\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("pacman did not list the installed packages");
   const versions = new Map(parts[1]!.split("\n").map((line) => line.split(" ") as [string, string]));
   const ignored = new Set(
@@ -103,11 +105,11 @@ function parseInstalled(answer: string, names: readonly string[]): Inventory {
       .flatMap((line) => line.split(/\s+/).slice(1)),
   );
   const automatic = new Set([...parts[2]!.matchAll(/^automatic (\S+)$/gm)].map(([, name]) => name));
-  return { interrupted: false, packages: new Map(names.map((name) => [name, stateOf(name)])) };
+  return { interrupted: false, packages: new Map(names.map((name) => [name, getPackageState(name)])) };
 
-  function stateOf(name: string): PackageState {
+  function getPackageState(name: string): PackageState {
     const version = versions.get(name);
-    if (version === undefined) return absent;
+    if (version === undefined) return absentPackage;
     return {
       state: "installed",
       version,
@@ -122,8 +124,8 @@ function parseInstalled(answer: string, names: readonly string[]): Inventory {
  * Parses the output of `pacman -T` and `pacman -Si`. The latter prints one paragraph per package, with fields such as
  * `Name : nginx`.
  */
-function parseMore(answer: string, inventory: Inventory): Inventory {
-  const parts = /^missing\n([\s\S]*?)^available\n([\s\S]*?)^end$/m.exec(answer);
+function parseDetails(output: string, inventory: Inventory): Inventory {
+  const parts = /^missing\n([\s\S]*?)^available\n([\s\S]*?)^end$/m.exec(output);
   if (parts === null) throw new ResponseError("pacman did not list the available packages");
   const missing = new Set(parts[1]!.split("\n"));
   const known = new Map<string, string[]>();

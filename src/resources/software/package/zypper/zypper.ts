@@ -2,14 +2,21 @@
 
 import { lines, raw, script } from "../../../framework/index.ts";
 import {
-  type Change,
+  formatVersionedName,
   joinWords,
+  type PackageChange,
   type PackageManager,
-  plainName,
+  stripArchitecture,
   type Transaction,
-  withVersion,
 } from "../manager.ts";
-import { askProviders, askRpm, type Offer, parseOffers, parseRpm, rpmName } from "../rpm.ts";
+import {
+  type AvailablePackage,
+  parseRpm,
+  parseRpmDetails,
+  queryProviders,
+  queryRpm,
+  toRpmName,
+} from "../rpm.ts";
 import zypperLibrary from "./zypper.sh";
 
 /** A `zypper search` command that neither writes to the host nor takes the lock. */
@@ -17,39 +24,39 @@ const search = script`ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1 zypper --non-i
 
 export const zypper: PackageManager = {
   name: "zypper",
-  ask: (names) =>
+  queryInstalled: (names) =>
     lines([
-      askRpm(names),
+      queryRpm(names),
       script`echo locks`,
       script`sed -n 's/^solvable_name:[[:blank:]]*//p' /etc/zypp/locks 2>/dev/null; :`,
       script`echo automatic`,
-      script`cat ${autoInstalled} 2>/dev/null; :`,
+      script`cat ${autoInstalledPath} 2>/dev/null; :`,
     ]),
-  parse(answer, names) {
-    const [locks = "", automatic = ""] = answer.slice(answer.indexOf("\nlocks\n") + 1).split("\nautomatic\n");
+  parse(output, names) {
+    const [locks = "", automatic = ""] = output.slice(output.indexOf("\nlocks\n") + 1).split("\nautomatic\n");
     const [held, others] = [new Set(locks.split("\n")), new Set(automatic.split("\n"))];
     const marks = (name: string) => ({ held: held.has(name), automatic: others.has(name) });
-    return { interrupted: false, packages: parseRpm(answer, names, marks) };
+    return { interrupted: false, packages: parseRpm(output, names, marks) };
   },
-  askMore: (names, available) =>
+  queryDetails: (names, available) =>
     lines([
-      askProviders(names),
+      queryProviders(names),
       script`echo available`,
       ...(available
         ? [
-            script`zypper --non-interactive --quiet --no-refresh search -s --match-exact -t package -- ${names.map(plainName)} 2>/dev/null; echo listed`,
+            script`zypper --non-interactive --quiet --no-refresh search -s --match-exact -t package -- ${names.map(stripArchitecture)} 2>/dev/null; echo listed`,
           ]
         : []),
       script`echo end`,
     ]),
-  parseMore: (answer, inventory) => parseOffers(answer, inventory, offersOf),
+  parseDetails: (output, inventory) => parseRpmDetails(output, inventory, parseListing),
   allNames: script`${search} | cut -s -d '|' -f 2`,
   // Status 7 means that another process holds the lock. 102 and 103 mean success with a recommendation to reboot or to
   // restart zypper. 106 means that an unreachable repository was skipped.
   lock: {
     locked: raw("'7 '*"),
-    fine: raw("'0 '* | '102 '* | '103 '* | '106 '*"),
-    reporting: script`sed -n -e "s/&apos;/'/g" -e 's/.*<message type="error">\(.*\)<.message>.*/\1/p' -e '/<description>/,/<.description>/{s/<.*description>//;p;}' | grep .`,
+    succeeded: raw("'0 '* | '102 '* | '103 '* | '106 '*"),
+    errorFilter: script`sed -n -e "s/&apos;/'/g" -e 's/.*<message type="error">\(.*\)<.message>.*/\1/p' -e '/<description>/,/<.description>/{s/<.*description>//;p;}' | grep .`,
   },
   functions: raw(zypperLibrary),
   lists: {
@@ -57,38 +64,40 @@ export const zypper: PackageManager = {
     sources: raw("/etc/zypp/repos.d /etc/zypp/repos.d/*"),
     refresh: script`c3x_zypper refresh || return
 case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not refresh'* | *Error*) c3x_print_output "$c3x_out"; return 1 ;; esac`,
-    curable: raw(
+    retryableErrors: raw(
       "*'No provider of'* | *'not found in package names'* | *'404'* | *'not found on medium'* | *'Failed to provide'*",
     ),
   },
-  transaction,
-  hold: (names) => script`c3x_zypper addlock -- ${names.map(plainName)}`,
-  unhold: (names) => script`c3x_zypper removelock -- ${names.map(plainName)}`,
-  keep: (names) =>
-    script`c3x_try sed -i ${names.flatMap((name) => ["-e", `/^${plainName(name).replace(/[.]/g, "\\.")}$/d`])} ${autoInstalled}`,
+  transaction: buildTransaction,
+  hold: (names) => script`c3x_zypper addlock -- ${names.map(stripArchitecture)}`,
+  unhold: (names) => script`c3x_zypper removelock -- ${names.map(stripArchitecture)}`,
+  markManual: (names) =>
+    script`c3x_try sed -i ${names.flatMap((name) => ["-e", `/^${stripArchitecture(name).replace(/[.]/g, "\\.")}$/d`])} ${autoInstalledPath}`,
 };
 
 /** The file in which zypper lists the automatically installed packages, one per line. */
-const autoInstalled = "/var/lib/zypp/AutoInstalled";
+const autoInstalledPath = "/var/lib/zypp/AutoInstalled";
 
 /**
  * Builds the scripts for a package change. A zypper lock blocks even an explicit request, so it is removed for the
  * duration of the change. `--force-resolution` is applied only if the simulation found removals that are allowed.
  */
-function transaction({ verb, packages, overHold }: Change): Transaction {
-  const names = packages.map(({ name }) => plainName(name));
+function buildTransaction({ verb, packages, overHold }: PackageChange): Transaction {
+  const names = packages.map(({ name }) => stripArchitecture(name));
   const versions = (name: string) =>
-    script`${search} -s --match-exact -- ${plainName(name)} | cut -s -d '|' -f 4`;
-  const wanted = packages.map(({ name, version }) => withVersion(rpmName(name), version, versions(name)));
+    script`${search} -s --match-exact -- ${stripArchitecture(name)} | cut -s -d '|' -f 4`;
+  const wanted = packages.map(({ name, version }) =>
+    formatVersionedName(toRpmName(name), version, versions(name)),
+  );
   const words =
     verb === "install"
       ? script`--oldpackage --auto-agree-with-licenses -- ${joinWords(wanted)}`
-      : script`-- ${packages.map(({ name }) => rpmName(name))}`;
+      : script`-- ${packages.map(({ name }) => toRpmName(name))}`;
   const word = raw(verb === "install" ? "install" : "remove");
   const resolving = verb === "install" ? raw(" --force-resolution") : raw("");
   const act = script`if [ -n "$c3x_removes" ]; then set --${resolving}; else set --; fi
 c3x_zypper ${word} "$@" ${words}`;
-  if (!overHold) return { simulate: script`c3x_dry_run ${word} --dry-run${resolving} ${words}`, act };
+  if (!overHold) return { simulate: script`c3x_dry_run ${word} --dry-run${resolving} ${words}`, apply: act };
   return {
     simulate: script`[ -z "$c3x_plans" ] || return 0
 c3x_zypper removelock -- ${names} || return
@@ -96,7 +105,7 @@ c3x_dry_run ${word} --dry-run${resolving} ${words}
 c3x_done=$?
 c3x_zypper addlock -- ${names}
 return "$c3x_done"`,
-    act: script`c3x_zypper removelock -- ${names} || return
+    apply: script`c3x_zypper removelock -- ${names} || return
 ${act}
 c3x_done=$?
 ${verb === "install" ? script`c3x_zypper addlock -- ${names}` : script`[ "$c3x_done" = 0 ] || c3x_zypper addlock -- ${names}`}
@@ -108,7 +117,7 @@ return "$c3x_done"`,
  * Parses the table of `zypper search -s`. A row such as `i+ | nginx | package | 1.21.5-150400.1.8 | x86_64 | Main
  * Repository` contains the status, name, type, version, architecture and repository.
  */
-const offersOf = (listed: string): readonly Offer[] =>
+const parseListing = (listed: string): readonly AvailablePackage[] =>
   listed.split("\n").flatMap((line) => {
     const [, name, type, version, architecture, repository] = line.split("|").map((cell) => cell.trim());
     // An installed package that is not in any repository cannot be installed again.
