@@ -11,10 +11,10 @@ import {
   type Planned,
   type ReadRequest,
 } from "../../framework/index.ts";
+import { type CreationRecord, parseCreationRecord } from "./creation-record.ts";
 import type { Container, ContainerFacts, Image, Mount } from "./facts.ts";
-import { type CreationRecord, parseCreationRecord } from "./record.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
-import { expandPorts, normalizeImage } from "./spellings.ts";
+import { expandPorts, normalizeImage } from "./syntax.ts";
 
 /**
  * The placeholder for the value of a variable that the step does not declare. The real value is hidden because it may

@@ -18,6 +18,7 @@ import {
   topName,
 } from "../../framework/index.ts";
 import { checkBindSources, listContainerHostPaths } from "./bind-sources.ts";
+import type { ContainerSpec } from "./creation-record.ts";
 import { engineOperation, hasSameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
 import {
@@ -29,7 +30,6 @@ import {
   readSecretEnvironment,
 } from "./observe.ts";
 import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
-import type { ContainerSpec } from "./record.ts";
 import { type ContainerSettings, containerSettings, creationSettings, isNetworkMode } from "./schema.ts";
 import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript } from "./scripts.ts";
 

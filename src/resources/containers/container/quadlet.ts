@@ -12,9 +12,9 @@ import {
   script,
   writeText,
 } from "../../framework/index.ts";
+import { type ContainerSpec, formatRecordLabel } from "./creation-record.ts";
 import { engineOperation, formatAssignments } from "./engine.ts";
 import { type ContainerFacts, quadletPaths } from "./facts.ts";
-import { type ContainerSpec, formatRecordLabel } from "./record.ts";
 import { type ContainerSettings, containerSettings, creationSettings } from "./schema.ts";
 
 /**

@@ -18,7 +18,7 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { checkMapKeys, engineSettings, hasSameEntries } from "./engine.ts";
-import { checkImage, checkPortMapping, checkVolume, expandPorts, normalizeVolume } from "./spellings.ts";
+import { checkImage, checkPortMapping, checkVolume, expandPorts, normalizeVolume } from "./syntax.ts";
 
 /** Checks whether a value contains a line break, which a file for `--env-file` cannot represent. */
 export const containsNewline = (value: string): boolean => /[\r\n]/.test(value);

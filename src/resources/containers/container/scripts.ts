@@ -1,10 +1,10 @@
 /** @module Builds the scripts that create, start, stop and remove a container. */
 import { lines, raw, type Script, script } from "../../framework/index.ts";
+import { type ContainerSpec, formatRecordLabel } from "./creation-record.ts";
 import { formatAssignments } from "./engine.ts";
 import { type Container, type ContainerFacts, previousName } from "./facts.ts";
 import { isAnonymousVolume } from "./observe.ts";
-import { type ContainerSpec, formatRecordLabel } from "./record.ts";
-import { normalizeVolume } from "./spellings.ts";
+import { normalizeVolume } from "./syntax.ts";
 import { withVariables } from "./variables.ts";
 
 const isActive = (container: Container | undefined): boolean =>

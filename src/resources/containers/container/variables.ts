@@ -5,7 +5,7 @@
  */
 
 import { knownEntries, lines, type Script, script } from "../../framework/index.ts";
-import type { ContainerSpec } from "./record.ts";
+import type { ContainerSpec } from "./creation-record.ts";
 import { containsNewline } from "./schema.ts";
 
 /**

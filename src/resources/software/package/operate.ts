@@ -10,7 +10,6 @@ import type {
   Script,
   Stored,
 } from "../../framework/index.ts";
-import { listAllowedRemovals } from "./besides.ts";
 import type { PackageFacts } from "./facts.ts";
 import type { LockWaitOptions, PackageChange } from "./manager.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
@@ -19,8 +18,9 @@ import {
   findExternalHolds,
   findRequiredChange,
   listPackagesToMarkManual,
-} from "./needed-change.ts";
+} from "./required-change.ts";
 import type { PackageSettings } from "./schema.ts";
+import { listAllowedRemovals } from "./side-effects.ts";
 import { buildTransactionScript, withPackageManager } from "./transaction.ts";
 
 /** The defaults of `cache_valid_time` and `lock_timeout`, in seconds. */

@@ -27,19 +27,19 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { checkSideEffects, listRemovablePatterns, listSideEffects } from "./besides.ts";
 import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
 import { getNameSetting, getPackageNames, isRemoval } from "./names.ts";
+import { listPackagesToInstall, observePackages } from "./observe.ts";
+import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operate.ts";
 import {
   describeExternalHolds,
   findExternalHolds,
   findMatchingSimulation,
   findRequiredChange,
-} from "./needed-change.ts";
-import { listPackagesToInstall, observePackages } from "./observe.ts";
-import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operate.ts";
+} from "./required-change.ts";
 import { matchesVersion, type PackageSettings, packageSettings } from "./schema.ts";
-import { packageBatch } from "./series.ts";
+import { checkSideEffects, listRemovablePatterns, listSideEffects } from "./side-effects.ts";
+import { packageBatch } from "./step-batch.ts";
 
 export const packageKind = defineStep({
   name: "package",

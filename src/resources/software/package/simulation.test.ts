@@ -11,9 +11,9 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { listAllowedRemovals, listSideEffects, matchesAnyPattern } from "./besides.ts";
 import { managers } from "./facts.ts";
 import type { PackageChange } from "./manager.ts";
+import { listAllowedRemovals, listSideEffects, matchesAnyPattern } from "./side-effects.ts";
 import { buildTransactionScript, parseSimulation, querySimulation } from "./transaction.ts";
 
 let root: string;
