@@ -64,7 +64,7 @@ export async function peersBench(args: string[]): Promise<void> {
   console.error(versions.join("\n"));
   const results: Results = {
     date: new Date().toISOString().slice(0, 10),
-    machine: `${availableParallelism()} cores (${cpus()[0]!.model}) and ${Math.round(totalmem() / 2 ** 30)} GB for controller and hosts together`,
+    machine: `${availableParallelism()} cores (${cpus()[0]!.model}) and ${Math.round(totalmem() / 2 ** 30)} GB of memory, shared by the controller and the hosts`,
     versions,
     samples: await collect(
       peers.flatMap(({ tool }) => tool ?? []),

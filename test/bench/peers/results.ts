@@ -55,19 +55,20 @@ const line = (cells: readonly unknown[]): string => `| ${cells.join(" | ")} |`;
 export function formatResults({ date, machine, versions, samples }: Results): string {
   const rows = medians(samples);
   const columns = Object.entries<(row: Row) => unknown>({
-    hosts: (row) => row.size,
-    "delay, ms": (row) => row.delay,
-    tool: (row) => row.tool,
-    "time, s": (row) => seconds(row.elapsed),
-    "× Conn3x": (row) => (row.elapsed / counterpart(rows, { ...row, tool: "Conn3x" })!.elapsed).toFixed(2),
-    runs: ({ times }) =>
+    Hosts: (row) => row.size,
+    "Latency (ms)": (row) => row.delay,
+    Tool: (row) => row.tool,
+    "Time (s)": (row) => seconds(row.elapsed),
+    "Relative to Conn3x": (row) =>
+      (row.elapsed / counterpart(rows, { ...row, tool: "Conn3x" })!.elapsed).toFixed(2),
+    "Runs (range in s)": ({ times }) =>
       times.length > 1
         ? `${times.length} (${seconds(Math.min(...times))}–${seconds(Math.max(...times))})`
         : 1,
-    "controller CPU, s": (row) => seconds(row.controller),
-    "hosts' CPU, s": (row) => seconds(row.hosts),
-    "memory, MB": (row) => Math.round(row.memory),
-    "round trips": (row) => roundTrips(row, rows),
+    "Controller CPU (s)": (row) => seconds(row.controller),
+    "Host CPU (s)": (row) => seconds(row.hosts),
+    "Memory (MB)": (row) => Math.round(row.memory),
+    "Round trips": (row) => roundTrips(row, rows),
   });
   const tables = Object.entries(scenarios).flatMap(([name, { title }]) => {
     const body = rows
@@ -77,7 +78,7 @@ export function formatResults({ date, machine, versions, samples }: Results): st
     return body.length === 0 ? [] : [`### ${title}`, [...head, ...body].map(line).join("\n")];
   });
   const list = versions.map((version) => `- ${version}`).join("\n");
-  return `${[`Measured on ${date}: ${machine}.`, list, ...tables].join("\n\n")}\n`;
+  return `${[`These results were measured on ${date} on a machine with ${machine}. The following versions were used:`, list, ...tables].join("\n\n")}\n`;
 }
 
 const heading = "## Results\n\n";

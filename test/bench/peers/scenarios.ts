@@ -18,8 +18,8 @@ export interface Scenario {
 
 export const scenarios = {
   first: { title: "First apply", restarts: Infinity, before: (hosts) => Promise.all(hosts.map(reset)) },
-  "no-op": { title: "Nothing to change", restarts: 0 },
-  edit: { title: "One file everywhere, with its handler", releases: true, restarts: Infinity },
+  "no-op": { title: "Apply with no changes", restarts: 0 },
+  edit: { title: "Update one file and restart the service on all hosts", releases: true, restarts: Infinity },
   drift: {
     title: "One host has drifted",
     restarts: 1,
