@@ -1,5 +1,5 @@
 /**
- * What differs between the engines on purpose (docs/guides/opentofu.md, "What differs"), where no other test shows it: the plain
+ * What differs between the engines on purpose (docs/guides/opentofu.md, "Differences between the engines"), where no other test shows it: the plain
  * engine with the provider as it is built, and the state's lock.
  *
  * @module-tag exhaustive
