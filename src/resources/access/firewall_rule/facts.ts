@@ -53,8 +53,8 @@ export const firewallFacts: FactQuery<FirewallFacts, FirewallSubject, Planned<Fi
     buildSectionsScript(
       script`if ! [ -O /proc/1 ]; then c3x_section denied; else`,
       buildUnconfirmedChangeScript(isApplying),
-      ...[...new Set(subjects.flatMap(listCandidateBackends))].map(({ buildQuery: ask }) =>
-        ask([...new Set(subjects.map(([, zone]) => zone))], isApplying === true),
+      ...[...new Set(subjects.flatMap(listCandidateBackends))].map(({ buildQuery }) =>
+        buildQuery([...new Set(subjects.map(([, zone]) => zone))], isApplying === true),
       ),
       script`fi`,
     ),

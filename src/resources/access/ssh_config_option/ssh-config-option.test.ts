@@ -27,7 +27,7 @@ test.each<[string, string, PlainObject, string[]]>([
 });
 
 test("fails if ssh rejects the option", () => {
-  const found = present({ ...file(disabled), objection: "Bad configuration option: compresion." });
+  const found = present({ ...file(disabled), configError: "Bad configuration option: compresion." });
   expect(kind.planCheck!(optionStep(), found).map(({ code }) => code)).toEqual(["ssh-option-rejected"]);
   expect(summarize(kind.operate(optionStep(), found))).toEqual(["ssh-option-rejected"]);
 });

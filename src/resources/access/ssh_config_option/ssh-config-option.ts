@@ -47,7 +47,7 @@ import { type SshConfigOptionSettings, sshConfigOptionSettings, systemFile } fro
 
 export interface OptionFacts extends SshFile {
   /** The error with which the host's `ssh` rejected the desired option, if any. */
-  readonly objection?: string | undefined;
+  readonly configError?: string | undefined;
 }
 
 const locate = createLocator("config", systemFile);
@@ -114,7 +114,7 @@ export const sshConfigOptionKind = defineStep({
       },
       parse: ({ response, facts }) => ({
         ...facts,
-        objection: parseConfigErrors(response.stdout.toString("utf8")),
+        configError: parseConfigErrors(response.stdout.toString("utf8")),
       }),
     },
     exists: ({ settings, facts }) =>
@@ -157,15 +157,15 @@ export const sshConfigOptionKind = defineStep({
   display: { title: ({ settings }) => `${settings.name} for ${settings.host} in ${locate(settings)}` },
 });
 
-const reportRejectedOption = ({ objection }: OptionFacts): readonly Diagnostic[] =>
-  objection === undefined
+const reportRejectedOption = ({ configError }: OptionFacts): readonly Diagnostic[] =>
+  configError === undefined
     ? []
     : [
         persistentErrorAt(
           "value",
           "ssh-option-rejected",
           "Invalid SSH client option",
-          `The ssh client on the host rejected the option: ${objection}`,
+          `The ssh client on the host rejected the option: ${configError}`,
         ),
       ];
 

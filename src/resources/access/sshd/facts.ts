@@ -37,7 +37,7 @@ export interface SshdFacts {
     readonly database: AccountDatabase;
     readonly connection: SshConnection | undefined;
     /** The error with which the host's sshd rejected the desired settings, if any. */
-    readonly objection: string | undefined;
+    readonly configError: string | undefined;
   };
 }
 
@@ -83,10 +83,10 @@ export const sshdFollowUp: FollowUpHooks<SshdSettings, SshdFacts> = {
   },
   parse({ response: { stdout }, facts }) {
     const sections = parseSections(stdout);
-    const objection = parseConfigErrors(sections.get("verdict") ?? "");
+    const configError = parseConfigErrors(sections.get("verdict") ?? "");
     return {
       ...facts,
-      plan: { database: parseAccounts(sections), connection: parseConnection(sections), objection },
+      plan: { database: parseAccounts(sections), connection: parseConnection(sections), configError },
     };
   },
 };

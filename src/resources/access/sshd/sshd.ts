@@ -1,3 +1,7 @@
+/**
+ * @module The `conn3x_sshd` kind, which manages SSH server settings in a drop-in file, with automatic rollback.
+ */
+
 import { isDeepStrictEqual } from "node:util";
 import {
   asRefusal,
@@ -135,13 +139,13 @@ function checkSshdPlan({ planned, facts, context }: CheckRequest<SshdSettings, S
   if (plan === undefined) return [];
   const after = withDropIn(files, planned);
   const problem =
-    plan.objection === undefined
+    plan.configError === undefined
       ? checkTakesEffect(getDropInPath(planned), facts, after)
       : errorAt(
           "settings",
           "sshd-settings-rejected",
           "Invalid SSH server settings",
-          `sshd on the host rejected the settings: ${plan.objection}`,
+          `sshd on the host rejected the settings: ${plan.configError}`,
         );
   if (problem !== undefined) return [markPersistent(problem)];
   if (context?.login === undefined) return [];

@@ -12,9 +12,9 @@ import {
   type UnconfirmedChangeOperation,
 } from "../../framework/index.ts";
 import { type ConfigFiles, getListeningPorts, includeLine, mainFile } from "./config.ts";
-import trialLibrary from "./unconfirmed-change.sh";
+import changeLibrary from "./unconfirmed-change.sh";
 
-const functions = lines([script`PATH=$PATH:/usr/sbin:/sbin`, cloneFile, raw(trialLibrary)]);
+const functions = lines([script`PATH=$PATH:/usr/sbin:/sbin`, cloneFile, raw(changeLibrary)]);
 
 const write = (file: string, content: readonly string[] | undefined): Script =>
   content === undefined

@@ -64,7 +64,7 @@ export interface SudoersFacts extends TextFile {
     /** Whether `/etc/sudoers` includes `/etc/sudoers.d`. It is assumed to be true if `/etc/sudoers` cannot be read. */
     readonly isIncluded: boolean;
     /** The errors that visudo reported for the desired content. */
-    readonly objections: readonly string[];
+    readonly configErrors: readonly string[];
   };
 }
 
@@ -108,7 +108,7 @@ fi`;
       hasSudo: sections.hasProgram("visudo"),
       isIncluded: main.length === 0 || main.some((line) => /^\s*[#@]includedir\s.*sudoers\.d/.test(line)),
       // The source lines that visudo quotes are dropped, because they may be sensitive.
-      objections: sections.lines("objection").flatMap((line) => /stdin:(\d+:.*)$/.exec(line)?.[1] ?? []),
+      configErrors: sections.lines("objection").flatMap((line) => /stdin:(\d+:.*)$/.exec(line)?.[1] ?? []),
     };
     return { ...facts, host };
   },
@@ -232,7 +232,7 @@ function checkSudoersPlan({
   context,
 }: CheckRequest<SudoersSettings, SudoersFacts>): Problems {
   if (facts.host === undefined) return [];
-  const { database, hasSudo, isIncluded, objections } = facts.host;
+  const { database, hasSudo, isIncluded, configErrors } = facts.host;
   const lockoutWarnings = warnAboutSudoLockout(planned, getFileText(facts), database, context);
   if (isDesiredAbsent(planned)) return lockoutWarnings;
 
@@ -248,12 +248,12 @@ function checkSudoersPlan({
             'The file /etc/sudoers on the host does not contain the line "@includedir /etc/sudoers.d", so sudo ignores this rule. Add that line in an earlier step.',
           ),
         ]),
-    ...objections.map((objection) =>
+    ...configErrors.map((configError) =>
       persistentErrorAt(
         "name",
         "sudoers-rule-rejected",
         "Invalid sudoers rule",
-        `visudo rejected ${getSudoersPath(planned)}:${objection}`,
+        `visudo rejected ${getSudoersPath(planned)}:${configError}`,
       ),
     ),
     ...lockoutWarnings,

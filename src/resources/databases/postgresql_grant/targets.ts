@@ -1,3 +1,7 @@
+/**
+ * @module Builds the catalogue queries for each type of object that a PostgreSQL grant can apply to.
+ */
+
 import { quoteLiteral } from "../shared/psql.ts";
 
 /** The settings that select objects inside a database. */
