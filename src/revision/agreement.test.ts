@@ -21,26 +21,56 @@ const texts = (...values: Value[]) => listValue(stringType, values);
 const entry = (key: string, value: Value) => mapValue(stringType, new Map([[key, value]]));
 
 for (const [what, planned, final, where] of [
-  ["an unknown may become anything", open, text("x"), undefined],
-  ["an unknown may become null", open, nullValue(stringType), undefined],
-  ["a known value stays", text("x"), text("x"), undefined],
-  ["a known value that changes", text("x"), text("y"), ""],
-  ["a known value that becomes null", numberValue(1), nullValue(numberType), ""],
+  ["allows an unknown value to become any value", open, text("x"), undefined],
+  ["allows an unknown value to become null", open, nullValue(stringType), undefined],
+  ["accepts a known value that is unchanged", text("x"), text("x"), undefined],
+  ["rejects a known value that changes", text("x"), text("y"), ""],
+  ["rejects a known value that becomes null", numberValue(1), nullValue(numberType), ""],
   [
-    "inside an object",
+    "finds a changed attribute in a partly unknown object",
     objectValue({ a: open, b: text("x") }),
     objectValue({ a: text("1"), b: text("y") }),
     "b",
   ],
-  ["a known object", objectValue({ b: text("x") }), objectValue({ b: text("y") }), "b"],
-  ["a known set", setValue(stringType, [text("a")]), setValue(stringType, [text("b")]), ""],
-  ["a known list", texts(text("a"), text("b")), texts(text("a"), text("c")), "[1]"],
-  ["a list with an unknown", texts(open, text("x")), texts(text("1"), text("y")), "[1]"],
-  ["a list that grew", texts(open), texts(text("1"), text("2")), ""],
-  ["a list that became null", texts(open), nullValue(listOf(stringType)), ""],
-  ["a tuple with an unknown", tupleValue([open, text("x")]), tupleValue([text("1"), text("x")]), undefined],
-  ["a map that lost a key", entry("k", open), entry("l", text("1")), '["k"]'],
-  ["a set with an unknown", setValue(stringType, [open]), setValue(stringType, [text("1")]), undefined],
+  [
+    "finds a changed attribute in a known object",
+    objectValue({ b: text("x") }),
+    objectValue({ b: text("y") }),
+    "b",
+  ],
+  [
+    "rejects a known set that changes",
+    setValue(stringType, [text("a")]),
+    setValue(stringType, [text("b")]),
+    "",
+  ],
+  [
+    "finds a changed element in a known list",
+    texts(text("a"), text("b")),
+    texts(text("a"), text("c")),
+    "[1]",
+  ],
+  [
+    "finds a changed element in a partly unknown list",
+    texts(open, text("x")),
+    texts(text("1"), text("y")),
+    "[1]",
+  ],
+  ["rejects a list that has grown", texts(open), texts(text("1"), text("2")), ""],
+  ["rejects a list that has become null", texts(open), nullValue(listOf(stringType)), ""],
+  [
+    "accepts a tuple whose unknown element has become known",
+    tupleValue([open, text("x")]),
+    tupleValue([text("1"), text("x")]),
+    undefined,
+  ],
+  ["rejects a map that has lost a key", entry("k", open), entry("l", text("1")), '["k"]'],
+  [
+    "accepts a set whose unknown element has become known",
+    setValue(stringType, [open]),
+    setValue(stringType, [text("1")]),
+    undefined,
+  ],
 ] as const) {
   test(what, () => {
     const place = contradiction(planned, final);
@@ -48,7 +78,7 @@ for (const [what, planned, final, where] of [
   });
 }
 
-test("the place is the innermost one", () => {
+test("returns the innermost path that differs", () => {
   const of = (inner: Value) => objectValue({ a: objectValue({ b: tupleValue([open, inner]) }) });
   expect(contradiction(of(text("x")), of(text("y")))).toEqual(at("a", "b", 1));
 });

@@ -1,12 +1,16 @@
 /**
- * @module Whether a plan made during apply agrees with the earlier plan (A2): known planned values must not change.
+ * @module Checks that the final plan, which is computed during the apply, is consistent with the original plan (A2).
+ * Values that were already known must not change.
  */
 import { valuesEqual } from "../values/equal.ts";
 import type { Path, PathStep } from "../values/path.ts";
 import { isUnknown, type Value } from "../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../values/walk.ts";
 
-/** The first path where `final` contradicts `planned`; undefined when there is none. */
+/**
+ * Returns the first path at which `final` contradicts a known value in `planned`, or undefined if the values are
+ * consistent.
+ */
 export function contradiction(planned: Value, final: Value, path: Path = []): Path | undefined {
   if (planned === final || isUnknown(planned) || valuesEqual(planned, final)) return undefined;
   if (isElements(planned.data)) {

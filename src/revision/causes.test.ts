@@ -19,7 +19,7 @@ const updated = decision("update", { kind: "drift" });
 const same = decision("none");
 
 describe("a step", () => {
-  test("is told what it comes from, in order, where it comes from others", () => {
+  test("lists the changing dependencies in sorted order if they cause its change", () => {
     const triggered = decision("replace", { kind: "triggers" }, { kind: "drift" });
     const others = referred(cause("b", updated), cause("a", updated), cause("c", created), cause("d", same));
     expect(withCauses(triggered, false, others).reasons).toEqual([
@@ -30,7 +30,7 @@ describe("a step", () => {
     expect(withCauses(triggered, false, referred(cause("d", same)))).toBe(triggered);
   });
 
-  test("and what is made again because it is gone, or its host is another machine", () => {
+  test("includes dependencies that are recreated because they were deleted or their host was rebuilt", () => {
     const triggered = decision("replace", { kind: "triggers" });
     const again = cause("a", decision("create", { kind: "gone", rebuilt: true }));
     expect(withCauses(triggered, true, referred(again, cause("b", created))).reasons).toEqual([
@@ -38,23 +38,23 @@ describe("a step", () => {
     ]);
   });
 
-  test("keeps what the provider knew better", () => {
+  test("keeps the dependencies that the provider has already reported", () => {
     const known = decision("update", { kind: "dependency_updated", dependencies: ["x"] });
     expect(withCauses(known, false, referred(cause("a", updated))).reasons).toEqual(known.reasons);
   });
 });
 
-describe("a handler without an instance", () => {
-  test("is new where all that notifies it is", () => {
+describe("a handler that is not in the state", () => {
+  test("is reported as new if all steps that notify it are new", () => {
     expect(withCauses(created, true, referred(cause("a", created)))).toBe(created);
   });
-  test("runs because of what changes", () => {
+  test("is reported as triggered by the steps that change", () => {
     const others = referred(cause("b", updated), cause("a", created), cause("c", same));
     expect(withCauses(created, true, others).reasons).toEqual([
       { kind: "triggers", dependencies: ["a", "b"] },
     ]);
   });
-  test("was not got to where nothing changes", () => {
+  test("is reported as pending if no notifying step changes", () => {
     expect(withCauses(created, true, referred(cause("c", same))).reasons).toEqual([{ kind: "pending" }]);
     expect(withCauses(created, false, referred(cause("c", same)))).toBe(created);
   });

@@ -1,23 +1,23 @@
-/**
- * @module The changes of other instances behind a decision (X4), alike for every engine that plans.
- */
+/** @module Adds to a decision the addresses of the dependencies that cause it (X4). All engines share this logic. */
 import { compareText } from "../values/set-order.ts";
 import type { Decision, Reason } from "./decision.ts";
 
-/** An instance that others may refer to. */
+/** An instance that another instance refers to, together with its planned decision. */
 export interface Cause {
   readonly address: string;
   readonly decision: Decision;
 }
 
-/** What the configuration of an instance refers to, directly or through local values and module inputs. */
+/**
+ * The instances that an instance's configuration refers to, either directly or through local values and module inputs.
+ */
 export interface Referred {
   /** The referenced instances that are updated or replaced. */
   changing(): readonly Cause[];
   all(): readonly Cause[];
 }
 
-/** Reasons that come from the instances that it refers to. */
+/** The kinds of reason that are caused by a change to a referenced instance. */
 const causedByOthers: ReadonlySet<Reason["kind"]> = new Set([
   "triggers",
   "unknown_input",
@@ -25,11 +25,14 @@ const causedByOthers: ReadonlySet<Reason["kind"]> = new Set([
   "dependency_replaced",
 ]);
 
-/** Whether instances that refer to it may change because of it. */
+/** Checks whether an instance is updated or replaced, which may cause its dependants to change. */
 export const isChanging = ({ decision: { action } }: Pick<Cause, "decision">): boolean =>
   action === "update" || action === "replace";
 
-/** The decision with the addresses of the changes behind it; the same object when there are none. */
+/**
+ * Returns the decision with the addresses of the dependencies that cause it added to its reasons. Returns the same
+ * object if there are none.
+ */
 export function withCauses(decision: Decision, isHandler: boolean, referred: Referred): Decision {
   if (isHandler && isNew({ decision })) return withHandlerReason(decision, referred.all());
   if (!decision.reasons.some(({ kind }) => causedByOthers.has(kind))) return decision;
@@ -44,8 +47,8 @@ export function withCauses(decision: Decision, isHandler: boolean, referred: Ref
 }
 
 /**
- * For a handler without an instance: everything that notifies it is new as well, or changes, or nothing does and an earlier
- * run did not reach the handler.
+ * Determines why a handler that is not in the state runs. It is new if all notifying steps are new, and triggered if
+ * any of them changes. Otherwise it is pending, because an earlier run did not reach it.
  */
 function withHandlerReason(decision: Decision, notifying: readonly Cause[]): Decision {
   if (notifying.every(isNew)) return decision;
@@ -57,7 +60,10 @@ function withHandlerReason(decision: Decision, notifying: readonly Cause[]): Dec
 const isNew = ({ decision: { action, reasons } }: Pick<Cause, "decision">): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "create");
 
-/** Whether it was gone from its host, or the host is another machine: it then gets a new revision. */
+/**
+ * Checks whether an object is recreated because it was deleted or its host was rebuilt. A recreated object gets a new
+ * revision.
+ */
 const isMadeAgain = ({ decision: { action, reasons } }: Cause): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "gone");
 

@@ -18,14 +18,14 @@ const a = stringValue("a");
 const b = stringValue("b");
 
 describe("differences", () => {
-  test("equal values have none", () => {
+  test("returns no differences for equal values", () => {
     const value = objectValue({ list: listValue(stringType, [a, b]), none: nullValue(numberType) });
     expect(
       differences(value, objectValue({ list: listValue(stringType, [a, b]), none: nullValue(numberType) })),
     ).toEqual([]);
   });
 
-  test("an attribute, by its path", () => {
+  test("reports a changed attribute with its path", () => {
     const before = objectValue({ same: a, ssh: objectValue({ port: numberValue(22) }) });
     const after = objectValue({ same: a, ssh: objectValue({ port: numberValue(2222) }) });
     expect(differences(before, after)).toEqual([
@@ -33,7 +33,7 @@ describe("differences", () => {
     ]);
   });
 
-  test("X3: lists by position: an added element is one change with the whole element", () => {
+  test("X3: compares lists by position and reports an added element as one change", () => {
     const element = objectValue({ name: a });
     const before = listValue(element.type, [element]);
     const after = listValue(element.type, [objectValue({ name: b }), element]);
@@ -43,7 +43,7 @@ describe("differences", () => {
     ]);
   });
 
-  test("X3: maps by key: a removed element is one change", () => {
+  test("X3: compares maps by key and reports a removed element as one change", () => {
     const before = mapValue(
       stringType,
       new Map([
@@ -55,7 +55,7 @@ describe("differences", () => {
     expect(differences(before, after)).toEqual([{ path: at({ key: "x" }), before: a, after: undefined }]);
   });
 
-  test("sets, nulls and other types as a whole", () => {
+  test("compares sets, nulls and values of different types as a whole", () => {
     const set = setValue(stringType, [a]);
     const wider = setValue(stringType, [a, b]);
     expect(differences(set, wider, at("names"))).toEqual([{ path: at("names"), before: set, after: wider }]);
@@ -65,7 +65,7 @@ describe("differences", () => {
     expect(differences(numberValue(1), stringValue("1"))).toHaveLength(1);
   });
 
-  test("an unknown differs from what is known", () => {
+  test("treats an unknown value as different from a known value", () => {
     const before = tupleValue([a]);
     const after = tupleValue([unknownValue(stringType)]);
     expect(differences(before, after)).toEqual([{ path: at(0), before: a, after: unknownValue(stringType) }]);

@@ -1,6 +1,4 @@
-/**
- * @module Where two values differ (X3).
- */
+/** @module Finds the paths at which two values differ (X3). */
 import { valuesEqual } from "../values/equal.ts";
 import type { Path } from "../values/path.ts";
 import { typeEquals } from "../values/type.ts";
@@ -9,11 +7,11 @@ import { isElements, isEntries } from "../values/walk.ts";
 import type { PropertyChange } from "./decision.ts";
 
 /**
- * Every innermost path where the values differ: lists and tuples by position, maps and objects by key, anything else
- * as a whole. An added or removed element is one change with the whole element.
+ * Returns a change for every innermost path at which two values differ. Lists and tuples are compared by position, maps
+ * and objects by key, and all other values as a whole. An added or removed element is reported as a single change.
  *
- * @param before undefined for an absent value
- * @returns changes in the order of `before`, then additions
+ * @param before the old value, or undefined if it is absent
+ * @returns the changes in the order of `before`, followed by the additions
  */
 export function differences(
   before: Value | undefined,
@@ -27,7 +25,7 @@ export function differences(
   return innerDifferences(before, after, path) ?? [{ path, before, after }];
 }
 
-/** Undefined when the values can only be compared as a whole. */
+/** Compares two collections element by element. Returns undefined if the values can only be compared as a whole. */
 function innerDifferences(before: Value, after: Value, path: Path): readonly PropertyChange[] | undefined {
   if (before.type.kind !== after.type.kind || before.type.kind === "set") return undefined;
   if (isEntries(before.data) && isEntries(after.data)) {

@@ -1,5 +1,6 @@
 /**
- * @module The differences between the four objects of one instance: configured, last applied, observed, planned.
+ * @module Compares the configured, last applied, observed and planned versions of an object in order to separate edits
+ * from drift.
  */
 
 import { valuesEqual } from "../values/equal.ts";
@@ -11,32 +12,36 @@ import type { PropertyChange } from "./decision.ts";
 import { type Fields, sameMeaning, sameOnHost } from "./proposal.ts";
 import { touchesHost } from "./revision.ts";
 
+/** The configured, observed (`prior`), last applied and planned versions of one object. */
 export interface Objects {
   readonly config: Fields;
   readonly prior: Fields;
   readonly applied: Fields;
   readonly planned: Fields;
-  /** Settings that somebody else owns: they never count as edits. */
+  /** The externally managed settings, which never count as edits. */
   readonly theirs: ReadonlySet<string>;
-  /** Exact names of what settings had on the host when it was read last, where these are others than the values. */
+  /**
+   * The exact identifiers that settings resolved to on the host at the last read, if they differ from the setting
+   * values.
+   */
   readonly exact?: ReadonlyMap<string, string>;
-  /** Edits of settings whose values none of the objects has. */
+  /** The edits to write-only settings, whose values appear in none of the objects. */
   readonly writeOnlyEdits?: readonly PropertyChange[];
-  /** Those of them that leave the host as it is. */
+  /** The edited write-only settings whose edits have no effect on the host. */
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
 export interface Comparison {
-  /** Last applied against configured. */
+  /** The differences between the last applied object and the configuration. */
   readonly edits: readonly PropertyChange[];
-  /** Last applied against observed. */
+  /** The differences between the last applied object and the object observed on the host. */
   readonly drift: readonly PropertyChange[];
   /**
-   * Settings that count as edited although their values are the same, because what follows from them changed since the
-   * last apply: a local file with other content under the same name.
+   * The settings that count as edited because an attribute that is derived from them has changed since the last apply.
+   * An example is a `source` file with the same name but new content.
    */
   readonly editedInside: readonly Path[];
-  /** Drift that the planned object reverts. */
+  /** The drift that the planned object reverts. */
   readonly putBack: readonly PropertyChange[];
   readonly differs: boolean;
   readonly touchesHost: boolean;
@@ -56,6 +61,10 @@ function sameFields(a: Fields, b: Fields): boolean {
   return true;
 }
 
+/**
+ * Compares the versions of an object and determines whether it needs an update, and whether that update affects the
+ * host.
+ */
 export function compareObjects(schema: BlockSchema, objects: Objects): Comparison {
   const { prior, applied, planned, theirs, writeOnlyEdits = [] } = objects;
   if (prior === applied && writeOnlyEdits.length === 0 && sameFields(planned, prior)) return noDifference;
@@ -92,7 +101,7 @@ export function compareObjects(schema: BlockSchema, objects: Objects): Compariso
   };
 }
 
-/** Settings that are reported in other words than when they were last applied, and are on the host as they were then. */
+/** Returns the settings that were edited to an equivalent value and have not drifted since the last apply. */
 function respelledSettings(
   schema: BlockSchema,
   { prior, applied, planned, exact, sameSecrets = new Set() }: Objects,
@@ -106,7 +115,7 @@ function respelledSettings(
       ? [name]
       : [];
   });
-  // A secret takes with it what shows whether it is there, and what shows its twin.
+  // An unchanged secret also covers the attribute that tracks whether it is intact, and its non-secret twin setting.
   const ofSecrets = [...sameSecrets].flatMap((name) => {
     const { writeOnly, twin } = schema.attributes[name]!;
     return [name, writeOnly, twin].filter((one) => one !== undefined);
@@ -119,7 +128,10 @@ const inOldWords = (planned: Fields, prior: Fields, respelled: ReadonlySet<strin
     ? planned
     : new Map([...planned].map(([name, value]) => [name, respelled.has(name) ? prior.get(name)! : value]));
 
-/** Whether what follows from settings is another than last applied, whatever the host shows by now. */
+/**
+ * Checks whether the planned value of a derived attribute differs from its last applied value, regardless of the
+ * current value on the host.
+ */
 const followerChanged = (schema: BlockSchema, applied: Fields, planned: Fields): boolean =>
   attributesOf(schema).some(
     ([name, attribute]) =>
@@ -130,8 +142,8 @@ const followerChanged = (schema: BlockSchema, applied: Fields, planned: Fields):
   );
 
 /**
- * Settings that can have been edited: those that the configuration sets, and those that it leaves out and nobody sets
- * instead. A setting that is left to the provider is not compared: every observed value is right.
+ * Returns the names of the settings and blocks that are checked for edits. Externally managed settings are excluded. So
+ * are unset computed settings, for which any observed value is acceptable.
  */
 function settingNames(schema: BlockSchema, { config, theirs }: Objects): readonly string[] {
   const attributes = attributesOf(schema)
@@ -143,7 +155,7 @@ function settingNames(schema: BlockSchema, { config, theirs }: Objects): readonl
   return [...attributes, ...Object.keys(schema.blocks)];
 }
 
-/** The settings that a changed computed attribute follows from, if none of them is an edit by itself. */
+/** Returns the source settings of each changed derived attribute, unless one of those settings was edited directly. */
 function settingsEditedInside(
   schema: BlockSchema,
   { config, applied, planned, theirs }: Objects,
@@ -157,14 +169,17 @@ function settingsEditedInside(
     const isSame = isUnknown(after) || valuesEqual(applied.get(name)!, after);
     if (isSame || follows.some((setting) => edited.has(setting))) return [];
     const isSet = (setting: string) => !isNull(config.get(setting)!) && !theirs.has(setting);
-    // An identity names the object, and has nothing inside that could be edited.
+    // An identity setting only names the object, so it has no content that could have been edited.
     return follows
       .filter((setting) => isSet(setting) && !schema.attributes[setting]?.identity)
       .map((setting) => at(setting));
   });
 }
 
-/** Whether any edited setting has an effect on the host (C3), whatever the host's state. */
+/**
+ * Checks whether an edit at the given path affects the host according to the schema (C3), regardless of the host's
+ * current state.
+ */
 function editTouchesHost(schema: BlockSchema, path: Path): boolean {
   const [first, ...rest] = path;
   if (first === undefined) return schema.hostEffect ?? true;
@@ -173,11 +188,11 @@ function editTouchesHost(schema: BlockSchema, path: Path): boolean {
   if (attribute !== undefined) return attribute.hostEffect ?? true;
   const block = schema.blocks[first.attribute];
   if (block === undefined) return true;
-  // A block that was added or removed as a whole is judged by the settings in it.
+  // If a whole block was added or removed, its individual settings determine whether the host is affected.
   return block.hostEffect !== false && rest.length > 0 && editTouchesHost(block, rest);
 }
 
-/** Name of the attribute or block at the root of a path. */
+/** Returns the name of the top-level attribute or block in a path, or an empty string if the path has none. */
 export function topName(path: Path): string {
   const first = path[0];
   return first !== undefined && "attribute" in first ? first.attribute : "";

@@ -1,6 +1,6 @@
 /**
- * @module The decision about one instance: its planned object, whether that is no change, an update or a
- * replacement, whether the revision is kept, and the reasons. Pure, and common to all engines.
+ * @module Plans one instance. It computes the planned object, the action and its reasons, and whether the revision is
+ * kept. The functions are pure and are shared by all engines.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { hasErrors } from "../diagnostics/diagnostic.ts";
@@ -18,10 +18,10 @@ import { type DiffInstance, type DiffOutcome, ResourceDiff } from "./resource-di
 import { type SettingChange, settingChanges } from "./setting-change.ts";
 import { differingPaths, planSkip, skippedFields, skips, wasSkipped } from "./skip.ts";
 
-/** The part of a kind that takes part in deciding. */
+/** The parts of a kind definition that are needed to plan an instance. */
 export interface DecidingKind {
   readonly type: string;
-  /** An action's revision changes only when it runs: on create. */
+  /** Whether the kind is a step or an action. The revision of an action changes only when the action runs. */
   readonly role: "step" | "action";
   readonly schema: ResourceSchema;
   readonly plan?: (diff: ResourceDiff) => void;
@@ -29,46 +29,58 @@ export interface DecidingKind {
 }
 
 /**
- * The question to a kind (X2). Objects have every attribute, null if unset. If an input is not known yet its saved
- * value is used instead, and the answer counts as an update at least.
+ * The argument of a kind's `changed` hook (X2). The objects contain every attribute, with null for unset ones. An
+ * unknown input is replaced by its stored value, and the resulting action is then at least an update.
  */
 export interface ChangeQuestion extends Changing {
   readonly old: { readonly [name: string]: Plain };
   readonly new: { readonly [name: string]: Plain };
-  /** The default answer. Only this shows drift. */
+  /** The action that Conn3x would choose without the hook. This is the only field that reflects drift. */
   readonly proposed: ChangeAnswer;
 }
 
-/** Why an instance may have to change. A kind gets it when it decides, and again when it acts (X5). */
+/**
+ * The possible causes of a change to an instance. A kind receives them during planning and again during the apply (X5).
+ */
 export interface Changing {
-  /** Edits of the configuration since the last apply. */
+  /** The edits to the configuration since the last apply. */
   readonly changes: readonly SettingChange[];
-  /** Instances that it refers to and that the plan updates or replaces; sorted (X4). Only the embedded engine gives them. */
+  /**
+   * The referenced instances that the plan updates or replaces, sorted by address (X4). Only the embedded engine
+   * provides them.
+   */
   readonly dependencies: readonly DependencyChange[];
 }
 
+/** The data from which {@link decide} plans one instance. */
 export interface DecisionInput {
-  /** The configured object; unset attributes are null. */
+  /** The configured object, in which unset attributes are null. */
   readonly config: Value;
-  /** The stored object after a read, with drift; null when there is none. */
+  /** The refreshed object, including any drift. It is null if the instance is not in the state. */
   readonly prior: Value;
-  /** The object as last applied; null when there is no prior object. */
+  /** The object as it was last applied. It is null if there is no prior object. */
   readonly lastApplied: Value;
-  /** Whether an update was interrupted: the revision is renewed although the host may be as wanted. */
+  /**
+   * Whether an earlier update was interrupted. If so, the revision is renewed even if the host is already in the
+   * desired state.
+   */
   readonly unsettled?: boolean;
-  /** Exact names of what settings had on the host when it was read last: see `AttributeOptions.fits`. */
+  /** The exact identifiers that settings resolved to on the host at the last read. See `AttributeOptions.fits`. */
   readonly exact?: ReadonlyMap<string, string>;
-  /** Whether it was imported and not applied since. */
+  /** Whether the instance was imported and has not been applied since. */
   readonly imported?: boolean;
-  /** From the embedded engine only. */
+  /** The dependencies that the plan updates or replaces. Only the embedded engine provides them. */
   readonly dependencies?: readonly DependencyChange[];
-  /** Sensitive paths in addition to those of the schema. */
+  /** The paths that are sensitive in addition to those that the schema marks. */
   readonly sensitive?: readonly Path[];
-  /** Whether it is to be on another host than the one where the prior object was seen. */
+  /** Whether the instance now targets a different host from the one on which the prior object was read. */
   readonly elsewhere?: boolean;
-  /** Edits of settings whose values are neither stored nor planned, so that no object shows them. */
+  /** The edits to write-only settings, whose values are neither stored nor planned. */
   readonly writeOnlyEdits?: readonly PropertyChange[];
-  /** Those of them that leave the host as it is: another setting has, or had, the same. */
+  /**
+   * The edited write-only settings whose edits have no effect on the host, because the same value only moved to or from
+   * another setting.
+   */
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
@@ -78,18 +90,23 @@ export interface Outcome {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Decides about a configured instance. For the others there is {@link decideDelete}. */
+/**
+ * Plans an instance that is in the configuration. Use {@link decideDelete} for an instance that has been removed from
+ * it.
+ *
+ * @throws RangeError if the kind's `changed` hook returns an invalid action
+ */
 export function decide(kind: DecidingKind, input: DecisionInput): Outcome {
   const config = fieldsOf(input.config)!;
   const prior = fieldsOf(input.prior);
   if (kind.role === "step" && skips(config) === true) return decideSkipped(kind.schema, config, input);
-  // What `when` left out so far is created now, although the instance exists.
+  // An instance that `when` has skipped until now is in the state, but its object still has to be created.
   if (prior === undefined || (kind.role === "step" && wasSkipped(prior)))
     return decideMaking(kind, config, prior);
   return decideExisting(kind, input, config, prior);
 }
 
-/** Decides about an instance that is no longer configured. */
+/** Plans the deletion of an instance that is no longer in the configuration. */
 export function decideDelete(prior: Value, reason: Reason): Outcome {
   return {
     planned: nullValue(prior.type),
@@ -156,7 +173,7 @@ function decideExisting(kind: DecidingKind, input: DecisionInput, config: Fields
   const comparison = unsettled ? { ...compared, differs: true, touchesHost: true } : compared;
   const forced = hasErrors(diagnostics) ? [] : replacePaths(kind.schema, comparison, custom.forced);
   const answer = answerOf(kind, input, applied, planned, comparison, forced);
-  // The kind's answer did not come from what differs.
+  // If the instance's own differences do not explain the action, the kind must have reacted to a dependency.
   const byOthers =
     answer !== "none" && (!comparison.differs || (answer === "replace" && forced.length === 0));
   const others = byOthers ? dependencyReasons(input.dependencies ?? []) : [];
@@ -165,7 +182,7 @@ function decideExisting(kind: DecidingKind, input: DecisionInput, config: Fields
   if (answer === "none") {
     return { planned: input.prior, decision: { ...nothing, drift: comparison.drift }, diagnostics };
   }
-  // An action that has asked for a new revision runs where it is.
+  // An action whose plan hook requested a new revision runs without being replaced.
   const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
   const runsAgain =
     answer === "replace" ||
@@ -196,7 +213,8 @@ function reasonsOf(
   { requiresReplace, others, unsettled, imported }: Because,
 ): readonly Reason[] {
   const own = (reasons: readonly Reason[]) => (imported ? sinceImport(reasons) : reasons);
-  // Where the kind has asked for it, the revision stands in for engines; people are shown the edits.
+  // If the kind requested the replacement, engines see `revision` as the cause, but the edits are more useful to the
+  // user.
   const byEdits =
     comparison.edits.length > 0 && requiresReplace.every((path) => topName(path) === "revision");
   const paths = byEdits ? comparison.edits.map(({ path }) => path) : requiresReplace;
@@ -206,13 +224,13 @@ function reasonsOf(
 
 interface Because {
   readonly requiresReplace: readonly Path[];
-  /** Reasons that come from dependencies. */
+  /** The reasons that are caused by changes to dependencies. */
   readonly others: readonly Reason[];
   readonly unsettled: boolean;
   readonly imported: boolean;
 }
 
-/** The proposal, changed by the kind's own logic. */
+/** Computes the proposed object and lets the kind's `plan` hook adjust it. */
 function customPlan(
   kind: DecidingKind,
   config: Fields,
@@ -232,7 +250,7 @@ function replacePaths(
   { edits, drift }: Comparison,
   forced: readonly Path[],
 ): readonly Path[] {
-  // Writing out the default of a setting, or leaving it out again, names the same object.
+  // Setting an attribute to its default explicitly, or unsetting it again, does not change the identity of the object.
   const isRespelled = ({ path, before, after }: PropertyChange): boolean => {
     const attribute = path.length === 1 ? schema.attributes[topName(path)] : undefined;
     return (
@@ -272,14 +290,14 @@ function answerOf(
       `The "changed" hook of ${kind.type} returned ${JSON.stringify(answer)}, but it must return "none", "update" or "replace".`,
     );
   }
-  // With an unknown input something may have to be done, whatever the kind answers (X2).
+  // An unknown input may turn out to require a change, regardless of the hook's result (X2).
   const unknownInput = comparison.edits.some(({ after }) => after !== undefined && !isWhollyKnown(after));
   return answer === "none" && unknownInput ? "update" : answer;
 }
 
 const answers: ReadonlySet<ChangeAnswer> = new Set(["none", "update", "replace"]);
 
-/** The value with saved values for unknown ones; null where nothing was saved. */
+/** Replaces the unknown parts of a value with the stored values, or with null if none are stored. */
 function standIn(value: Value, saved: Value | undefined): Value {
   if (isWhollyKnown(value)) return value;
   if (isUnknown(value)) return saved ?? nullValue(value.type);

@@ -1,13 +1,13 @@
 /**
- * @module What a plan decides about one instance, and why: plain data that all engines, the JSON plan and the
- * renderer share.
+ * @module Defines the planned action for one instance and its reasons. These plain data types are shared by all
+ * engines, the JSON plan and the renderer.
  */
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 
 /**
- * One setting that differs. Lists are compared by position, maps by key; an element that was added or removed is one
- * change with the whole value (`before` or `after` is then undefined).
+ * A difference in one setting. Lists are compared by position and maps by key. An added or removed element is a single
+ * change in which `before` or `after` is undefined.
  */
 export interface PropertyChange {
   readonly path: Path;
@@ -17,22 +17,22 @@ export interface PropertyChange {
 
 /** A direct dependency of an instance that the same plan updates or replaces. */
 export interface DependencyChange {
-  /** `conn3x_file.web__config["web1"]` */
+  /** The address of the dependency, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
   readonly action: "update" | "replace";
 }
 
-/** A kind's answer to whether something has to be done (X1). */
+/** The action that a kind's `changed` hook chooses for an existing object (X1). */
 export type ChangeAnswer = "none" | "update" | "replace";
 
 export type Action = "none" | "create" | "update" | "replace" | "delete";
 
 export type ReasonKind =
-  /** Not in state yet. */
+  /** The instance is not in the state yet. */
   | "create"
   /** The configuration was edited. */
   | "config"
-  /** The host differs from what was last applied; it is put back. */
+  /** The host differs from the last applied object, and the difference is reverted. */
   | "drift"
   /** The object is no longer on the host. */
   | "gone"
@@ -40,89 +40,112 @@ export type ReasonKind =
   | "dependency_replaced"
   /** A trigger changed or will change. */
   | "triggers"
-  /** For a handler: it has not run since its steps last changed. */
+  /** The handler has not run since the steps that notify it last changed. */
   | "pending"
   /** A setting that identifies the object changed. */
   | "identity"
   | "cannot_update"
   | "last_apply_failed"
-  /** `-replace` */
+  /** The user requested the replacement with `-replace`. */
   | "requested"
-  /** A deposed object: its replacement was created, and it still exists. */
+  /** The object is deposed: its replacement was created, but it has not been deleted yet. */
   | "deposed"
-  /** No longer in the configuration. */
+  /** The instance is no longer in the configuration. */
   | "removed"
   | "host_removed"
   | "unknown_input"
-  /** `destroy` */
+  /** The user is running `destroy`. */
   | "destroy";
 
 export interface Reason {
   readonly kind: ReasonKind;
   readonly paths?: readonly Path[];
   readonly dependencies?: readonly string[];
-  /** For `gone`: whether the host is another machine now. */
+  /** Set on a `gone` reason if the host has been replaced by another machine. */
   readonly rebuilt?: true;
-  /** For `config`: whether the difference comes from an import, and not from an edit. */
+  /** Set on a `config` or `identity` reason if the difference results from an import instead of an edit. */
   readonly imported?: true;
-  /** For `removed`: set if the step remains, but the instance's key is no longer in its `for_each`. */
+  /** Set on a `removed` reason if the step remains, but the instance's key is no longer in its `for_each`. */
   readonly keyRemoved?: true;
 }
 
-/**
- * Its kind stands for no object on the host, `on_remove` says so, its kind is kept unless `on_remove` says otherwise, it
- * was there before Conn3x (or may have been), it belongs to another address as well, what replaces it is the same
- * object, its host does not answer any more and is to be forgotten, or a `removed` block asks for it.
- */
+/** The reason why an object is left on its host when its instance is removed. */
 export type KeptBecause =
+  /** The kind does not represent an object on the host. */
   | "no_object"
+  /** The step sets `on_remove = "keep"`. */
   | "on_remove"
+  /** The kind keeps its objects by default, and `on_remove` does not override that. */
   | "default"
+  /** The object existed, or may have existed, before Conn3x managed it. */
   | "there_before"
+  /** Another instance also manages the object. */
   | "shared"
+  /** The replacement refers to the same object. */
   | "same_object"
-  /** It is a directory, and another instance manages a path in it. */
+  /** The object is a directory, and another instance manages a path inside it. */
   | "managed_contents"
+  /** The host is unreachable, and `on_host_gone` is set to "forget". */
   | "host_gone"
+  /** A `removed` block keeps the object. */
   | "forgotten";
 
-/** A text on the host, and the one that replaces it. Either may be a stand-in that only gives its size. */
+/**
+ * The current content of a file on the host and the content that replaces it. Either may be a placeholder that only
+ * gives the size.
+ */
 export interface Contents {
   readonly before: string;
   readonly after: string;
 }
 
+/** The planned action for one instance, with its reasons and the details that the plan displays. */
 export interface Decision {
   readonly action: Action;
-  /** The first is the main one. Empty for `none`. */
+  /** The reasons for the action, with the main reason first. The list is empty if the action is `none`. */
   readonly reasons: readonly Reason[];
-  /** Edits: last applied against configured. */
+  /** The differences between the last applied object and the configuration. */
   readonly edits: readonly PropertyChange[];
-  /** Changes on the host since the last apply: last applied (`before`) against observed (`after`). */
+  /**
+   * The changes on the host since the last apply, with the last applied value in `before` and the observed value in
+   * `after`.
+   */
   readonly drift: readonly PropertyChange[];
   /**
-   * For an object that is new to the instance, if the host could be read: whether it exists already, as wanted or otherwise. It is
-   * then adopted, and kept when the instance is removed.
+   * Set if planning found that a new object already exists on the host, either in the desired state or with
+   * differences. Such an object is adopted, and is kept when the instance is removed.
    */
   readonly found?: "as_wanted" | "different";
-  /** Of a create for which another object is there already: that, with the planned value of whatever is not read. Absent: not known. */
+  /**
+   * The existing object that a create adopts and updates, if it is known. Attributes that are not read from the host
+   * have their planned values.
+   */
   readonly existing?: Value;
-  /** Of a copy of a local file, or a private file, that differs on the host. Absent: not known. */
+  /** The old and new content of a copied or private file that differs on the host, if the content is known. */
   readonly contents?: Contents;
-  /** Of a create that removes something else which is there: a hash of the names. The plan showed these and no others. */
+  /**
+   * A hash of the names of the existing objects that a create removes. It identifies the exact set that the plan
+   * showed.
+   */
   readonly removing?: string;
-  /** What it does on the host to objects that it is not about, a line for each: `removes apache2 2.4.57-2`. Absent: nothing, or not known. */
+  /** The known side effects on other objects on the host, one per line, such as `removes apache2 2.4.57-2`. */
   readonly besides?: readonly string[];
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
-  /** Of a handler's update: whether it runs, since nothing is left that could run a new one. */
+  /** Set if a handler runs as part of an update, because no step remains that could trigger its replacement. */
   readonly runs?: true;
-  /** Of a delete, a replacement, or an update whose `when` turns false: why what is on the host stays there. Absent where it is removed. */
+  /**
+   * The reason why the object stays on the host after a delete, a replacement, or an update in which `when` becomes
+   * false. It is undefined if the object is removed.
+   */
   readonly keeps?: KeptBecause;
-  /** Of a replacement: whether the new object is made before the old one is deleted. Absent: it is deleted first. */
+  /**
+   * Whether a replacement creates the new object before it deletes the old one. By default, the old object is deleted
+   * first.
+   */
   readonly createFirst?: boolean;
-  /** Settings that force a replacement. */
+  /** The settings that force a replacement. */
   readonly requiresReplace: readonly Path[];
-  /** Of an update or a replacement: what the instance refers to and changes as well; sorted. Absent: nothing, or not known. */
+  /** The referenced instances that are known to change together with an update or replacement, sorted by address. */
   readonly dependencies?: readonly DependencyChange[];
 }

@@ -1,17 +1,20 @@
 /**
- * @module The words that stand for content which differs on the host and is not shown: it is private, large, or no text. They
- * are never written to a host. States contain them, so their wording must not change.
+ * @module Defines the placeholder for content that differs on the host but is not shown because it is private, large or
+ * binary. The placeholder is never written to a host. It is stored in the state, so its wording must not change.
  */
 import type { Value } from "../values/value.ts";
 
+/** Returns the placeholder for content of the given size, such as `(other content, 6 bytes, 3 lines)`. */
 export const otherContent = (bytes: number, lines?: number): string =>
   `(other content, ${bytes} bytes${lines === undefined ? "" : `, ${lines} ${lines === 1 ? "line" : "lines"}`})`;
 
-/** {@link otherContent} for these bytes. Lines are counted as `wc -l` does on a host. */
+/** Returns the placeholder for the given content. Lines are counted in the same way as by `wc -l` on a host. */
 export const standInFor = (content: Buffer): string =>
   otherContent(content.length, content.toString("latin1").split("\n").length - 1);
 
-/** `6 bytes, 3 lines` of what {@link otherContent} made; undefined for any other text. */
+/**
+ * Extracts the size, such as `6 bytes, 3 lines`, from a content placeholder. Returns undefined for any other string.
+ */
 export const sizeOfOtherContent = (text: string): string | undefined =>
   /^\(other content, (\d+ bytes(?:, \d+ lines?)?)\)$/.exec(text)?.[1];
 

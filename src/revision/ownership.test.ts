@@ -1,4 +1,4 @@
-/** Who owns a setting (D1 to D6), for any drift, any edits and any `drift` block. */
+/** Property tests for the drift rules (D1 to D6), with arbitrary drift, edits and `drift` blocks. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../resources/index.ts";
@@ -46,7 +46,7 @@ const word = fc.constantFrom("x", "y", "z");
 const settings: fc.Arbitrary<Settings> = fc.record({ mode: word, owner: word, group: word });
 const ignored = fc.subarray([...names]);
 
-/** @param before the block that was applied; by default the one that is configured */
+/** Plans an instance. `before` is the last applied `drift` block, which defaults to the configured one. */
 function decided(
   config: Settings,
   observed: Settings,
@@ -65,7 +65,7 @@ function decided(
     prior: prior!,
     lastApplied: lastApplied!,
   });
-  // D6: works on copies.
+  // D6: planning must not modify its inputs.
   expect(given.map((value) => JSON.stringify(toPlain(value)))).toEqual(copies);
   const fields = planned.data as ReadonlyMap<string, Value>;
   return {
@@ -78,8 +78,8 @@ function decided(
 
 const differing = (a: Settings, b: Settings) => names.filter((name) => a[name] !== b[name]);
 
-describe("ownership", () => {
-  test("D1: without a block, and with mode = enabled, drift is put back", () => {
+describe("drift policy", () => {
+  test("D1: reverts drift by default and with mode = enabled", () => {
     fc.assert(
       fc.property(settings, settings, fc.boolean(), (config, observed, hasBlock) => {
         const block = hasBlock ? { mode: "enabled", ignore: null } : null;
@@ -91,7 +91,7 @@ describe("ownership", () => {
     );
   });
 
-  test("D1: with mode = warn drift is said and left, edits are carried out", () => {
+  test("D1: reports drift without reverting it with mode = warn, and still applies edits", () => {
     fc.assert(
       fc.property(settings, settings, settings, (config, observed, applied) => {
         const found = decided(config, observed, applied, { mode: "warn", ignore: null });
@@ -107,7 +107,7 @@ describe("ownership", () => {
     );
   });
 
-  test("D2: what is ignored is seeded from the configuration when the object is made", () => {
+  test("D2: uses the configured values of ignored settings when the object is created", () => {
     fc.assert(
       fc.property(settings, ignored, (config, ignore) => {
         const none = nullValue(schemaType(schema));
@@ -125,7 +125,7 @@ describe("ownership", () => {
     );
   });
 
-  test("D2, D6: drift confined to what is ignored never causes an update, and keeps the revision", () => {
+  test("D2, D6: plans no update and keeps the revision if only ignored settings have drifted", () => {
     fc.assert(
       fc.property(settings, settings, ignored, (config, other, ignore) => {
         const observed = { ...config, ...Object.fromEntries(ignore.map((name) => [name, other[name]])) };
@@ -135,7 +135,7 @@ describe("ownership", () => {
     );
   });
 
-  test("D3: an update of something else leaves what is ignored as it was observed", () => {
+  test("D3: keeps the observed values of ignored settings when another setting is updated", () => {
     fc.assert(
       fc.property(settings, settings, settings, ignored, (config, observed, applied, ignore) => {
         const found = decided(config, observed, applied, { mode: null, ignore });
@@ -146,7 +146,7 @@ describe("ownership", () => {
   });
 });
 
-describe("D4: what can be left to somebody else", () => {
+describe("D4: validation of drift.ignore", () => {
   const check = (of: ResourceSchema, ...ignore: string[]) => {
     const drift = of.blocks.drift;
     if (drift === undefined) return [];
@@ -157,28 +157,28 @@ describe("D4: what can be left to somebody else", () => {
     [...kinds.values()]
       .filter(({ schema: { blocks } }) => blocks.drift)
       .map(({ type, schema }) => [type, schema] as const),
-  )("%s: a configurable setting that is observed and is no identity, and nothing else", (_, of) => {
+  )("%s: accepts only configurable, observed settings that do not identify the object", (_, of) => {
     for (const [name, attribute] of Object.entries(of.attributes)) {
       const able =
         attribute.observed === true &&
         attribute.identity !== true &&
         (attribute.required === true || attribute.optional === true);
       const found = check(of, name);
-      // Flags allow it; a kind may still have a reason of its own, which it gives.
+      // A kind may also reject a setting that the flags allow, and the error must then name the setting.
       if (!able) expect(found, name).toHaveLength(1);
       for (const { detail } of found) expect(detail).toContain(`"${name}"`);
     }
     expect(check(of, "nothing_of_that_name")).toHaveLength(1);
   });
 
-  test("D4: each is refused by its name and reason", () => {
+  test("D4: reports each invalid setting with its name and the reason", () => {
     const seen = {
       ...schema.attributes,
       place: string({ ...text, required: true, identity: true, observed: true }),
       found: string({ ...text, computed: true, observed: true }),
     };
     const all: ResourceSchema = { ...schema, attributes: seen };
-    // Each of these breaks one rule only.
+    // Each of these settings violates exactly one rule.
     expect(["place", "found", "force"].map((name) => check(all, name)[0]?.detail.split(":")[0])).toEqual([
       expect.stringMatching(/^"place" identifies the object/),
       expect.stringMatching(/^"found" is a read-only attribute/),

@@ -1,9 +1,9 @@
 /**
- * @module Who owns a setting: Conn3x, which puts drift back, or somebody else, whose value stands (D1–D6).
+ * @module Determines whether Conn3x reverts drift in a setting or treats the setting as externally managed (D1–D6).
  *
- * A setting that somebody else owns is *substituted*: the observed value replaces the configured one before
- * anything is compared or written. Merely skipping it in the comparison would write the configured value as soon as a
- * sibling changed.
+ * For an externally managed setting, the observed value replaces the configured value before anything is compared or
+ * written. If the setting were only skipped in the comparison, an update to another setting would write its configured
+ * value.
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -20,16 +20,16 @@ import { type Fields, sameMeaning } from "./proposal.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
 
-/** What an instance's `drift` block says. */
+/** The settings of an instance's `drift` block. */
 export interface Ownership {
   readonly mode: DriftMode;
-  /** Attributes that somebody else owns. */
+  /** The names of the externally managed attributes. */
   readonly ignore: ReadonlySet<string>;
 }
 
 const everythingOurs: Ownership = { mode: "enabled", ignore: new Set() };
 
-/** @param object an object's fields; without a `drift` block, or with one that is not known yet, everything is ours */
+/** Reads the `drift` block of an object. If the block is absent or unknown, Conn3x manages every setting. */
 export function ownershipOf(object: Fields): Ownership {
   const block = object.get("drift");
   const plain = block === undefined ? null : toPlain(block);
@@ -41,20 +41,21 @@ export function ownershipOf(object: Fields): Ownership {
   };
 }
 
-/** The object that is planned for, and which of its settings are somebody else's. */
+/** The configuration that is used for planning, in which externally managed settings have their observed values. */
 export interface Owned {
   readonly config: Fields;
-  /** Settings whose observed value stands. */
+  /** The externally managed settings, whose observed values are kept. */
   readonly theirs: ReadonlySet<string>;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 /**
- * Substitutes what somebody else owns. A copy: the given objects stay as they are.
+ * Returns a copy of the configuration in which externally managed settings have their observed values. The arguments
+ * are not modified.
  *
- * @param prior the observed object; undefined when the object is to be created, which seeds from the configuration
- * @param applied the object as last applied
- * @param rewritten write-only settings that were edited
+ * @param prior the observed object, or undefined for a new object, which is created with the configured values
+ * @param applied the object as it was last applied
+ * @param rewritten the write-only settings that were edited
  */
 export function substituteOwned(
   schema: BlockSchema,
@@ -66,7 +67,7 @@ export function substituteOwned(
   const { mode, ignore } = ownershipOf(config);
   if (prior === undefined || applied === undefined) return { config, theirs: new Set(), diagnostics: [] };
   const warned = mode === "warn" ? driftedAndNotEdited(schema, config, prior, applied, rewritten) : [];
-  // Core takes the prior value in place of a configured one only where there is one.
+  // OpenTofu only accepts the prior value in place of a configured value if neither of them is null.
   const theirs = [...ignore, ...warned, ...standingIn(schema, config, prior)].filter(
     (name) =>
       !isNull(config.get(name)!) &&
@@ -79,8 +80,8 @@ export function substituteOwned(
 }
 
 /**
- * Attributes for which the words are wanted that stand for the host's content. `ignore_changes` hands them back as if they were
- * configured: they mean the content that is there, and must not replace it.
+ * Returns the attributes whose desired value is the placeholder for the host's current content. `ignore_changes` passes
+ * the placeholder back as if it were configured, and it must not overwrite the real content.
  */
 const standingIn = (schema: BlockSchema, wanted: Fields, prior: Fields): readonly string[] =>
   Object.keys(schema.attributes).filter(
@@ -88,11 +89,11 @@ const standingIn = (schema: BlockSchema, wanted: Fields, prior: Fields): readonl
   );
 
 /**
- * Settings whose value on the host stands while an object that is there is acted on: what `ignore` names, what `warn`
- * left as it was observed, and what follows from them.
+ * Returns the settings whose values on the host must be preserved when an existing object is changed. These are the
+ * settings in `drift.ignore`, the settings that `warn` mode left as observed, and the attributes derived from them.
  *
- * @param updated the planned object; undefined where it is to end
- * @param prior the stored object, as the plan saw it
+ * @param updated the planned object, or undefined if the object is deleted
+ * @param prior the stored object at the time of the plan
  */
 export function settingsOfOthers(
   schema: BlockSchema,
@@ -105,17 +106,18 @@ export function settingsOfOthers(
   const showsIntact = new Set(writeOnlySettings(schema).map(({ intact }) => intact));
   const left = (name: string) => {
     const value = planned.get(name)!;
-    // What is as it was written is not left to anybody: it may be about to be written anew.
+    // An intact secret has not drifted, so it is not preserved: the apply may be about to rewrite it.
     if (value.data === true && showsIntact.has(name)) return false;
     return mode === "warn" && !isNull(value) && valuesEqual(value, prior.get(name)!);
   };
-  // An edit is carried out, also where what follows from it stays the same.
+  // An edit must be applied even if the attributes derived from it stay the same.
   const isEdited = (name: string) => {
     const value = planned.get(name)!;
     return !isNull(value) && isWhollyKnown(value) && !valuesEqual(value, prior.get(name)!);
   };
   const theirs = attributesOf(schema).flatMap(([name, { follows, writeOnly }]) => {
-    // What is not set is nobody's: a file's hash follows from `source` where there is no `content`.
+    // An unset setting cannot be ignored. For example, the hash of a file without `content` is derived from `source`
+    // instead.
     const isIgnored = ignore.has(name) && (writeOnly !== undefined || !isNull(planned.get(name)!));
     if (isIgnored || unseen.includes(name) || (isOwnable(schema, name) && left(name))) return [name];
     return follows !== undefined && left(name) && !follows.some(isEdited) ? [name, ...follows] : [];
@@ -155,7 +157,7 @@ function driftedAndNotEdited(
   );
 }
 
-/** Why a name cannot stand in `ignore` (D4). */
+/** Returns an error for each name in `drift.ignore` that cannot be ignored (D4). */
 export function checkIgnored(schema: BlockSchema, drift: Value | undefined): readonly Diagnostic[] {
   const plain = drift === undefined ? null : toPlain(drift);
   const ignore = isPlainObject(plain) ? plain.ignore : null;

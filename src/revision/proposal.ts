@@ -1,6 +1,6 @@
 /**
- * @module The planned object before any custom logic: the configuration, with what it leaves out taken from the prior
- * object where the provider fills it.
+ * @module Computes the proposed object, which is the planned object before the kind's `plan` hook runs. It consists of
+ * the configuration, with unset computed attributes taken from the prior object.
  */
 import { isDeepStrictEqual } from "node:util";
 import { toPlain } from "../values/plain.ts";
@@ -8,21 +8,24 @@ import { type AttributeSchema, attributesOf, type BlockSchema } from "../values/
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 
-/** An object's attributes and blocks by name; every name of the schema is there. */
+/** The attributes and blocks of an object, keyed by name. Every name in the schema is present. */
 export type Fields = ReadonlyMap<string, Value>;
 
-/** @returns undefined for a null object */
+/** Returns the attributes and blocks of an object value, or undefined if the value is null. */
 export const fieldsOf = (object: Value): Fields | undefined =>
   object.data instanceof Map ? (object.data as Fields) : undefined;
 
 /**
- * @param prior undefined when the object is to be created
- * @param elsewhere whether it is to be on another host than the one where the prior object was seen: nothing that the
- *   provider fills in is known to be so there
- * @returns for each name what the rules of the plugin protocol allow and a user expects:
- *   - what the configuration sets, in the prior object's spelling where that means the same (`"644"`, `"0644"`)
- *   - null for what is write-only
- *   - what it leaves out: the prior value (unknown when there is none) where the provider fills it, else null
+ * Computes the proposed value of every attribute and block, following the rules of the plugin protocol:
+ *
+ * - A configured attribute keeps its prior value if the two are equivalent, such as `"644"` and `"0644"`.
+ * - A write-only attribute is null.
+ * - An unset computed attribute has its prior value, or is unknown for a new object.
+ * - Any other unset attribute is null.
+ *
+ * @param prior the refreshed object, or undefined for a new object
+ * @param isOnAnotherHost whether the instance has moved to another host, which makes all unset computed attributes
+ *   unknown
  */
 export function proposedFields(
   schema: BlockSchema,
@@ -53,9 +56,11 @@ function proposedAttribute(
 }
 
 /**
- * Whether two values of a setting mean the same on the host, so that putting one for the other is no change there.
+ * Checks whether two values of a setting are equivalent on the host, so that switching between them changes nothing
+ * there.
  *
- * @param exact what has the first value on the host, by its exact name there; undefined where there is no such, or it has changed
+ * @param exact the exact identifier that `before` resolved to on the host, or undefined if there is none or it has
+ *   changed
  */
 export function sameOnHost(
   schema: AttributeSchema,
@@ -71,7 +76,7 @@ export function sameOnHost(
   return equivalent?.(old, now) === true || (exact !== undefined && fits?.(now, exact) === true);
 }
 
-/** Whether both spell the same thing, by the attribute's own rule. */
+/** Checks whether two known, non-null values are equal according to the attribute's `equivalent` function. */
 export function sameMeaning(schema: AttributeSchema, a: Value, b: Value): boolean {
   if (schema.equivalent === undefined || isNull(a) || isNull(b)) return false;
   if (isUnknown(a) || isUnknown(b) || !isWhollyKnown(a) || !isWhollyKnown(b)) return false;

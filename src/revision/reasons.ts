@@ -1,6 +1,4 @@
-/**
- * @module Why an instance changes, as data.
- */
+/** @module Builds the structured reasons for an update or replacement. */
 
 import type { Path } from "../values/path.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
@@ -8,6 +6,7 @@ import { isWhollyKnown } from "../values/walk.ts";
 import { type Comparison, topName } from "./comparison.ts";
 import type { DependencyChange, PropertyChange, Reason } from "./decision.ts";
 
+/** Groups the paths that force a replacement into `identity`, `triggers` and `cannot_update` reasons. */
 export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): readonly Reason[] {
   const kindOf = (path: Path): Reason["kind"] => {
     const name = topName(path);
@@ -18,7 +17,10 @@ export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): rea
   return kinds.map((kind) => ({ kind, paths: paths.filter((path) => kindOf(path) === kind) }));
 }
 
-/** What is replaced comes first: it weighs more. */
+/**
+ * Returns the reasons that changing dependencies cause. Replaced dependencies come first because they are more
+ * significant.
+ */
 export function dependencyReasons(dependencies: readonly DependencyChange[]): readonly Reason[] {
   const of = (action: DependencyChange["action"]) =>
     dependencies.filter((one) => one.action === action).map(({ address }) => address);
@@ -29,8 +31,9 @@ export function dependencyReasons(dependencies: readonly DependencyChange[]): re
 }
 
 /**
- * Edits and drift apart, also when both happened; triggers, whether they are known already or not, apart from the rest.
- * @param unsettled whether an earlier update was cut off
+ * Returns the reasons for an update, with separate entries for edits, triggers, unknown inputs and drift.
+ *
+ * @param unsettled whether an earlier update was interrupted
  */
 export function updateReasons(
   { edits, editedInside, putBack }: Comparison,
@@ -52,7 +55,10 @@ export function updateReasons(
   return reasons;
 }
 
-/** The reasons of an instance that was imported and not applied since: nobody edited what the configuration wants. */
+/**
+ * Marks the reasons of an instance that has not been applied since its import, so that differences are not reported as
+ * edits.
+ */
 export const sinceImport = (reasons: readonly Reason[]): readonly Reason[] =>
   reasons.map((reason) =>
     reason.kind === "config" || reason.kind === "identity" ? { ...reason, imported: true } : reason,

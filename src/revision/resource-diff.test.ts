@@ -1,4 +1,4 @@
-/** What a kind's plan logic may do (P1 to P3), and what becomes of one that does more. */
+/** Tests the operations that a kind's `plan` hook may perform (P1 to P3), and the errors for invalid operations. */
 import { describe, expect, test } from "vitest";
 import { at } from "../values/path.ts";
 import { fromPlain, type PlainObject } from "../values/plain.ts";
@@ -39,8 +39,8 @@ function planned(
   return { ...outcome, value: (name: string) => (isUnknown(field(name)) ? "unknown" : field(name).data) };
 }
 
-describe("plan logic", () => {
-  test("P1: may refuse the plan, and names the attribute", () => {
+describe("the plan hook", () => {
+  test("P1: can reject the plan with an error that names the attribute", () => {
     const { diagnostics } = planned((diff) =>
       diff.veto(at("labels", { key: "x" }), "test-problem", "No", "Not that."),
     );
@@ -49,12 +49,12 @@ describe("plan logic", () => {
     ]);
   });
 
-  test("P1: may warn, and the plan stands", () => {
+  test("P1: can add a warning without blocking the plan", () => {
     const { diagnostics, decision } = planned((diff) => diff.warn("content", "test-problem", "Hm", "Sure?"));
     expect([diagnostics[0]!.severity, decision.action]).toEqual(["warning", "update"]);
   });
 
-  test("P2: reads what is, what is wanted and what was applied", () => {
+  test("P2: can read the planned, prior, last applied and configured values", () => {
     const seen: unknown[] = [];
     planned(
       (diff) => {
@@ -76,7 +76,7 @@ describe("plan logic", () => {
     expect(seen).toEqual([expect.any(Unknown), "old", "old", null, true, false, false, false, false, "root"]);
   });
 
-  test("P2: sets what is computed, to a value or to unknown, and takes that back", () => {
+  test("P2: can set a computed attribute, mark it as unknown, and reset it", () => {
     const found = planned((diff) => {
       diff.setNew("hash", "new");
       diff.setNewComputed("owner");
@@ -89,61 +89,61 @@ describe("plan logic", () => {
     expect(cleared.value("hash")).toBe("h");
   });
 
-  test("P2: makes a change one that needs a new object", () => {
+  test("P2: can force a replacement", () => {
     const { decision } = planned((diff) => diff.forceReplace("content"));
     expect([decision.action, decision.requiresReplace]).toEqual(["replace", [at("content")]]);
   });
 
   test.each<[string, (diff: ResourceDiff) => void, string]>([
     [
-      "a value for what is configured only",
+      "sets an attribute that is not computed",
       (diff) => diff.setNew("content", "mine"),
       "content cannot be set because it is not computed",
     ],
     [
-      "a value for what is configured here",
+      "sets a computed attribute that the configuration sets",
       (diff) => diff.setNew("owner", "mine"),
       "owner cannot be set because the configuration sets it",
     ],
     [
-      "unknown for what is configured here",
+      "marks a configured attribute as unknown",
       (diff) => diff.setNewComputed("owner"),
       "owner cannot be set because the configuration sets it",
     ],
     [
-      "to take back what it did not set",
+      "clears an attribute that is not computed",
       (diff) => diff.clear("path"),
       "path cannot be set because it is not computed",
     ],
     [
-      "a value for what does not exist",
+      "sets an attribute that does not exist",
       (diff) => diff.setNew("nothing", "x"),
       "nothing cannot be set because it is not computed",
     ],
     [
-      "to read what does not exist",
+      "reads an attribute that does not exist",
       (diff) => void diff.get("nothing"),
       "nothing is not an attribute of this kind",
     ],
     [
-      "a replacement for what stays",
+      "forces a replacement for an unchanged attribute",
       (diff) => diff.forceReplace("path"),
       "path cannot force a replacement because it does not change",
     ],
-  ])("P3: that wants %s is stopped: its type and the rule are named", (_, plan, rule) => {
+  ])("P3: fails with the resource type and the violated rule if it %s", (_, plan, rule) => {
     expect(() => planned(plan, { content: "new", owner: "me" })).toThrow(
       `Invalid plan logic in conn3x_test: ${rule}`,
     );
   });
 
-  test("P3: is not asked about what is to be destroyed", () => {
+  test("P3: is not called for a deletion", () => {
     expect(decideDelete(prior, { kind: "removed" })).toMatchObject({
       planned: nullValue(schemaType(schema)),
       decision: { action: "delete" },
     });
   });
 
-  test("a forced replacement does not count while the object is made", () => {
+  test("cannot force the replacement of an object that is being created", () => {
     const { decision } = planned(
       (diff) => diff.forceReplace("content"),
       { content: "new" },

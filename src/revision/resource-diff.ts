@@ -1,6 +1,4 @@
-/**
- * @module What a kind's custom plan logic sees and may change (P1–P3).
- */
+/** @module The API through which a kind's `plan` hook reads and adjusts the planned object (P1–P3). */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../values/equal.ts";
@@ -11,51 +9,55 @@ import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts"
 import { getPath, isWhollyKnown } from "../values/walk.ts";
 import { type Fields, sameOnHost } from "./proposal.ts";
 
-/** An attribute's name, or a path into it. */
+/** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = AnyAttributes> = Name<S> | Path;
 
-/** The declarations of a kind that is not known statically. */
+/** The attribute declarations of a kind whose settings are not known at compile time. */
 type AnyAttributes = Readonly<Record<string, Attribute<Plain>>>;
 
 type Name<S> = keyof S & string;
 
 type KnownValue<A> = (A extends Attribute<infer T> ? T : never) | null;
 
-/** The value that a name or path selects. A path may select a value of any type. */
+/** The type of the value that a name or path selects. A path may select a value of any type. */
 type Selected<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
 
-/** Like {@link Selected}, in an object from the state, where every value is known. */
+/** The type of the value that a name or path selects in a stored object, which never contains unknown values. */
 type SelectedStored<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
 
-/** Programming error of a kind: its plan logic did what it must not. */
+/** Thrown if a kind's `plan` hook performs an invalid operation. It indicates a bug in the kind. */
 class PlanLogicError extends Error {
   override readonly name = "PlanLogicError";
 }
 
-/** What {@link ResourceDiff} worked on and found, taken by `decide` when the custom logic is done. */
+/**
+ * The planned object, forced replacements and diagnostics that a {@link ResourceDiff} has collected when the `plan`
+ * hook returns.
+ */
 export interface DiffOutcome {
   readonly planned: Map<string, Value>;
   readonly forced: readonly Path[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** What a difference is about. */
+/** The schema and objects of the instance that a {@link ResourceDiff} describes. */
 export interface DiffInstance {
   readonly type: string;
   readonly schema: BlockSchema;
   readonly config: Fields;
   readonly prior: Fields | undefined;
-  /** The object as last applied: `prior` without drift. */
+  /** The object as it was last applied, which is `prior` without drift. */
   readonly applied: Fields | undefined;
-  /** Settings that somebody else owns; the configuration has the observed values instead. */
+  /** The externally managed settings, for which `config` contains the observed values. */
   readonly theirs: ReadonlySet<string>;
-  /** Exact names of what settings had on the host when it was read last. */
+  /** The exact identifiers that settings resolved to on the host at the last read. */
   readonly exact?: ReadonlyMap<string, string>;
 }
 
 /**
- * The difference between the prior and the planned object of one instance. Reading gives plain data, with `Unknown`
- * where a value is not known yet. Only computed attributes may be written. Never made for a destroy.
+ * The difference between the prior and the planned object of one instance, as passed to a kind's `plan` hook. Values
+ * are returned as plain data, with `Unknown` for values that are not known yet. Only computed attributes can be set.
+ * The hook is not called for a deletion.
  *
  * @template S the declarations of the kind's settings, against which names and values are checked
  */
@@ -71,7 +73,7 @@ export class ResourceDiff<S = AnyAttributes> {
   readonly #forced: Path[] = [];
   readonly #diagnostics: Diagnostic[] = [];
 
-  /** @param planned the proposal; this object owns it from now on */
+  /** Creates a diff that takes ownership of the proposed object `planned` and modifies it in place. */
   constructor(instance: DiffInstance, planned: Map<string, Value>) {
     this.#type = instance.type;
     this.#schema = instance.schema;
@@ -83,37 +85,42 @@ export class ResourceDiff<S = AnyAttributes> {
     this.#planned = planned;
   }
 
-  /** Whether somebody else owns the setting: what follows from it stays as it was observed, too. */
+  /**
+   * Checks whether a setting is externally managed. If so, the attributes derived from it should also keep their
+   * observed values.
+   */
   isIgnored(name: Name<S>): boolean {
     return this.#theirs.has(name);
   }
 
-  /** Whether there is no prior object. */
+  /** Whether the object is being created, which means that there is no prior object. */
   get creating(): boolean {
     return this.#prior === undefined;
   }
 
-  /** The planned value. */
+  /** Returns the planned value of an attribute. */
   get<T extends AttributePath<S>>(target: T): Selected<S, T> {
     return this.#plain(this.#planned, target) as Selected<S, T>;
   }
 
-  /** What the configuration says; null where it says nothing. */
+  /** Returns the configured value of an attribute, or null if it is unset. */
   config<T extends AttributePath<S>>(target: T): Selected<S, T> {
     return this.#plain(this.#config, target) as Selected<S, T>;
   }
 
-  /** The value before; null when there is no prior object. */
+  /** Returns the refreshed value of an attribute, or null if there is no prior object. */
   prior<T extends AttributePath<S>>(target: T): SelectedStored<S, T> {
     return (this.#prior === undefined ? null : this.#plain(this.#prior, target)) as SelectedStored<S, T>;
   }
 
-  /** The value as last applied, before any drift; null when there is no prior object. */
+  /** Returns the last applied value of an attribute, without drift, or null if there is no prior object. */
   lastApplied<T extends AttributePath<S>>(target: T): SelectedStored<S, T> {
     return (this.#applied === undefined ? null : this.#plain(this.#applied, target)) as SelectedStored<S, T>;
   }
 
-  /** Whether the planned value differs from the prior one, or there is no prior one. */
+  /**
+   * Checks whether the planned value differs from the prior value. Every attribute of a new object counts as changed.
+   */
   hasChange(target: AttributePath<S>): boolean {
     const path = toPath(target);
     const before = this.#prior === undefined ? undefined : this.#value(this.#prior, path);
@@ -121,7 +128,7 @@ export class ResourceDiff<S = AnyAttributes> {
     return before === undefined || after === undefined ? before !== after : !valuesEqual(before, after);
   }
 
-  /** Whether the planned value of a setting means something else on the host than the prior one. */
+  /** Checks whether a setting changes in a way that affects the host. An edit to an equivalent value does not count. */
   hasEffectiveChange(name: Name<S>): boolean {
     if (!this.hasChange(name)) return false;
     const [before, after, attribute] = [
@@ -133,29 +140,29 @@ export class ResourceDiff<S = AnyAttributes> {
     return !(isAsApplied && sameOnHost(attribute, before, after, this.#exact?.get(name)));
   }
 
-  /** Whether the planned value is wholly known. */
+  /** Checks whether the planned value is fully known. */
   isKnown(target: AttributePath<S>): boolean {
     const value = this.#value(this.#planned, toPath(target));
     return value === undefined || isWhollyKnown(value);
   }
 
-  /** Gives a computed attribute, which the configuration leaves out, a value. */
+  /** Sets the planned value of a computed attribute that the configuration leaves unset. */
   setNew<N extends Name<S>>(name: N, value: MaybeUnknown<KnownValue<S[N]>>): void {
     this.#planned.set(name, fromPlain(value as Plain, this.#writable(name).type));
   }
 
-  /** Says that a computed attribute will be known after apply. */
+  /** Marks a computed attribute as known only after apply. */
   setNewComputed(name: Name<S>): void {
     this.#planned.set(name, unknownValue(this.#writable(name).type));
   }
 
-  /** Takes the planned change of a computed attribute back. */
+  /** Resets a computed attribute to its prior value, or to unknown for a new object. */
   clear(name: Name<S>): void {
     const { type } = this.#writable(name);
     this.#planned.set(name, this.#prior?.get(name) ?? unknownValue(type));
   }
 
-  /** Makes the change at `target` one that needs a new object. */
+  /** Makes the change at `target` force a replacement. Throws if the value at `target` does not change. */
   forceReplace(target: AttributePath<S>): void {
     const path = toPath(target);
     if (!this.hasChange(path))
@@ -163,17 +170,17 @@ export class ResourceDiff<S = AnyAttributes> {
     if (!this.creating) this.#forced.push(path);
   }
 
-  /** Refuses the plan because of the value at `target`. */
+  /** Rejects the plan with an error about the value at `target`. */
   veto(target: AttributePath<S>, code: string, summary: string, detail: string): void {
     this.#diagnostics.push(errorDiagnostic(code, summary, detail, { attribute: toPath(target) }));
   }
 
-  /** Lets the plan stand, with a warning about the value at `target`. */
+  /** Adds a warning about the value at `target` without blocking the plan. */
   warn(target: AttributePath<S>, code: string, summary: string, detail: string): void {
     this.#diagnostics.push(warningDiagnostic(code, summary, detail, { attribute: toPath(target) }));
   }
 
-  /** The result of the comparison. */
+  /** Returns the planned object, the paths that force a replacement, and the diagnostics. */
   outcome(): DiffOutcome {
     return { planned: this.#planned, forced: this.#forced, diagnostics: this.#diagnostics };
   }

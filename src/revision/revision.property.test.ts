@@ -1,6 +1,6 @@
 /**
- * When a revision stays (C2 to C4, C9, C11, C13), for any configured, stored, observed and last applied object. What is
- * expected is worked out here by itself, from plain objects.
+ * Property tests for the rules that keep or renew a revision (C2 to C4, C9, C11, C13). The expected results are
+ * computed independently from plain objects.
  */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -53,7 +53,7 @@ const step: DecidingKind = {
   },
 };
 
-/** What a person writes. */
+/** The settings that a user configures for the test kind. */
 interface Configured {
   readonly content: string | null;
   readonly mode: string | null;
@@ -87,7 +87,10 @@ const type = schemaType(schema);
 const object = (plain: PlainObject): Value =>
   fromPlain({ path: "/a", hash: null, revision: null, ...plain }, type);
 const plainOf = (config: Configured): PlainObject => ({ ...config, ssh: { ...config.ssh } });
-/** The object that an apply of a configuration leaves, where a mode that is not configured comes from the host. */
+/**
+ * Returns the object that results from applying a configuration. `mode` is the host's value, which is used if none is
+ * configured.
+ */
 const applied = (config: Configured, mode: string): PlainObject => ({
   ...plainOf(config),
   mode: config.mode ?? mode,
@@ -105,7 +108,7 @@ const decided = (config: PlainObject, prior: PlainObject, last: PlainObject, kin
   return { action: decision.action, isKept: !isUnknown(revision), decision };
 };
 
-/** Settings that have an effect on the host (C3), as one text. */
+/** Serialises the settings that affect the host (C3), so that they can be compared. */
 const effect = (
   { content, triggers, ssh }: Pick<Configured, "content" | "triggers" | "ssh">,
   mode: unknown,
@@ -120,7 +123,7 @@ const effect = (
   ]);
 
 describe("a step's revision", () => {
-  test("C2, C3, C4: stays exactly when nothing that touches the host differs", () => {
+  test("C2, C3, C4: is kept if and only if no setting that affects the host differs", () => {
     fc.assert(
       fc.property(configured, configured, word, (before, now, found) => {
         const prior = applied(before, found);
@@ -132,7 +135,7 @@ describe("a step's revision", () => {
     );
   });
 
-  test("C3: settings that change nothing on the host are an update that keeps it", () => {
+  test("C3: is kept by an update to settings that do not affect the host", () => {
     fc.assert(
       fc.property(
         configured,
@@ -152,7 +155,7 @@ describe("a step's revision", () => {
     );
   });
 
-  test("C11, X9: drift that is put back makes it unknown, and is no edit", () => {
+  test("C11, X9: becomes unknown when drift is reverted, which is not reported as an edit", () => {
     fc.assert(
       fc.property(configured, word, orNone(word), word, (config, found, content, mode) => {
         const last = applied({ ...config, mode: config.mode ?? found }, found);
@@ -170,7 +173,7 @@ describe("a step's revision", () => {
     );
   });
 
-  test("an edit that the host shows already makes it unknown, as long as it was not applied", () => {
+  test("becomes unknown for an unapplied edit even if the host already has the new value", () => {
     fc.assert(
       fc.property(configured, configured, word, (before, now, found) => {
         const last = applied(before, found);
@@ -182,7 +185,7 @@ describe("a step's revision", () => {
     );
   });
 
-  test("X8: whatever is done has a reason, and nothing has one that is left as it is", () => {
+  test("X8: comes with a reason if and only if a change is planned", () => {
     const input = fc.constantFrom("content", "mode", "triggers", "nothing");
     fc.assert(
       fc.property(configured, configured, configured, word, input, (before, now, seen, found, unknown) => {
@@ -196,7 +199,7 @@ describe("a step's revision", () => {
     );
   });
 
-  test("C13, X2: an unknown input makes it unknown", () => {
+  test("C13, X2: becomes unknown if an input is unknown", () => {
     fc.assert(
       fc.property(configured, word, fc.constantFrom("content", "triggers"), (config, found, name) => {
         const prior = applied(config, found);
@@ -219,7 +222,7 @@ describe("a step's revision", () => {
     );
   });
 
-  test("X10: what the configuration leaves to the provider is what was found, and nothing else", () => {
+  test("X10: is planned together with the observed value of an unset computed setting", () => {
     fc.assert(
       fc.property(configured, word, word, (config, found, changed) => {
         const last = applied({ ...config, mode: null }, found);
@@ -257,7 +260,7 @@ describe("an action's revision", () => {
   };
   const settings = fc.record({ name: word, action: word, triggers: fc.array(word, { maxLength: 2 }) });
 
-  test("C9: changed triggers replace it, anything else updates it in place and keeps it", () => {
+  test("C9: is renewed by a replacement if the triggers change, and kept by any other update", () => {
     fc.assert(
       fc.property(settings, settings, (before, now) => {
         const of = (plain: PlainObject) =>

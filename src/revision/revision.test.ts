@@ -6,7 +6,7 @@ import { fieldsOf } from "./proposal.ts";
 import { mintRevision, touchesHost } from "./revision.ts";
 
 describe("mintRevision", () => {
-  test("C1: 16 hexadecimal characters, each time others, every one of them anywhere", () => {
+  test("C1: returns unique strings of 16 random hexadecimal characters", () => {
     const revisions = Array.from({ length: 2000 }, mintRevision);
     for (const revision of revisions) expect(revision).toMatch(/^[0-9a-f]{16}$/);
     expect(new Set(revisions).size).toBe(2000);
@@ -33,7 +33,7 @@ describe("touchesHost", () => {
   const object: fc.Arbitrary<PlainObject> = fc.record(Object.fromEntries(names.map((name) => [name, word])));
   const fields = (plain: PlainObject) => fieldsOf(fromPlain(plain, schemaType(schema)))!;
 
-  test("C2, C3, C4: compares what is set and what is computed, and not what has no effect on the host", () => {
+  test("C2, C3, C4: compares configured and computed attributes, except those that do not affect the host", () => {
     fc.assert(
       fc.property(object, object, (before, after) => {
         const differs = before.set !== after.set || before.found !== after.found;

@@ -1,6 +1,4 @@
-/**
- * @module The revision of an instance: when it stays, and what a new one is (C1–C5).
- */
+/** @module Generates revisions and determines whether a change requires a new one (C1–C5). */
 import { customAlphabet } from "nanoid";
 import { valuesEqual } from "../values/equal.ts";
 import { absentBlock, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
@@ -8,12 +6,15 @@ import type { Value } from "../values/value.ts";
 import { isElements } from "../values/walk.ts";
 import { type Fields, fieldsOf } from "./proposal.ts";
 
-/** 16 random hexadecimal characters from the operating system's generator. */
+/**
+ * Returns a new revision, which consists of 16 hexadecimal characters from the operating system's random number
+ * generator.
+ */
 export const mintRevision: () => string = customAlphabet("0123456789abcdef", 16);
 
 /**
- * Whether two objects differ in anything that has an effect on the host, computed attributes included (C2–C4).
- * Settings flagged `hostEffect: false` do not count; a block that is absent counts as one whose settings are unset.
+ * Checks whether two objects differ in any attribute that affects the host, including computed attributes (C2–C4).
+ * Settings with `hostEffect: false` are ignored. An absent block is treated as a block whose settings are all unset.
  */
 export function touchesHost(schema: BlockSchema, before: Fields, after: Fields): boolean {
   for (const [name, attribute] of attributesOf(schema)) {
@@ -38,7 +39,10 @@ function blockTouchesHost(schema: BlockSchema, before: Value, after: Value): boo
   );
 }
 
-/** Of a repeated block: one more or less counts as one whose settings are unset. */
+/**
+ * Checks whether two lists of repeated blocks differ in a way that affects the host. A missing element is treated as a
+ * block whose settings are all unset.
+ */
 const elementsTouchHost = (
   schema: BlockSchema,
   before: readonly Value[],

@@ -30,7 +30,7 @@ const changed = (...path: readonly (string | number)[]) => ({
   after: stringValue("new-s3cret"),
 });
 
-test("X3: a kind is told of a change in plain data", () => {
+test("X3: passes changes to a kind as plain data", () => {
   const added = { path: at("name", 1), before: undefined, after: stringValue("b") };
   const later = {
     path: at("name"),
@@ -46,14 +46,14 @@ test("X3: a kind is told of a change in plain data", () => {
 });
 
 test.each([
-  ["by the schema", [changed("token")], []],
-  ["in a block", [changed("ssh", "password")], []],
-  ["as a block that holds a secret", [changed("ssh")], []],
-  ["because the configuration says so", [changed("name")], [at("name")]],
-  ["because something inside of it is", [changed("name")], [at("name", 0)]],
-  ["because what it is in is", [changed("name", 0)], [at("name")]],
+  ["according to the schema", [changed("token")], []],
+  ["inside a block", [changed("ssh", "password")], []],
+  ["because it is a block that contains a secret", [changed("ssh")], []],
+  ["according to the configuration", [changed("name")], [at("name")]],
+  ["because it contains a sensitive element", [changed("name")], [at("name", 0)]],
+  ["because its parent is sensitive", [changed("name", 0)], [at("name")]],
 ])(
-  "X3, X11: what is sensitive %s is real for the kind, and never printed or serialised",
+  "X3, X11: a value that is sensitive %s is readable by the kind but never printed or serialised",
   (_, changes, sensitive) => {
     const [change] = settingChanges(changes, schema, sensitive);
     expect([change?.before, change?.after, change?.sensitive]).toEqual(["old-s3cret", "new-s3cret", true]);
@@ -68,7 +68,7 @@ test.each([
   },
 );
 
-test("X3: what is not sensitive is shown", () => {
+test("X3: serialises values that are not sensitive", () => {
   const [change] = settingChanges([changed("ssh", "user")], schema, [at("ssh", "password")]);
   expect(JSON.stringify(change)).toContain("new-s3cret");
 });

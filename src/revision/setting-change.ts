@@ -1,6 +1,6 @@
 /**
- * @module A changed setting as a kind gets it (X3): plain data, with what is sensitive real for the kind and hidden
- * from everything that prints, logs or serialises it.
+ * @module Converts changed settings to the plain data that a kind receives (X3). The kind can read sensitive values,
+ * but they are hidden when a change is printed, logged or serialised.
  */
 import { inspect } from "node:util";
 import { formatPath, type Path, within } from "../values/path.ts";
@@ -9,19 +9,29 @@ import type { BlockSchema } from "../values/schema/schema.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { PropertyChange } from "./decision.ts";
 
+/** An edit to one setting, as it is passed to a kind. */
 export interface SettingChange {
   readonly path: Path;
-  /** Undefined for an element that was added. */
+  /** The old value, or undefined if the element was added. */
   readonly before: Plain | undefined;
-  /** Undefined for an element that was removed. What is not known yet is `Unknown`. */
+  /**
+   * The new value, or undefined if the element was removed. Values that are not known yet are represented by `Unknown`.
+   */
   readonly after: Plain | undefined;
-  /** Whether any of `after` is not known yet. */
+  /** Whether any part of `after` is not known yet. */
   readonly unknown: boolean;
-  /** Whether any of it is sensitive: both values are then left out of what is printed or serialised. */
+  /**
+   * Whether any part of the setting is sensitive. If so, both values are omitted when the change is printed or
+   * serialised.
+   */
   readonly sensitive: boolean;
 }
 
-/** @param sensitive paths that are sensitive beyond what the schema says */
+/**
+ * Converts property changes to plain data for a kind, and conceals the sensitive values.
+ *
+ * @param sensitive the paths that are sensitive in addition to those that the schema marks
+ */
 export function settingChanges(
   changes: readonly PropertyChange[],
   schema: BlockSchema,
@@ -40,14 +50,14 @@ export function settingChanges(
   });
 }
 
-/** By the schema: what is there, what it is in, or something inside of it. */
+/** Checks whether the schema marks the value at a path, one of its parents or one of its children as sensitive. */
 function isSensitive(schema: BlockSchema, path: Path): boolean {
   const [step, ...rest] = path;
   if (step === undefined) {
     const inner = Object.values(schema.blocks).some((block) => isSensitive(block, []));
     return inner || Object.values(schema.attributes).some((attribute) => attribute.sensitive === true);
   }
-  // A repeated block's position.
+  // This step is an index into a repeated block, and all elements have the same schema.
   if (!("attribute" in step)) return isSensitive(schema, rest);
   const block = schema.blocks[step.attribute];
   return block === undefined

@@ -53,7 +53,7 @@ const object = (
 
 const letter = fc.constantFrom("x", "y", "z");
 
-test("P5: only what is neither as planned nor as wanted counts", () => {
+test("P5: reports changes only if a value matches neither the prior nor the planned object", () => {
   fc.assert(
     fc.property(letter, letter, letter, letter, letter, letter, (m0, o0, m1, o1, m2, o2) => {
       const found = changedSincePlan(schema, {
@@ -68,7 +68,7 @@ test("P5: only what is neither as planned nor as wanted counts", () => {
   );
 });
 
-test("P5: what is to end must be as it was, or gone; what is to be updated must be there", () => {
+test("P5: accepts a missing object for a deletion but not for an update, and rejects a changed object", () => {
   const [prior, other] = [object("x", "x"), object("y", "x")];
   expect(changedSincePlan(schema, { prior, planned: undefined, now: prior })).toBe(undefined);
   expect(changedSincePlan(schema, { prior, planned: undefined, now: other })).toEqual(["mode"]);
@@ -76,7 +76,7 @@ test("P5: what is to end must be as it was, or gone; what is to be updated must 
   expect(changedSincePlan(schema, { prior, planned: other, now: undefined })).toEqual([]);
 });
 
-test("D5: what somebody else owns may change at any time", () => {
+test("D5: allows externally managed settings to change at any time", () => {
   fc.assert(
     fc.property(letter, letter, letter, (before, owned, wanted) => {
       const block = ignoring("mode");
@@ -96,7 +96,7 @@ test.each([
   [false, "(other content, 4 bytes, 1 line)", "old", undefined],
   [false, "(other content, 9 bytes, 1 line)", "old", ["text"]],
 ])(
-  "content that is not shown is as wanted by its hash (%s), or else its size: %s",
+  "compares hidden content by hash if the kind has one (%s), and otherwise by size: %s",
   (hashed, text, hash, moved) => {
     const attributes = {
       text: string({ optional: true, observed: true, description: "" }),

@@ -1,6 +1,4 @@
-/**
- * @module Whether a host is still as the plan saw it (P5).
- */
+/** @module Detects whether an object has changed on its host between the plan and the apply (P5). */
 
 import { valuesEqual } from "../values/equal.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
@@ -10,20 +8,22 @@ import { isOtherContent, standInFor } from "./other-content.ts";
 import { settingsOfOthers } from "./ownership.ts";
 import type { Fields } from "./proposal.ts";
 
+/** The versions of an object that are compared to detect changes since the plan. */
 export interface SincePlan {
-  /** The object as the plan saw it. */
+  /** The object as it was read during planning. */
   readonly prior: Fields;
-  /** As it is to be updated; undefined where it is to end, also as the old half of a replacement. */
+  /** The planned object, or undefined if the object is deleted, including as part of a replacement. */
   readonly planned: Fields | undefined;
-  /** The object as it is now; undefined when it is gone. */
+  /** The current object, or undefined if it no longer exists on the host. */
   readonly now: Fields | undefined;
 }
 
 /**
- * Settings that are neither as the plan saw them nor already as wanted. What somebody else owns may change at any time
- * (D5), and what is to end may be gone.
+ * Returns the names of the attributes that have changed since the plan, unless they all have their desired values
+ * already. Externally managed settings may change at any time (D5), and an object that is to be deleted may already be
+ * missing.
  *
- * @returns undefined when there are none; empty when the object is gone
+ * @returns undefined if the apply can proceed, or an empty list if the object is unexpectedly missing
  */
 export function changedSincePlan(
   schema: BlockSchema,
@@ -44,7 +44,10 @@ export function changedSincePlan(
   return isAsWanted ? undefined : moved.map(([name]) => name);
 }
 
-/** Of content that is not shown, its hash says whether it is as wanted; where the kind has none, its size has to. */
+/**
+ * Checks whether a content placeholder may represent the planned content. If the kind has a hash attribute, that
+ * attribute is compared separately. Otherwise the sizes must match.
+ */
 function mayStandFor({ attributes }: BlockSchema, name: string, found: Value, planned: Fields): boolean {
   const wanted = planned.get(name)!.data;
   if (!isOtherContent(found) || typeof wanted !== "string") return false;

@@ -1,5 +1,6 @@
 /**
- * @module Instances that a `when` leaves out: they are in the state, and nothing is read or changed on their host.
+ * @module Plans instances that are skipped because their `when` condition is false. They are recorded in the state, but
+ * their host is not read or changed while they remain skipped.
  */
 
 import { valuesEqual } from "../values/equal.ts";
@@ -9,23 +10,24 @@ import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import type { Fields } from "./proposal.ts";
 
-/** Whether a configured object is left out: `when = false`; undefined when that is not known yet. */
+/** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
 export function skips(config: Fields): boolean | undefined {
   const when = config.get("when");
   if (when === undefined || isNull(when)) return false;
   return isUnknown(when) ? undefined : when.data === false;
 }
 
-/** Whether a stored object was left out by the last apply. */
+/** Checks whether the last apply skipped a stored instance. */
 export const wasSkipped = (stored: Fields | undefined): boolean => stored?.get("skipped")?.data === true;
 
-/** Whether a stored object is on its host, or has been. */
+/** Checks whether a stored instance has ever been applied to its host. */
 const wasApplied = (stored: Fields | undefined): boolean =>
   stored !== undefined && (!wasSkipped(stored) || stored.get("applied")?.data === true);
 
 /**
- * The planned object of an instance that is left out: as configured, with nothing found out. One that was left out
- * before keeps its revision; one that was not is removed from the host, which is a change.
+ * Returns the planned object for a skipped instance, which has the configured values and null for computed attributes.
+ * An instance that was already skipped keeps its revision. A newly skipped instance gets a new revision because its
+ * object is removed from the host.
  */
 export function skippedFields(
   schema: BlockSchema,
@@ -47,17 +49,19 @@ export function skippedFields(
   return planned;
 }
 
-/** Settings that differ between two skipped objects: only the state is to learn of them. */
+/**
+ * Returns the paths of the settings that differ between two skipped objects. These differences only update the state.
+ */
 export const differingPaths = (before: Fields, after: Fields) =>
   [...after].filter(([name, value]) => !valuesEqual(value, before.get(name)!)).map(([name]) => at(name));
 
 /**
- * Says in the planned object of an instance that is not left out whether it is: where that is not known yet, neither
- * is anything that would be found out.
+ * Sets the `skipped` and `applied` attributes in the planned object of an instance whose `when` condition is not false.
+ * If the condition is unknown, all unset computed attributes except `id` become unknown.
  */
 export function planSkip(schema: BlockSchema, config: Fields, planned: Map<string, Value>): void {
   if (schema.attributes.skipped === undefined) return;
-  // Without a `when` there is nothing to report, and nothing to show in every plan.
+  // Without a `when` condition, both attributes stay null so that they do not clutter every plan.
   const asked = !isNull(config.get("when")!);
   const skip = skips(config);
   if (skip !== undefined) {

@@ -12,7 +12,7 @@ const schema = buildHostResourceSchema("", {
 const object = (pattern: string) =>
   fieldsOf(fromPlain({ pattern, matches: true, drift: { mode: "warn" } }, schemaType(schema)))!;
 
-test("D1: warn leaves a setting alone unless it is edited, whatever follows from it", () => {
+test("D1: preserves a setting in warn mode unless it is edited, even if its derived attribute is unchanged", () => {
   expect([...settingsOfOthers(schema, object("a"), object("a"))]).toEqual(["matches", "pattern"]);
   expect([...settingsOfOthers(schema, object("b"), object("a"))]).toEqual([]);
 });

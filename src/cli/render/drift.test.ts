@@ -27,7 +27,7 @@ const gone = change({
 const same = change({ host: "web3", decision: { action: "none" } });
 const away = change({ host: "web4", unread: true, decision: { action: "none" } });
 
-test("in the rows of a plan, expected and found; hosts that drifted alike share one", () => {
+test("shows expected and actual values, and groups hosts with identical drift in one row", () => {
   const drifted = plan([edited, gone, same, { ...edited, host: "web5" }]);
   expect(renderDrift(drifted, { colors, width: 80, expand: false })).toBe(`
 web    3 of 4 hosts drifted
@@ -45,7 +45,7 @@ Drift: 3 instances on 3 of 4 hosts.
 `);
 });
 
-test("the summary counts what was read, and names what was not", () => {
+test("counts the instances that were read and names the unread hosts in the summary", () => {
   const all = plan([edited, gone, same, away]);
   expect(driftSummary(all, driftedOf(all.changes), colors)).toBe(
     "Drift: 2 instances on 2 of 4 hosts. 1 of 4 hosts was not read: web4.",

@@ -1,5 +1,6 @@
 /**
- * @module Changes on the hosts since the last apply, in the rows of a plan: expected and observed values.
+ * @module Renders a drift report, which shows the expected and actual values of objects that have changed on the hosts
+ * since the last apply.
  */
 
 import type { Colors } from "picocolors/types";
@@ -14,20 +15,20 @@ import { coverageText } from "./circuits/scope.ts";
 import { renderSections, type SectionOptions } from "./circuits/sections.ts";
 import { comparedOf, hostCount, hostsOf, onHosts, unreadHosts, unreadText } from "./unread-hosts.ts";
 
-/** An instance that is not as it was last applied. */
+/** An instance whose object differs from the last applied state. */
 export interface Drifted {
   readonly change: PlannedChange;
-  /** Whether all of it is gone; then `changes` is empty. */
+  /** Whether the object was deleted from the host. If so, `changes` is empty. */
   readonly gone: boolean;
-  /** Whether it is configured and not in the state; then it was not read, and `changes` is empty. */
+  /** Whether the instance is configured but not in the state. If so, it was not read and `changes` is empty. */
   readonly missing: boolean;
-  /** What its `drift` block says: `warn` leaves what was found to the host, which then owns it. */
+  /** The mode from the instance's `drift` block. In `warn` mode, drift is reported but not reverted. */
   readonly mode: DriftMode;
-  /** `before` is what was expected, `after` what was found. */
+  /** The drifted attributes, with the expected value in `before` and the actual value in `after`. */
   readonly changes: readonly PropertyChange[];
 }
 
-/** @param changes of a plan of mode `refresh-only` */
+/** Returns the drifted instances among the changes of a `refresh-only` plan. */
 export const driftedOf = (changes: readonly PlannedChange[]): readonly Drifted[] =>
   changes.flatMap((change) => {
     const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
@@ -43,7 +44,7 @@ function modeOf({ before }: PlannedChange): DriftMode {
   return fields === undefined ? "enabled" : ownershipOf(fields).mode;
 }
 
-/** What drifted, and the summary. @param plan of mode `refresh-only` */
+/** Renders the drifted instances of a `refresh-only` plan, followed by the summary line. */
 export function renderDrift(plan: Plan, options: SectionOptions): string {
   const summary = driftSummary(plan, driftedOf(plan.changes), options.colors);
   return `${renderSections(driftListing(plan.changes), options)}\n${wrapToString(summary, options.width)}\n`;
@@ -70,7 +71,7 @@ function describeDrift(change: PlannedChange, whole: boolean): Description {
   return { state: "drifted", why, body: driftBody(change, whole), besides: [] };
 }
 
-/** `Drift: 2 instances on 1 of 3 hosts.` */
+/** Returns the summary line of a drift report, such as `Drift: 2 instances on 1 of 3 hosts.` */
 export function driftSummary(plan: Plan, drifted: readonly Drifted[], colors: Colors): string {
   const { changes } = plan;
   const read = comparedOf(changes);

@@ -1,6 +1,5 @@
 /**
- * @module What a plan shows of one instance, or of several hosts' instances with equal changes: a comment with the
- * reason, then the block with its differences.
+ * @module Renders a planned change as a `resource` block with its attribute diffs, in the style of an OpenTofu plan.
  */
 import type { PlannedChange } from "../../engine/index.ts";
 import type { Action, Decision } from "../../revision/decision.ts";
@@ -11,7 +10,7 @@ import { hiddenLine, type Line, type LineMark, line } from "./line.ts";
 import { type DiffStyle, differs, diffLines, entryDiffLines } from "./value-diff.ts";
 import { entriesOf, labels, type Spelling, valueLines } from "./value-lines.ts";
 
-/** Shown though they do not change, since they say what the block is about. */
+/** The attributes that are shown even if they are unchanged, because they identify the object. */
 const names: ReadonlySet<string> = new Set(["path", "name"]);
 
 export const markOf = ({ action, createFirst }: Pick<Decision, "action" | "createFirst">): LineMark =>
@@ -19,16 +18,18 @@ export const markOf = ({ action, createFirst }: Pick<Decision, "action" | "creat
 
 const marks: Record<Action, LineMark> = { none: " ", create: "+", update: "~", replace: "-/+", delete: "-" };
 
-/** The block: `~ resource "conn3x_file" "web__config" {` … `}`. */
+/**
+ * Returns the lines of the block for a change, from `~ resource "conn3x_file" "web__config" {` to the closing brace.
+ */
 export function blockLines(change: PlannedChange, spelling: Spelling): Line[] {
   const { decision, before, after } = change;
   const style: DiffStyle = {
     ...spelling,
     requiresReplace: decision.requiresReplace,
-    // Where all of the change is drift, the comment says so once.
+    // If drift is the only cause, the comment above the block already reports it, so the attributes are not annotated.
     drifted: decision.edits.length === 0 ? [] : decision.drift.map(({ path }) => path),
   };
-  // What only has another address is as it is known to be.
+  // An instance that has only moved has no differences to show.
   if (decision.action === "none" && change.importing === undefined) return [];
   const inner =
     isNull(before) || isNull(after) || decision.action === "none"
@@ -42,8 +43,8 @@ export function blockLines(change: PlannedChange, spelling: Spelling): Line[] {
 }
 
 /**
- * Every attribute of an object that is made, is taken over or goes, and is set. The `ssh` block is left out: it says how the host is
- * reached, not what is made there, and is the same for all of a circuit's steps.
+ * Returns a line for every non-null attribute of an object that is created, imported or deleted. The `ssh` block is
+ * omitted because it only describes the connection and is the same for all steps of a circuit.
  */
 function wholeLines({ before, after, decision }: PlannedChange, style: DiffStyle): Line[] {
   const [object, mark] =
@@ -55,7 +56,7 @@ function wholeLines({ before, after, decision }: PlannedChange, style: DiffStyle
   return objectLines(object, mark, style, (name) => name !== "ssh");
 }
 
-/** The attributes of an object that are set, then its blocks. */
+/** Returns the lines for the non-null attributes of an object, followed by its nested blocks. */
 export function objectLines(
   object: Value,
   mark: "+" | "-" | " ",
@@ -132,7 +133,7 @@ function blockDiff(old: Value | undefined, now: Value | undefined, name: string,
   return [line(1, "~", `${name} {`), ...entryDiffLines(old!, now!, path, 2, style), line(1, " ", "}")];
 }
 
-/** Schemas have no attributes of object type: an object is a nested block. */
+/** Checks whether a value is a nested block. Schemas have no attributes of object type, so every object is a block. */
 const isBlock = ({ type }: Value): boolean => type.kind === "object";
 const isUnset = (value: Value | undefined): boolean => value === undefined || isNull(value);
 const byName = ([a]: readonly [string, Value], [b]: readonly [string, Value]): number =>

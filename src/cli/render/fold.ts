@@ -1,6 +1,6 @@
 /**
- * @module Equal changes on many hosts become one entry. Values that name or number an instance (its revision, its id,
- * the revisions that trigger it, how its host is reached) may differ within an entry; all else must be equal.
+ * @module Folds identical changes on several hosts into one plan entry. Only the revision, ID, triggers and connection
+ * settings may differ between the instances of an entry.
  */
 import { describeDataLoss } from "../../core/index.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
@@ -17,44 +17,47 @@ import { stepsOfReplacement } from "./replace-steps.ts";
 import { differsText } from "./value-diff.ts";
 import { isHidden, knownAfterApply, oneLine, plainSpelling, type Spelling } from "./value-lines.ts";
 
-/** One or more hosts' instances whose changes are shown together. */
+/** An entry of a plan in the `resources` format, which shows the same change on one or more hosts. */
 export interface Entry {
-  /** Never empty; in the plan's order. */
+  /** The changes that the entry covers, in plan order. There is always at least one. */
   readonly changes: readonly PlannedChange[];
-  /** The line with what happens, and why. */
+  /** The description of the action and its reason. */
   readonly reason: string;
-  /** Where it comes from, when something happens to it besides; what it does besides. */
+  /** Additional lines about a move, an import, data loss or side effects. */
   readonly notes: readonly string[];
-  /** Of a replacement what is done one after the other, where that is to be shown. */
+  /** The steps of a replacement in execution order. The list is empty unless `replaceSteps` is set. */
   readonly steps: readonly string[];
   readonly block: readonly Line[];
 }
 
 const own: ReadonlySet<string> = new Set(["revision", "id", "triggers", "ssh"]);
 
-/** Stands for the host's name in what is shown of several. */
+/** The placeholder that replaces the host name in an entry for several hosts. */
 const hostPlaceholder = "HOST";
 
 export interface FoldOptions {
-  /** Whether every instance is an entry of its own. */
+  /** Whether each instance gets its own entry. */
   readonly expand: boolean;
-  /** Whether what a replacement is made of is shown step by step. Absent: no. */
+  /** Whether to list the individual steps of each replacement. Defaults to false. */
   readonly replaceSteps?: boolean;
 }
 
-/** What describing one change needs to know about all changes. */
+/** The information about the whole plan that is needed to describe one change. */
 interface Descriptions extends FoldOptions {
   readonly becomes: ReasonNames["becomes"];
   readonly all: ReadonlyMap<string, PlannedChange>;
 }
 
-/** @returns entries in the order of their first instances; those that neither change nor come from elsewhere have none */
+/**
+ * Groups changes into plan entries, ordered by their first instance. Unchanged instances are omitted unless they are
+ * moved or imported.
+ */
 export function foldChanges(changes: readonly PlannedChange[], options: FoldOptions): Entry[] {
   const acting = changes.filter(
     ({ decision, movedFrom, importing }) =>
       decision.action !== "none" || movedFrom !== undefined || importing !== undefined,
   );
-  // An old object has its instance's address, and comes before it.
+  // A deposed object shares the address of its instance and precedes it, so the map keeps the current object.
   const all = new Map(changes.map((change) => [change.address, change]));
   const descriptions = { ...options, all, becomes: outcomeOf(changes) };
   const groups = new Map<string, PlannedChange[]>();
@@ -86,10 +89,10 @@ function entry(changes: readonly PlannedChange[], descriptions: Descriptions): E
   };
 }
 
-/** More lines than these are counted. */
+/** The maximum number of side effects that are listed for one entry. */
 const besidesShown = 40;
 
-/** The reason and the notes of an entry. Being moved or imported is no change by itself. */
+/** Returns the reason and the notes for an entry. A move or an import is the reason only if nothing else changes. */
 function wordsFor(change: PlannedChange, names: ReasonNames): Pick<Entry, "reason" | "notes"> {
   const { decision, movedFrom, importing } = change;
   const origins = [
@@ -119,7 +122,7 @@ const stepsOf = (
   { replaceSteps, all }: Descriptions,
 ): readonly string[] => (replaceSteps ? stepsOfReplacement(change, name, all) : []);
 
-/** The key of an entry: instances with equal keys share one. */
+/** Returns a key that is equal for all changes that can share a plan entry. */
 function foldKey(change: PlannedChange, descriptions: Descriptions): string {
   const host = change.host!;
   const name = namesOn(host, descriptions);
@@ -165,10 +168,13 @@ function sameAt(a: PlannedChange["before"], b: PlannedChange["before"], path: Pa
   return inA === undefined || inB === undefined ? inA === inB : valuesEqual(inA, inB);
 }
 
-/** The key as it is where it fits on one line, else quoted. */
+/** Quotes a key if it contains line breaks or other control characters. */
 const onOneLine = (key: string): string => (/[\p{Cc}\u2028\u2029]/u.test(key) ? quoted(key) : key);
 
-/** `conn3x_file.web__config["web1"]` → `conn3x_file.web__config`; `…["web1/curl"]` → `… (curl)` */
+/**
+ * Formats an instance address without its host. For example, `conn3x_file.web__config["web1"]` becomes
+ * `conn3x_file.web__config`, and the key `["web1/curl"]` becomes ` (curl)`.
+ */
 export function withoutHost({
   address,
   key,
@@ -178,7 +184,7 @@ export function withoutHost({
   return ownKey === undefined ? resource : `${resource} (${onOneLine(ownKey)})`;
 }
 
-/** Names instances of this host without it. */
+/** Creates a function that formats addresses and omits the host for instances on the given host. */
 const namesOn =
   (host: string, { all }: Descriptions): ReasonNames["name"] =>
   (address) => {

@@ -4,7 +4,10 @@
 import { getInstanceSubject, type InstanceSubject } from "../../engine/index.ts";
 import { formatAddress, type InstanceAddress, parseAddress } from "../../values/address.ts";
 
-/** What can be read from an address that only a state has, such as the one that an instance is moved from. */
+/**
+ * Derives the circuit, step and host from an address that is no longer in the configuration, such as the source of a
+ * move. Returns undefined if the address is invalid.
+ */
 export function formerInstance(
   address: string,
 ): (InstanceSubject & Pick<InstanceAddress, "name" | "key">) | undefined {

@@ -67,19 +67,19 @@ const events: readonly [HostEvent, string, string][] = [
   ],
 ];
 
-test.each(events)("%j", (event, full, short) => {
+test.each(events)("formats the event %j", (event, full, short) => {
   expect(hostEventText(event, at)).toBe(`2026-01-02T03:04:05.678Z  ${full}\n`);
   expect(hostEventLine(event)).toBe(`web1: ${short}\n`);
 });
 
-describe("what a host says", () => {
+describe("output from a host", () => {
   const evil = { ...answered, status: 0, stdout: `\u001b[2J\u202e${"x".repeat(500)}` };
-  test("steers no terminal", () => {
+  test("cannot inject terminal control sequences", () => {
     for (const text of [hostEventLine(evil), hostEventText(evil, at)])
       for (const steering of ["\u001b", "\u202e"]) expect(text).not.toContain(steering);
     expect(hostEventLine({ host: "a\u001b\nb", kind: "disconnected" })).toBe("a␛␊b: disconnected\n");
   });
-  test("is one line of -v, however long it is", () => {
+  test("is truncated to one line for -v but kept in full for -log", () => {
     expect(hostEventLine(evil)).toMatch(/^.{100,200}…\n$/);
     expect(hostEventText(evil, at)).toContain("x".repeat(500));
   });

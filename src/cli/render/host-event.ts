@@ -1,13 +1,14 @@
-/**
- * @module Events of a connection as text: in full for `-log`, as one line for `-v`.
- */
+/** @module Formats connection events as text, either in full for `-log` or as a single line for `-v`. */
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { HostEvent, RequestEvent, ResponseEvent } from "../../host/ssh/index.ts";
 
-/** Characters that a line of `-v` has of a text. */
+/** The maximum number of characters of a script or its output that a `-v` line shows. */
 const longestPart = 120;
 
-/** Ends with a line feed. Texts of several lines are indented below. */
+/**
+ * Formats an event as a timestamped `-log` entry that ends with a newline. Multi-line content is indented below the
+ * first line.
+ */
 export function hostEventText(event: HostEvent, at: Date): string {
   const [first, ...more] = fullLines(event);
   return [`${at.toISOString()}  ${first}`, ...more].map((line) => `${line.trimEnd()}\n`).join("");
@@ -42,13 +43,19 @@ const block = (text: string): readonly string[] =>
 
 const indented = (line: string): string => `    ${line}`;
 
-/** `web1: #3 facts finished after 0.021 s, status 0`, with a line feed; of a failure, all lines of its output. */
+/**
+ * Formats an event as a `-v` line, such as `web1: #3 facts finished after 0.021 s, status 0`, followed by a newline.
+ * The output of a failed request is shown in full.
+ */
 export function hostEventLine(event: HostEvent): string {
   const lines = isLongFailure(event) ? fullLines(event) : [shortText(event)];
   return lines.map((line) => `${sanitizeLine(`${event.host}: `)}${line}\n`).join("");
 }
 
-/** Its error message has only the last lines, and refers here for the rest. */
+/**
+ * Checks whether a request failed with multi-line output. The error message quotes only the last lines and refers to
+ * `-v` for the rest.
+ */
 const isLongFailure = (event: HostEvent): boolean =>
   event.kind === "answered" &&
   (event.status ?? 0) !== 0 &&
@@ -57,7 +64,7 @@ const isLongFailure = (event: HostEvent): boolean =>
 function shortText(event: HostEvent): string {
   switch (event.kind) {
     case "asked":
-      // What it is for says more than the first line of a script of ours.
+      // The purpose of a request is more informative than the first line of a built-in script.
       return event.purpose !== undefined && event.request !== "command"
         ? sanitizeLine(askedTitle(event))
         : `${sanitizeLine(askedTitle(event))}: ${part(event.text)}`;
@@ -70,7 +77,7 @@ function shortText(event: HostEvent): string {
   }
 }
 
-/** As much as a line holds. */
+/** Escapes a string and truncates it to fit on one line. */
 function part(text: string): string {
   const line = sanitizeLine(text.trim());
   return line.length > longestPart ? `${line.slice(0, longestPart - 1)}…` : line;

@@ -1,21 +1,22 @@
 /**
- * @module What a command printed on hosts: as text, host after host as they end; and as JSON, all at the end.
+ * @module Formats the output of an ad hoc command. Text is printed as each host finishes, and JSON is printed once at
+ * the end.
  */
 import type { Colors } from "picocolors/types";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 
-/** How a command ended on a host. */
+/** The exit status and output of a command on one host. */
 export interface HostOutput {
-  /** The first circuit that has the host. */
+  /** The first circuit that includes the host. */
   readonly circuit: string;
   readonly host: string;
-  /** Exit status; undefined where the command did not run, or nobody knows how it ended. */
+  /** The exit status, or undefined if the command did not run or its result is unknown. */
   readonly status: number | undefined;
-  /** Whether it may have begun, where there is no status. */
+  /** Whether the command may have started even though no exit status was received. */
   readonly mayHaveBegun?: boolean;
-  /** Whether it did not answer, and `on_unreachable = "skip"` accepts that. */
+  /** Whether the host was unreachable and was skipped because of `on_unreachable = "skip"`. */
   readonly skipped?: boolean;
   readonly stdout: Buffer;
   readonly stderr: Buffer;
@@ -36,7 +37,7 @@ function indented(output: Buffer): string {
   return text === "" ? "" : `${text.replace(/\n$/, "").replace(/^/gm, "  ")}\n`;
 }
 
-/** Output as text in UTF-8: bytes that are none are replaced, and no other character is. */
+/** Formats the results of all hosts as JSON. Output is decoded as UTF-8, and only invalid bytes are replaced. */
 export function hostOutputJson(outputs: readonly HostOutput[], diagnostics: readonly Diagnostic[]): string {
   return JSON.stringify(
     {

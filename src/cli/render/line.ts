@@ -1,10 +1,11 @@
 /**
- * @module Lines of a plan: a mark in a column of its own, then text, nested four columns a level as OpenTofu does.
+ * @module Defines and formats the lines of a plan. As in OpenTofu, each line has a change symbol followed by text, and
+ * is indented by four columns per level.
  */
 import type { Colors } from "picocolors/types";
 import { labelInvisibleCharacters, sanitizeText } from "../../diagnostics/terminal-text.ts";
 
-/** What happens to what a line shows: nothing (or it is context), or the action. */
+/** The symbol that shows the action for a line. A space marks an unchanged or context line. */
 export type LineMark = " " | "+" | "-" | "~" | "-/+" | "+/-";
 
 export interface Line {
@@ -14,20 +15,20 @@ export interface Line {
   readonly note?: Note;
 }
 
-/** A remark after the text of a line, in its own colour. */
+/** An annotation that follows the text of a line in a different colour. */
 export interface Note {
   readonly text: string;
   /** `replacement` if the change forces a replacement, and `unchanged` if the note counts hidden unchanged values. */
   readonly topic?: "replacement" | "unchanged";
 }
 
-/** In what changes, characters that cannot be seen are named. */
+/** Creates a plan line. In a changed line, invisible characters are replaced with labels such as `‹U+00A0›`. */
 export function line(depth: number, mark: LineMark, written: string, note?: Note): Line {
   const text = mark === " " ? written : labelInvisibleCharacters(written);
   return note === undefined ? { depth, mark, text } : { depth, mark, text, note };
 }
 
-/** `# (3 unchanged attributes hidden)` */
+/** Creates a line such as `# (3 unchanged attributes hidden)`. */
 export const hiddenLine = (depth: number, count: number, what: string): Line =>
   line(depth, " ", "", {
     text: `# (${count} unchanged ${what}${count === 1 ? "" : "s"} hidden)`,
@@ -66,6 +67,6 @@ export function markColor(mark: LineMark, colors: Colors): (text: string) => str
 const noteColor = ({ topic }: Note, colors: Colors): ((text: string) => string) =>
   topic === "replacement" ? colors.magenta : colors.dim;
 
-/** With its mark in the first column, as a unified diff has it. */
+/** Formats a line as plain text with its mark in the first column, as in a unified diff. */
 export const lineText = ({ mark, depth, text, note }: Line): string =>
   `${mark} ${"  ".repeat(depth)}${text}${note === undefined ? "" : ` ${note.text}`}`.trimEnd();

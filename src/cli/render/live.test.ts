@@ -30,7 +30,7 @@ const acting = (...hosts: string[]): LiveModel => {
   return model;
 };
 
-/** Many hosts, some of which failed, after a while: the longest that the first line gets. */
+/** Returns the status of a run with many hosts and some failures, which produces the longest possible heading. */
 function busyFleet(): LiveModel {
   const hosts = Array.from({ length: 200 }, (_, i) => `h${i}`);
   const model = acting(...hosts);
@@ -41,7 +41,7 @@ function busyFleet(): LiveModel {
 }
 
 describe("LiveModel", () => {
-  test.each([80, 40, 10])("no line is wider than a terminal of %i columns", (width) => {
+  test.each([80, 40, 10])("keeps every line within a terminal width of %i columns", (width) => {
     const lines = busyFleet().lines(100_000, width, colors);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(width);
     expect(lines[0]!.slice(0, 6)).toBe("Hosts:");
@@ -54,28 +54,28 @@ describe("LiveModel", () => {
     [5, 3],
     [10, 8],
     [24, 10],
-  ])("a terminal of %i rows gets %i lines (pulumi/pulumi#5441)", (height, count) => {
+  ])("limits the output on a terminal with %i rows to %i lines (pulumi/pulumi#5441)", (height, count) => {
     expect(busyFleet().lines(100_000, 80, colors, height)).toHaveLength(count);
   });
 
-  test("characters of two columns count twice", () => {
+  test("counts wide characters as two columns", () => {
     const model = acting("a");
     model.event({ kind: "apply_start", subject: subject("a", "設定ファイル"), action: "create", at: 0 });
     expect(model.lines(0, 16, colors)[1]).toBe("  web / 設定フ…");
   });
 
-  test("a line that was cut has its colours all the same", () => {
+  test("keeps the colours of a truncated line", () => {
     const [heading] = busyFleet().lines(100_000, 60, pico.createColors(true));
     const { bold, red } = pico.createColors(true);
     expect(heading).toContain(`${bold("Hosts:")} 50 of 200 done, 110 running, ${red("40 failed")};`);
   });
 
-  test("shows nothing while nothing goes on", () => {
+  test("shows nothing while no operation is running", () => {
     expect(new LiveModel().lines(0, 80, colors)).toEqual([]);
     expect(acting("a").lines(0, 80, colors)).toEqual([]);
   });
 
-  test("counts reads", () => {
+  test("shows the number of completed reads", () => {
     const model = new LiveModel();
     for (const host of ["a", "b"]) model.event({ kind: "refresh_start", subject: subject(host), at: 1000 });
     model.event({ kind: "refresh_complete", subject: subject("a"), at: 1500 });
@@ -84,7 +84,7 @@ describe("LiveModel", () => {
     expect(model.lines(3000, 80, colors)).toEqual([]);
   });
 
-  test("says which hosts the reading waits for, once it takes long", () => {
+  test("names the hosts that are still being read after three seconds", () => {
     const model = new LiveModel();
     for (const host of ["a", "b", "b"]) model.event({ kind: "refresh_start", subject: subject(host), at: 0 });
     for (const host of ["a", "b"]) model.event({ kind: "refresh_complete", subject: subject(host), at: 500 });
@@ -93,7 +93,7 @@ describe("LiveModel", () => {
     expect(model.lines(3000, 40, colors)[0]).toHaveLength(40);
   });
 
-  test("says how many hosts are done, what runs and what failed", () => {
+  test("shows the number of finished, running and failed hosts", () => {
     const model = acting("a", "b", "c");
     for (const host of ["a", "b", "c"]) model.event(began(host, 0));
     model.event(ended("apply_complete", "a", 1000));
@@ -116,7 +116,7 @@ describe("LiveModel", () => {
     expect(model.lines(20, 80, colors)[0]).toContain("0 of 1 done, 1 running; steps: 0 of 1");
   });
 
-  test("fits the terminal, and counts what does not", () => {
+  test("truncates long lines and shows the number of omitted steps", () => {
     const hosts = Array.from({ length: 11 }, (_, i) => `host-with-a-long-name-${i}`);
     const model = acting(...hosts);
     for (const host of hosts) model.event(began(host, 0));

@@ -1,5 +1,6 @@
 /**
- * @module The status lines at the bottom of a terminal during a run: overall progress, and the current step of each host.
+ * @module Renders the status lines at the bottom of the terminal during a run, which show the overall progress and the
+ * current step of each host.
  */
 import type { Colors } from "picocolors/types";
 import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -8,18 +9,18 @@ import { displayName } from "../../values/step-name.ts";
 import { seconds } from "./progress.ts";
 import { listed } from "./reason.ts";
 
-/** More hosts than this are counted. */
+/** The maximum number of running steps that are listed. */
 const mostLines = 8;
-/** Milliseconds after which the rest is estimated, and who is waited for is named. */
+/** The delay in milliseconds before the status shows the estimated remaining time and the names of slow hosts. */
 const settled = 3000;
 
-/** Follows a run's events. Times are those of the events. */
+/** Tracks the events of a run and renders its current status. Durations are based on the event timestamps. */
 export class LiveModel {
   #reading = 0;
   #read = 0;
-  /** How many reads of each host have not ended. */
+  /** The number of reads in progress on each host. */
   readonly #unread = new Map<string, number>();
-  /** Acting instances of each host that have not ended. */
+  /** The addresses of the unfinished changes on each host. */
   readonly #left = new Map<string, Set<string>>();
   readonly #replaced = new Set<string>();
   readonly #failed = new Set<string>();
@@ -28,7 +29,7 @@ export class LiveModel {
   #done = 0;
   #begun: number | undefined;
 
-  /** The plan that is now acted on. */
+  /** Registers the changes of the plan that is about to be applied. */
   act(plan: Plan): void {
     for (const { address, host = "", decision, deposed } of plan.changes) {
       if (decision.action === "none" || deposed !== undefined) continue;
@@ -55,7 +56,7 @@ export class LiveModel {
         return;
       case "apply_complete":
         this.#running.delete(event.subject.address);
-        // Neither the first half of a replacement nor what it leaves is an end.
+        // Deleting the old object of a replacement, including a deposed object, does not finish the step.
         if (event.deposed !== undefined) return;
         if (event.action !== "delete" || !this.#replaced.has(event.subject.address)) this.#end(event.subject);
         return;
@@ -82,13 +83,15 @@ export class LiveModel {
   }
 
   /**
-   * The lines of a moment; none while nothing is going on.
+   * Returns the current status lines, or an empty list if nothing is running.
    *
-   * @param now milliseconds, as the events have them
-   * @param height rows of the terminal: what has scrolled away could not be taken back
+   * @param now the current time in milliseconds, on the same clock as the events
+   * @param height the number of terminal rows, which limits the output because lines that scroll out of view cannot be
+   *   erased
    */
   lines(now: number, width: number, colors: Colors, height = Infinity): readonly string[] {
-    // One row is the cursor's. Another stays above: tmux keeps in its history what is cleared from the very top.
+    // One row is reserved for the cursor. The top row is also left free, because tmux copies the screen to its history
+    // when it is cleared from the top.
     const room = height - 2;
     if (room < 1) return [];
     const elapsed = this.#begun === undefined ? 0 : now - this.#begun;
@@ -108,14 +111,14 @@ export class LiveModel {
     const shown = fitsAll ? running : running.slice(0, Math.max(0, Math.min(mostLines, room - 2)));
     const more = running.length - shown.length;
     return [
-      // Coloured when it is cut: a line that wraps is two, and one of them would stay.
+      // The heading must not wrap, or its first line would never be erased. Colours are added after it is truncated.
       fitting(heading, width).replace(label, colors.bold).replace(failed, colors.red),
       ...shown.map(({ subject, at }) => fitting(runningText(subject, now - at), width)),
       ...(more > 0 && shown.length > 0 ? [fitting(`  and ${more} more`, width)] : []),
     ];
   }
 
-  /** Which hosts keep everybody waiting. */
+  /** Returns a suffix that names the hosts that are still being read. */
   #waitedFor(elapsed: number): string {
     if (this.#unread.size === 0 || elapsed < settled) return "";
     return sanitizeText(`; waiting for ${listed([...this.#unread.keys()])}`);

@@ -1,4 +1,4 @@
-/** What plans show of instances that come from another address, or are taken over from their host. */
+/** Tests how plans show moved and imported instances. */
 import pico from "picocolors";
 import { expect, test } from "vitest";
 import { planJson } from "../../engine/json/plan-json.ts";
@@ -30,7 +30,7 @@ const imported = (given: Given, host: string): PlannedChange => ({
 });
 const shown = (...changes: readonly PlannedChange[]): string => renderPlan(plan(changes), options);
 
-test("what only moved", () => {
+test("shows a moved instance without a resource block if nothing else changes", () => {
   expect(shown(moved(file, "web1"))).toBe(`
 Conn3x will perform the following actions:
 
@@ -40,14 +40,14 @@ Plan: 0 to create, 0 to update, 0 to replace, 0 to delete, 1 unchanged. 0 of 1 h
 `);
 });
 
-test("on many hosts", () => {
+test("folds the same move on several hosts into one entry", () => {
   expect(shown(moved(file, "web1"), moved(file, "web2"))).toContain(`
   # conn3x_file.web__config on 2 hosts will be moved from module.old["x"].conn3x_file.web__conf
   #   web1, web2
 `);
 });
 
-test("what is taken over", () => {
+test("shows imported instances with their import IDs", () => {
   expect(shown(imported(file, "web1"), imported(edited, "web2"))).toBe(`
 Conn3x will perform the following actions, indicated with these symbols:
     ~ update in place
@@ -69,7 +69,7 @@ Plan: 2 to import, 0 to create, 1 to update, 0 to replace, 0 to delete, 1 unchan
 `);
 });
 
-test("as JSON", () => {
+test("includes moves and imports in the JSON plan", () => {
   const { resource_changes } = JSON.parse(
     planJson(plan([moved(file, "web1"), imported(file, "web2")]), parseTestConfiguration(""), urnsIn()),
   );
@@ -79,7 +79,7 @@ test("as JSON", () => {
   ]);
 });
 
-test("as lines of JSON", () => {
+test("includes moves and imports in the JSON event stream", () => {
   const lines = uiLines(urnsIn(), () => new Date(0))
     .plan(plan([moved(file, "web1"), imported(file, "web2")]))
     .trim()

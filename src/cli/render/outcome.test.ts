@@ -26,7 +26,7 @@ const changes = ["web1", "web2", "web3"].flatMap((host) => [
 ]);
 
 describe("renderOutcome", () => {
-  it("says what was done", () => {
+  it("reports the number of completed changes", () => {
     const done = { ...nothing, created: 2, updated: 1 };
     expect(renderOutcome(plan(changes), done, { colors, width: 78 })).toBe(
       "\nApply complete! 2 created, 1 updated, 0 replaced, 0 deleted.\n",
@@ -43,7 +43,7 @@ describe("renderOutcome", () => {
     );
   });
 
-  it("says that handlers which did not run are due", () => {
+  it("reports that handlers which did not run remain pending", () => {
     const due = "Handlers that did not run remain pending and will run during the next apply.";
     const notDone = (address: string) => ({ ...nothing, notDone: [address] });
     const of = (outcome: ApplyOutcome) => renderOutcome(plan(changes), outcome, { colors, width: 78 });
@@ -70,7 +70,7 @@ describe("renderOutcome", () => {
     ],
   };
 
-  it("tells instances of one step apart by their keys", () => {
+  it("distinguishes the instances of a step by their keys", () => {
     const keys = ["a", 'b "c"/d'];
     const apart: ApplyOutcome = {
       ...nothing,
@@ -87,7 +87,7 @@ describe("renderOutcome", () => {
     expect(lines[3]).toMatch(/^ {2}web1 +config\["b \\"c\\"\/d"\] +no/);
   });
 
-  it("tells steps of one name in several modules apart", () => {
+  it("distinguishes steps with the same name in different modules", () => {
     const inModule = (key: string, step: string) => `module.site["${key}"].conn3x_file.web__${step}["web1"]`;
     const planned = (key: string, member: string) => ({
       ...change({ member, decision: { action: "create" } }),
@@ -113,7 +113,7 @@ describe("renderOutcome", () => {
     expect(lines[3]).toBe('  web1  module.site["shop"].config  no      -');
   });
 
-  it("lists failed hosts with what was not done on them", () => {
+  it("lists each failed host with its unapplied steps", () => {
     expect(renderOutcome(plan(changes), failed, { colors, width: 78 })).toBe(`
   HOST  STEP    REASON             NOT APPLIED
   web1  config  the disk is full   site and reload
@@ -125,14 +125,14 @@ Apply incomplete: 2 failed, 3 not applied. 5 created, 0 updated, 0 replaced, 0 d
 `);
   });
 
-  it("lists hosts in the order of the plan, whichever failed first", () => {
+  it("lists hosts in plan order, regardless of which failed first", () => {
     const [first, second] = failed.failed;
     const late = { ...failed, failed: [second!, first!] };
     const lines = renderOutcome(plan(changes), late, { colors, width: 78 }).split("\n");
     expect(lines.slice(2, 4).map((line) => line.slice(2, 6))).toEqual(["web1", "web2"]);
   });
 
-  it("says of hosts that were not come to what they lack, once for all that lack the same", () => {
+  it("groups the hosts that were not reached by their unapplied steps", () => {
     const config = { member: "config", decision: { action: "create" } } as const;
     const notReached = ["web4", "web5"].map((host) => change({ ...config, host }));
     const left = {
@@ -149,7 +149,7 @@ Apply incomplete: 2 failed, 3 not applied. 5 created, 0 updated, 0 replaced, 0 d
     );
   });
 
-  it("puts a long reason below", () => {
+  it("moves a long failure reason below its row", () => {
     expect(renderOutcome(plan(changes), failed, { colors, width: 40 })).toBe(`
   HOST  STEP    NOT APPLIED
   web1  config  site and reload
@@ -164,7 +164,7 @@ Apply incomplete: 2 failed, 3 not applied. 5 created, 0 updated, 0 replaced, 0 d
 `);
   });
 
-  it("says what a stopped run left", () => {
+  it("reports the number of unapplied changes after a stopped run", () => {
     const stopped = { ...nothing, notDone: ['conn3x_file.web__config["web3"]'] };
     expect(renderOutcome(plan(changes), stopped, { colors, width: 78 })).toBe(
       "\nApply stopped: 1 not applied. 0 created, 0 updated, 0 replaced, 0 deleted.\n",
@@ -177,7 +177,7 @@ it.each([
   ["app/check", "app/reload", "[handler.reload] to the step."],
   ["health/check", "reload", '[handler.reload] to module "health".'],
   ['app["a/b"]/site["c"]/page/check', 'app["a/b"]/reload', '[handler.reload] to module "site".'],
-])("step %s is told where to wait for handler %s", (failed, due, advice) => {
+])("suggests where to add depends_on so that step %s waits for handler %s", (failed, due, advice) => {
   const step = change({ member: failed, decision: { action: "create" } });
   const handler = change({ member: due, kind: "service_action", decision: { action: "create" } });
   const dueHandlers = [{ step: step.address, handler: handler.address }];
@@ -190,7 +190,7 @@ describe.each([
   ["destroy", "delete"],
   ["normal", "update"],
   ["normal", "create"],
-] as const)("the last line, of a host that was not read (%s, %s)", (mode, action) => {
+] as const)("the summary line when a host was not read (%s, %s)", (mode, action) => {
   const unread = (member: string, decision: Given["decision"] = { action }) => ({
     ...change({ host: "web2", member, unread: true, decision }),
     unreached: true,
@@ -204,12 +204,12 @@ describe.each([
       {},
     ).counts;
 
-  it("names it where nothing could be done there", () => {
+  it("names the host if no change could be applied on it", () => {
     for (const others of [[], [unread("ran", { action: "delete", keeps: "no_object" })]])
       expect(counts(...others)).toMatch(/ 1 of 2 hosts was not read: web2\.$/);
   });
 
-  it("does not where it was reached after all", () => {
+  it("does not name the host if the apply reached it", () => {
     expect(counts(unread("site"))).not.toContain("not read");
   });
 });

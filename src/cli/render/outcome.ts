@@ -1,6 +1,4 @@
-/**
- * @module The last lines of an apply: its summary, and the table of hosts with failures.
- */
+/** @module Renders the final output of an apply: the table of failures and the summary line. */
 
 import type { Colors } from "picocolors/types";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -26,13 +24,16 @@ import { hostsOf, leftUnreadText } from "./unread-hosts.ts";
 export interface OutcomeOptions {
   readonly colors: Colors;
   readonly width: number;
-  /** What became of each change. Absent: not known, and resources are counted. */
+  /** The result of each change. If it is omitted, the summary counts resource actions instead. */
   readonly results?: readonly Result[];
-  /** The terms that the plan was shown in. Default: circuits. */
+  /** The format in which the plan was shown. Defaults to `circuits`. */
   readonly format?: "circuits" | "resources";
 }
 
-/** How many ended of which there is nothing on a host: they count as kept, and nothing was. */
+/**
+ * Counts the removed instances that had no object on a host. The engine counts them as kept, but the summary reports
+ * them as forgotten.
+ */
 function forgottenBy({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyOutcome): number {
   const left = new Set([...notDone, ...failed.map(({ address }) => address)]);
   const ended = changes.filter(
@@ -41,7 +42,7 @@ function forgottenBy({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyOutc
   return Math.min(ended.length, kept);
 }
 
-/** What failed where and what was not done because of it, then the summary. */
+/** Renders the failures of an apply and the changes that they blocked, followed by the summary line. */
 export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: OutcomeOptions): string {
   const { colors, width } = options;
   const { verdict, isSuccess, counts } = outcomeSummary(plan, outcome, options);
@@ -58,13 +59,14 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: Outcom
 }
 
 interface OutcomeSummary {
-  /** `Apply complete!`, `Apply incomplete: 1 failed, 2 not applied.` */
+  /** The opening sentence, such as `Apply complete!` or `Apply incomplete: 1 failed, 2 not applied.` */
   readonly verdict: string;
   readonly isSuccess: boolean;
-  /** What was done, which failures were ignored, and which hosts were not read. */
+  /** The sentences about completed changes, ignored failures and unread hosts. */
   readonly counts: string;
 }
 
+/** Returns the parts of the summary line of an apply, and whether the apply succeeded. */
 export function outcomeSummary(
   plan: Plan,
   outcome: ApplyOutcome,
@@ -102,7 +104,10 @@ function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
   return `${counts.join(", ")}.`;
 }
 
-/** ` 2 failures were ignored: warm on web1 and web2.` */
+/**
+ * Returns a sentence such as ` 2 failures were ignored: warm on web1 and web2.`, or an empty string if no failure was
+ * ignored.
+ */
 function ignoredText(results: readonly Result[]): string {
   const ignored = results.flatMap(({ status, change }) => (status === "ignored" ? [change] : []));
   if (ignored.length === 0) return "";
@@ -112,7 +117,10 @@ function ignoredText(results: readonly Result[]): string {
   return ` ${ignored.length} ${ignored.length === 1 ? "failure was" : "failures were"} ignored: ${sanitizeText(steps.join("; "))}.`;
 }
 
-/** Advice for steps that may have failed for want of a handler: once for all hosts. */
+/**
+ * Suggests `depends_on` for steps that may have failed because a handler had not run yet. Each suggestion appears once
+ * for all hosts.
+ */
 export function dueHandlersText(
   { changes }: Plan,
   { pendingHandlers: dueHandlers = [] }: ApplyOutcome,
@@ -123,7 +131,7 @@ export function dueHandlersText(
   const advice = dueHandlers.map(({ step, handler }) => {
     const [ofStep, ofHandler] = [parseStepPath(members.get(step)!), parseStepPath(members.get(handler)!)];
     const { name } = ofHandler.at(-1)!;
-    // A step cannot name a handler of its caller: the module block that stands beside the handler does.
+    // A step in a module cannot refer to a handler of the calling circuit, so `depends_on` belongs on the module block.
     const where =
       ofStep.length > ofHandler.length ? `module "${ofStep[ofHandler.length - 1]!.name}"` : "the step";
     return `Step "${memberText(members.get(step)!)}" failed before handler "${name}" had run. If the step needs the handler, add depends_on = [handler.${name}] to ${where}.`;
@@ -131,7 +139,10 @@ export function dueHandlersText(
   return `\n${[...new Set(advice)].flatMap((text) => wrap(text, width)).join("\n")}\n`;
 }
 
-/** Says that handlers which did not run are still due (C9). */
+/**
+ * Returns a notice that handlers which did not run remain pending (C9), or an empty string if there are no such
+ * handlers.
+ */
 function pendingHandlers(
   { changes }: Plan,
   { failed, notDone }: ApplyOutcome,
@@ -171,7 +182,7 @@ function failureTable(
   const missed = plan.changes.filter(({ address }) => missing.has(address));
   const reported = new Set<string | undefined>();
   const rows = inOrder.map((instance): Row => {
-    // What a host did not do is reported once, with its first failure.
+    // The unapplied steps of a host are listed only once, in the row of its first failure.
     const first = !reported.has(instance.host);
     reported.add(instance.host);
     return rowOf(
@@ -187,14 +198,20 @@ function failureTable(
   );
 }
 
-/** The position of each host's first change in the plan: hosts fail in any order. */
+/**
+ * Returns the position of each host's first change in the plan. Failures occur in any order, so they are sorted by this
+ * position.
+ */
 function ordersOf(changes: readonly PlannedChange[]): ReadonlyMap<string | undefined, number> {
   const orders = new Map<string | undefined, number>();
   for (const [i, { host }] of changes.entries()) if (!orders.has(host)) orders.set(host, i);
   return orders;
 }
 
-/** A line for all hosts that lack the same: those that a rollout did not come to lack everything. */
+/**
+ * Lists the unapplied steps of hosts that had no failure themselves. Hosts with the same unapplied steps share one
+ * line.
+ */
 function alsoNotDone(missed: readonly PlannedChange[]): readonly string[] {
   const ofHosts = groupBy(missed, ({ host }) => host);
   const lacking = [...ofHosts].flatMap(([host, changes]) =>
@@ -231,7 +248,10 @@ const rowOf = (
   notDone: missed.length === 0 ? "-" : membersOf(missed),
 });
 
-/** `module.site["blog"].config`: circuits in modules have steps of the same names. Modules in circuits are in the name. */
+/**
+ * Prefixes a step name with the module path of its circuit, as in `module.site["blog"].config`, because module
+ * instances share step names. The step name already includes any circuit modules.
+ */
 const withModule = (step: string, circuit = ""): string =>
   circuit.slice(0, circuit.lastIndexOf(".") + 1) + memberText(step);
 

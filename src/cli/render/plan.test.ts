@@ -26,7 +26,7 @@ const options = {
 const unknown = unknownValue(stringType);
 const secret = (text: string) => withMark(stringValue(text), "sensitive");
 
-/** The entries alone: without the legend. */
+/** Renders the entries of a plan without the legend. */
 function shown(changes: readonly Given[], expand = false): string {
   const text = renderPlan(plan(changes.map(change)), { ...options, expand });
   return text.slice(text.indexOf("\n  # ") + 1);
@@ -53,7 +53,7 @@ const driftedFile = (host: string, revision: string): Given => ({
 });
 
 describe("renderPlan", () => {
-  it("X8, X9: shows a change on the host and the handler that follows", () => {
+  it("X8, X9: shows reverted drift and the handler that it triggers", () => {
     expect(shown([driftedFile("web1", "9f86d081884c7d65"), handler("web1", "9f86d081884c7d65")])).toBe(
       `  # conn3x_file.web__config["web1"] changed outside Conn3x and will be reverted
   ~ resource "conn3x_file" "web__config" {
@@ -74,7 +74,7 @@ Plan: 0 to create, 1 to update, 1 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("explains its marks", () => {
+  it("shows a legend of the symbols that it uses", () => {
     expect(renderPlan(plan([change(driftedFile("web1", "a"))]), options)).toContain(`
 Conn3x will perform the following actions, indicated with these symbols:
     ~ update in place
@@ -82,7 +82,7 @@ Conn3x will perform the following actions, indicated with these symbols:
   # conn3x_file`);
   });
 
-  it("folds equal changes and names the hosts", () => {
+  it("folds identical changes and lists their hosts", () => {
     const text = shown([
       driftedFile("web1", "1111111111111111"),
       driftedFile("web2", "2222222222222222"),
@@ -111,7 +111,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
     );
   });
 
-  it("does not count a host on which only settings are recorded", () => {
+  it("does not count a host as changed if only its state is updated", () => {
     const recorded: Given = {
       host: "web2",
       before: { path: "/etc/a", on_remove: "keep", revision: "2222" },
@@ -132,7 +132,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
     expect(text).toContain('~ revision = "2222" -> (known after apply)');
   });
 
-  it("does not fold what differs in anything that matters", () => {
+  it("does not fold changes that differ in a setting", () => {
     const other: Given = {
       ...driftedFile("web2", "b"),
       before: { path: "/etc/a", mode: "0640", revision: "b" },
@@ -140,7 +140,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
     expect(shown([driftedFile("web1", "a"), other]).match(/^ {2}# /gm)).toHaveLength(2);
   });
 
-  it("keeps keys of one step apart and folds each over the hosts", () => {
+  it("folds each for_each key of a step separately across hosts", () => {
     const tool = (host: string, key: string): Given => ({
       host,
       member: "tools",
@@ -156,7 +156,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
     ]);
   });
 
-  it("leaves the host out of a trigger map's keys when it folds", () => {
+  it("replaces the host name in the keys of a trigger map when folding", () => {
     const keyed = (host: string): Given => ({
       ...handler(host, "x"),
       before: {
@@ -174,7 +174,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
     );
   });
 
-  it("counts hosts that do not fit", () => {
+  it("shows only a count for hosts beyond the first 20", () => {
     const many = Array.from({ length: 25 }, (_, i) => driftedFile(`h${i}`, `r${i}`));
     expect(shown(many)).toContain(
       `  #   h0, h1, h2, h3, h4, h5, h6, h7, h8, h9, h10, h11, h12, h13, h14, h15,
@@ -183,7 +183,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
     );
   });
 
-  it("shows a new object without what is unset, and its texts as they are", () => {
+  it("shows a new object without unset attributes, and its content as a heredoc", () => {
     const text = shown([
       {
         after: {
@@ -228,7 +228,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("shows what goes", () => {
+  it("shows the attributes of a deleted object", () => {
     const text = shown([
       {
         before: { path: "/etc/a", tags: listValue(stringType, [stringValue("a")]), content: "x\n" },
@@ -250,7 +250,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("shows changed text as a unified diff with three lines around each change", () => {
+  it("shows changed content as a unified diff with three lines of context", () => {
     const numbered = Array.from({ length: 30 }, (_, i) => `line ${i + 1}`);
     const before = `${numbered.join("\n")}\n`;
     const after = before.replace("line 10\n", "line ten\n").replace("line 25\n", "");
@@ -288,7 +288,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("shows all of a short text, and a missing line end", () => {
+  it("shows short content in full and reports a missing final newline", () => {
     const text = shown([
       { before: { content: "a\nb\n" }, after: { content: "a\nb" }, decision: { action: "update" } },
     ]);
@@ -303,7 +303,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("never shows what is sensitive", () => {
+  it("never shows sensitive values", () => {
     const text = shown([
       {
         before: {
@@ -327,7 +327,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     expect(text).toContain("      + content = (sensitive value)\n");
   });
 
-  it("says binary of what is not text", () => {
+  it("shows only the size of binary content", () => {
     const text = shown([
       {
         before: { content: "\0\x01" },
@@ -338,7 +338,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     expect(text).toContain("      ~ content = (binary, 2 bytes) -> (binary, 1.2 kB)\n");
   });
 
-  it("lets content not steer the terminal", () => {
+  it("escapes terminal control sequences in content", () => {
     const text = shown([
       { before: { content: "a\n" }, after: { content: "\x1b]0;x\n" }, decision: { action: "update" } },
     ]);
@@ -346,7 +346,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     expect(text).toContain("+ ␛]0;x");
   });
 
-  it("tells what changed on the host from what was edited", () => {
+  it("distinguishes drift from configuration edits", () => {
     const text = shown([
       {
         before: { content: "a", mode: "0600" },
@@ -372,7 +372,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("shows maps, lists and blocks by what differs in them", () => {
+  it("shows only the changed elements of maps, lists and blocks", () => {
     const strings = (entries: Record<string, string>) =>
       mapValue(stringType, new Map(Object.entries(entries).map(([key, text]) => [key, stringValue(text)])));
     const list = (...texts: string[]) => listValue(stringType, texts.map(stringValue));
@@ -421,7 +421,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("shows a list that is not known yet", () => {
+  it("shows a list whose new value is unknown", () => {
     const text = shown([
       {
         before: { groups: tupleValue([stringValue("a")]) },
@@ -437,7 +437,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     );
   });
 
-  it("says when there is nothing to do", () => {
+  it("reports that there are no changes", () => {
     const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
     expect(renderPlan(plan([change(same), change({ ...same, host: "web2" })]), options)).toBe(`
 No changes. The hosts match the configuration.
@@ -446,7 +446,7 @@ Checked 2 instances on 2 hosts and found nothing to do.
 `);
   });
 
-  it("never says more than what was read", () => {
+  it("does not claim that unread hosts match the configuration", () => {
     const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
     const away: Given = { ...same, host: "web2", unread: true };
     expect(renderPlan(plan([change(same), change(away)]), options)).toBe(`
@@ -465,7 +465,7 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read:
     );
   });
 
-  it("counts no hosts where resources are of no circuit", () => {
+  it("omits the host count for resources outside circuits", () => {
     const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
     const alone = { ...change(same), host: undefined };
     expect(renderPlan(plan([alone]), options)).toBe(
@@ -486,7 +486,7 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read:
     );
   });
 
-  it("tells a host that was read in part from one that was not", () => {
+  it("distinguishes a partly read host from an unread host", () => {
     const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
     const other: Given = { ...same, member: "other", unread: true };
     expect(renderPlan(plan([change(same), change(other)]), options)).toBe(`
@@ -497,7 +497,8 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 1 host was only partl
     expect(shown([other, driftedFile("web1", "a"), { ...other, host: "web2" }])).toContain(
       " 1 of 2 hosts was not read: web2. 1 of 2 hosts was only partly read: web1.\n",
     );
-    // Neither a handler nor a command that was run says anything of what is on a host; what is to be made was looked for.
+    // Handlers and completed commands read nothing from the host. Planning a new object does, because it checks whether
+    // the object exists.
     const handler: Given = { ...same, kind: "service_action" };
     const made: Given = { after: { path: "/b" }, member: "made", decision: { action: "create" } };
     const ran: Given = { ...same, kind: "command" };
@@ -508,7 +509,7 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 1 host was only partl
     expect(shown([other, { ...made, unread: true }])).toContain(" 1 of 1 host was not read: web1.\n");
   });
 
-  it("counts what is kept apart from what is deleted", () => {
+  it("counts kept objects separately from deleted objects", () => {
     const goes = (keeps?: "there_before" | "no_object"): Given => ({
       before: { path: "/a" },
       decision: { action: "delete", reasons: [{ kind: "destroy" }], ...(keeps ? { keeps } : {}) },
@@ -540,7 +541,7 @@ Changes to outputs:
 `);
   });
 
-  it("colours marks", () => {
+  it("colours the change symbols", () => {
     const text = renderPlan(plan([change(driftedFile("web1", "a"))]), {
       ...options,
       colors: pico.createColors(true),

@@ -1,6 +1,4 @@
-/**
- * @module A whole plan as text.
- */
+/** @module Renders a complete plan as text for the terminal. */
 
 import type { Colors } from "picocolors/types";
 import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
@@ -24,24 +22,24 @@ import { labels, plainSpelling } from "./value-lines.ts";
 
 export const planFormats = ["circuits", "resources", "markdown", "html"] as const;
 
-/** Of plans as plain text. */
+/** The plan formats that produce plain text. */
 type PlanFormat = Exclude<(typeof planFormats)[number], "markdown" | "html">;
 
 export interface PlanOptions {
   readonly colors: Colors;
   readonly width: number;
-  /** Whether steps and handlers of circuits are shown as such, or as the resources that they compile to. */
+  /** Selects whether circuits are shown as steps and handlers or as the resources that they compile to. */
   readonly format: PlanFormat;
-  /** Whether each host's instance is shown by itself. */
+  /** Whether the instance on each host is shown separately. */
   readonly expand: boolean;
-  /** Whether what a replacement is made of is shown step by step. Absent: no. */
+  /** Whether to list the individual steps of each replacement. Defaults to false. */
   readonly replaceSteps?: boolean;
 }
 
-/** More hosts than this are counted. */
+/** The maximum number of hosts that are listed by name for one entry. */
 const mostHosts = 20;
 
-/** Everything that would be done, and the summary. */
+/** Renders all planned changes, followed by the summary line and the changes to outputs. */
 export function renderPlan(plan: Plan, options: PlanOptions): string {
   if (plan.mode === "refresh-only") return renderRefreshOnly(plan, options);
   const outputs = renderOutputChanges(plan.outputs, options.colors);
@@ -58,7 +56,10 @@ export function renderPlan(plan: Plan, options: PlanOptions): string {
   return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderReads(plan, options)}${rolloutsText(plan, options.width)}${last}\n${outputs}`;
 }
 
-/** A row for each data source that the apply reads, with OpenTofu's mark; empty when there is none. */
+/**
+ * Renders a row with OpenTofu's `<=` symbol for each data source that is read during the apply. Returns an empty string
+ * if there are none.
+ */
 export function renderReads({ deferredReads = [] }: Plan, { colors, expand }: PlanOptions): string {
   const sources = groupBy(deferredReads.toSorted(), (address) =>
     expand ? address : address.replace(lastKey, ""),
@@ -72,20 +73,20 @@ export function renderReads({ deferredReads = [] }: Plan, { colors, expand }: Pl
 
 const lastKey = /\[(?:\d+|"(?:[^"\\]|\\.)*")\]$/;
 
-/** Changes as OpenTofu shows them; empty when there are none. */
+/** Renders changes as resource blocks in the style of OpenTofu. Returns an empty string if nothing changes. */
 export function renderResources(changes: readonly PlannedChange[], options: PlanOptions): string {
   const entries = foldChanges(changes, options);
   const shown = entries.map((entry) => `${renderEntry(entry, options)}\n\n`).join("");
   return entries.length === 0 ? "" : `\n${legend(entries, options.colors)}\n${shown}`;
 }
 
-/** Whether "No changes" is all there is to say. */
+/** Checks whether a plan has no resource changes, moves, imports or output changes. */
 export const isEmpty = ({ changes, outputs }: Plan): boolean =>
   changes.every(isQuiet) && !outputs.some(({ before, after }) => differs(before, after));
 
 export const isOfCircuit = ({ circuit }: PlannedChange): boolean => circuit !== undefined;
 
-/** Whether there is nothing to be reported of it. */
+/** Checks whether an instance is unchanged and is neither moved nor imported. */
 const isQuiet = ({ decision, movedFrom, importing }: PlannedChange): boolean =>
   decision.action === "none" && movedFrom === undefined && importing === undefined;
 
@@ -94,7 +95,7 @@ function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
   const note = (text: string): string => `${wrapToString(text, options.width)}\n`;
   if (driftedOf(plan.changes).length > 0)
     return drift + note("A refresh records these changes in the state and does not modify any host.");
-  // Else -detailed-exitcode would exit with 2 for no reason that is shown.
+  // Without this note, -detailed-exitcode would exit with 2 for no visible reason.
   return plan.stateChanged
     ? drift +
         note(
@@ -103,7 +104,9 @@ function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
     : `\n${note('The hosts were compared with the state. Run "conn3x drift" to include changes that an earlier refresh recorded.')}${drift}`;
 }
 
-/** The text claims no more than what was read. */
+/**
+ * Renders the "No changes" message. It only claims that the objects which were actually read match the configuration.
+ */
 function noChanges(plan: Plan, colors: Colors): string {
   const { changes, mode, isPartial } = plan;
   const coverage = coverageText(plan);
@@ -160,20 +163,23 @@ function renderEntry(entry: Entry, { colors, width }: PlanOptions): string {
   return [comment, ...origins, ...dimmed, ...block.map((each) => formatLine(each, colors))].join("\n");
 }
 
-/** ` (deposed object 6f5eb581)`, as OpenTofu calls what a replacement left. */
+/**
+ * Returns a suffix such as ` (deposed object 6f5eb581)` for an object that is left over from a replacement, as OpenTofu
+ * does.
+ */
 function whichObject(changes: readonly PlannedChange[]): string {
   const { deposed } = changes[0]!;
   if (deposed === undefined) return "";
   return changes.length === 1 ? ` (deposed object ${deposed})` : " (deposed objects)";
 }
 
-/** `conn3x_package.web__tools (curl) on 3 hosts` */
+/** Returns the name of a folded entry, such as `conn3x_package.web__tools (curl) on 3 hosts`. */
 function groupName(changes: readonly PlannedChange[]): string {
   return `${withoutHost(changes[0]!)} on ${hostCount(hostsOf(changes).size)}`;
 }
 
 function hostLines(changes: readonly PlannedChange[], width: number): string[] {
-  // Several old objects of one instance are on one host.
+  // A host can occur more than once, because an instance can have several deposed objects.
   const hosts = [...hostsOf(changes)];
   const more = hosts.length - mostHosts;
   const words = hosts
@@ -209,10 +215,10 @@ function summary(plan: Plan, colors: Colors): string {
   );
 }
 
-/** Whether nothing on a host is what it stands for: a command that was run. */
+/** Checks whether a removed instance has no object on the host, as is the case for a command. */
 export const isOfNoObject = ({ decision }: PlannedChange): boolean => decision.keeps === "no_object";
 
-/** `Changes to outputs:` with a line for each; empty when none changes. */
+/** Renders the "Changes to outputs" section. Returns an empty string if no output changes. */
 export function renderOutputChanges(outputs: readonly OutputChange[], colors: Colors): string {
   const changed = outputs.filter(({ before, after }) => differs(before, after));
   if (changed.length === 0) return "";

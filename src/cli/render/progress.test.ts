@@ -13,12 +13,12 @@ describe("stillLine", () => {
   const reported = (subject: typeof file, action: "create" | "update" | "delete") =>
     stillLine({ kind: "apply_start", subject, action, at: 0 }, 20_000, options);
 
-  it("says what still runs, and how long it has", () => {
+  it("reports the running operation and its elapsed time", () => {
     expect(reported(file, "update")).toBe(`${fileName}: Still updating after 20s\n`);
     expect(reported(handler, "create")).toBe(`${handlerName}: Still running after 20s\n`);
   });
 
-  it("says nothing of what is not shown, and nothing on a terminal", () => {
+  it("prints nothing for hidden operations or on an interactive terminal", () => {
     expect(reported(handler, "delete")).toBe(undefined);
     const begins = { kind: "apply_start", subject: file, action: "update", at: 0 } as const;
     expect(stillLine(begins, 20_000, { ...options, live: true })).toBe(undefined);
@@ -67,7 +67,7 @@ describe("progressLine", () => {
       `${fileName}: Finished without changes after 0.0s\n`,
     ],
     [{ kind: "refresh_start", subject: file, at: 0 }, undefined],
-  ])("%j", (event, line) => {
+  ])("formats the event %j", (event, line) => {
     expect(progressLine(event, options)).toBe(line);
   });
 
@@ -80,7 +80,7 @@ describe("progressLine", () => {
       { address: "conn3x_file.motd", circuit: undefined, member: undefined, host: undefined },
       {},
     ],
-  ])("names the instance as the plan does: %s", (name, subject, more) => {
+  ])("uses the same instance name as the plan: %s", (name, subject, more) => {
     const event = { kind: "apply_complete", subject, action: "create", at: 0, elapsed: 0 } as const;
     expect(progressLine(event, { ...options, ...more })).toBe(`${name}: Created after 0.0s\n`);
   });
@@ -97,7 +97,7 @@ describe("progressLine", () => {
     );
   });
 
-  it("shows a terminal only what is complete", () => {
+  it("omits start events on an interactive terminal", () => {
     expect(
       progressLine(
         { kind: "apply_start", subject: file, action: "update", at: 0 },
@@ -114,7 +114,7 @@ describe("seconds", () => {
     [9950, "10s"],
     [59_400, "59s"],
     [61_000, "1m01s"],
-  ])("%i ms is %s", (elapsed, text) => {
+  ])("formats %i ms as %s", (elapsed, text) => {
     expect(seconds(elapsed)).toBe(text);
   });
 });

@@ -1,6 +1,4 @@
-/**
- * @module The events of a run as lines of text.
- */
+/** @module Formats the events of a run as progress lines. */
 
 import type { Colors } from "picocolors/types";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -11,9 +9,12 @@ import { displayName } from "../../values/step-name.ts";
 
 export interface ProgressOptions {
   readonly colors: Colors;
-  /** On a terminal only what is complete is shown; elsewhere what begins too. */
+  /** Whether the output is an interactive terminal with live status lines. If so, start events are not printed. */
   readonly live: boolean;
-  /** What the plan called each change, by address. Absent: the words of resources are used. */
+  /**
+   * The planned effect of each change, keyed by address. If it is omitted, progress lines use the generic resource
+   * actions.
+   */
   readonly effects?: ReadonlyMap<string, Effect>;
   /** The format of the plan. Instances are named as in the plan, so `resources` selects addresses. Default: `circuits`. */
   readonly format?: "circuits" | "resources";
@@ -28,11 +29,14 @@ const beginning: Record<Acting, string> = {
   update: "Updating...",
   delete: "Deleting...",
 };
-/** Of what is deleted from the state alone, or may be. */
+/** The progress labels for an instance that is, or may be, removed only from the state. */
 const forgetting = { true: "Removing from state...", perhaps: "Removing..." } as const;
 const done: Record<Acting, string> = { create: "Created", update: "Updated", delete: "Deleted" };
 
-/** The line for what has run so long and still does; undefined for what is not shown. */
+/**
+ * Returns the "Still ..." line for an operation that has been running for `elapsed` milliseconds, or undefined if the
+ * operation is not shown.
+ */
 export function stillLine(
   event: Extract<Event, { kind: "apply_start" }>,
   elapsed: number,
@@ -44,7 +48,7 @@ export function stillLine(
   return `${subjectText(event, options)} Still ${doing} after ${seconds(elapsed)}\n`;
 }
 
-/** The line for an event with its line end; undefined for one that is not shown. */
+/** Returns the progress line for an event, including the newline, or undefined if the event is not shown. */
 export function progressLine(event: Event, options: ProgressOptions): string | undefined {
   const { colors, live, effects } = options;
   switch (event.kind) {
@@ -76,7 +80,10 @@ function subjectText(
   return options.colors.bold(`${sanitizeText(nameInPlan(subject, options))}${suffix}:`);
 }
 
-/** A reason that blames another instance starts with its address, which JSON output keeps. This replaces it with the name. */
+/**
+ * Returns the reason for a skip, with the address of the instance that caused it replaced by its display name. JSON
+ * output keeps the address.
+ */
 function skipReason(because: string, options: ProgressOptions): string {
   const cause = options.instances?.find(({ address }) => because.startsWith(`${address} `));
   return cause === undefined ? because : nameInPlan(cause, options) + because.slice(cause.address.length);
@@ -84,7 +91,7 @@ function skipReason(because: string, options: ProgressOptions): string {
 
 type Effects = ProgressOptions["effects"];
 
-/** For steps of which "created" or "updated" would contradict the plan. */
+/** Returns the progress labels for steps whose planned effect is not accurately described by "Created" or "Updated". */
 function wordsOfPlan(event: Extract<Event, { kind: "apply_start" | "apply_complete" }>, effects: Effects) {
   if (isAction(event.subject) || event.action === "delete") return undefined;
   switch (effects?.get(event.subject.address)) {
@@ -119,7 +126,7 @@ function doneText(event: Extract<Event, { kind: "apply_complete" }>, effects: Ef
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";
 }
 
-/** A handler's instance is forgotten before it is made again: nothing happens on the host (C9). */
+/** Checks whether an event deletes a handler's instance, which has no effect on the host (C9). */
 const nothingToRun = ({
   subject,
   action,
@@ -128,18 +135,21 @@ const nothingToRun = ({
   readonly action: Acting;
 }): boolean => isAction(subject) && action === "delete";
 
-/** A handler that is only brought up to date is not run. */
+/** Checks whether an event runs a handler, as opposed to only updating its settings in the state. */
 const runs = ({
   subject,
   action,
   runs = action === "create",
 }: Extract<Event, { kind: "apply_start" | "apply_complete" }>): boolean => isAction(subject) && runs;
 
-/** By its type, and not its role: an action resource may also be written outside of circuits. */
+/**
+ * Checks whether an instance is an action resource. This uses the type instead of the role, because action resources
+ * can also be declared outside circuits.
+ */
 const isAction = ({ address }: EventSubject): boolean =>
   /^conn3x_\w+_action$/.test(parseAddress(address)?.type ?? "");
 
-/** @param elapsed milliseconds */
+/** Formats a duration in milliseconds as `1.2s`, `59s` or `1m01s`. */
 export function seconds(elapsed: number): string {
   if (elapsed < 9950) return `${(elapsed / 1000).toFixed(1)}s`;
   const whole = Math.round(elapsed / 1000);
@@ -147,10 +157,10 @@ export function seconds(elapsed: number): string {
 }
 
 /**
- * The table at the end of an apply has all that was not done, in a line for each host that failed. Meanwhile only other reasons
- * are worth a line, each once.
+ * Creates a function that detects skip events which need no progress line. The final failure table already lists the
+ * skips that a failure causes, and every other reason is printed only once.
  *
- * @returns is given every event in order, and says whether it is a skip that needs no line
+ * @returns a predicate that must be called with every event, in order
  */
 export function repeatedSkips(): (event: Event) => boolean {
   const reasons = new Set<string>();

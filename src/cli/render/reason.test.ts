@@ -15,7 +15,7 @@ function handler(action: Action, ...reasons: Reason[]): string {
   return describeChange(change({ kind: "service_action", decision: { action, reasons } }), names);
 }
 
-test("what is imported, or was and is not applied since, was edited by nobody", () => {
+test("attributes differences to the import until an imported instance is applied", () => {
   const since: Reason = { kind: "config", paths: [at("mode"), at("owner")], imported: true };
   expect(step("update", since)).toBe(
     "will be updated because its mode and owner differ from the imported object",
@@ -113,7 +113,7 @@ describe("X8: describeChange", () => {
     expect(describeChange(planned, names)).toBe(expected);
   });
 
-  it("says of a handler whether any step is there to notify it", () => {
+  it("explains when no step notifies a handler, or a notifying step was removed", () => {
     const after = { skipped: boolValue(true) };
     const handler = (decision: Pick<Decision, "action" | "reasons" | "runs">) =>
       describeChange(change({ kind: "service_action", after, decision }), names);
@@ -125,7 +125,7 @@ describe("X8: describeChange", () => {
     );
   });
 
-  it("says nothing of keeping what is no object on the host", () => {
+  it("does not mention a kept object if the instance has no object on the host", () => {
     const described = (action: Action) =>
       describeChange(
         change({ decision: { action, keeps: "no_object", reasons: [{ kind: "requested" }] } }),
@@ -137,7 +137,7 @@ describe("X8: describeChange", () => {
     expect(described("replace")).toBe("must be replaced because -replace was used");
   });
 
-  it("says that a removal leaves the object where on_remove does", () => {
+  it("reports that on_remove leaves the object on the host", () => {
     const kept = change({
       decision: { action: "delete", keeps: "on_remove", reasons: [{ kind: "removed" }] },
     });
@@ -148,7 +148,7 @@ describe("X8: describeChange", () => {
 });
 
 describe("listed", () => {
-  it("counts what is too long to name", () => {
+  it("abbreviates a list of more than four names", () => {
     expect(listed(["a"])).toBe("a");
     expect(listed(["a", "b", "c", "d"])).toBe("a, b, c and d");
     expect(listed(["a", "b", "c", "d", "e"])).toBe("a, b, c and 2 more");

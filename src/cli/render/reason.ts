@@ -1,25 +1,23 @@
-/**
- * @module One line about an instance: what will happen to it, and why.
- */
+/** @module Describes the planned action for an instance and its reasons in one line. */
 import type { PlannedChange } from "../../engine/index.ts";
 import type { KeptBecause, Reason } from "../../revision/decision.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 
-/** How instances that a reason refers to are named, and what happens to them. */
+/** The functions that provide the name and the planned action of the instances that a reason refers to. */
 export interface ReasonNames {
   readonly name: (address: string) => string;
-  /** `updated`, `replaced`, `created` */
+  /** Returns the planned action for an address as a past participle, such as `updated`, `replaced` or `created`. */
   readonly becomes: (address: string) => string;
 }
 
 interface Wording extends ReasonNames {
-  /** Whether the run imports it. */
+  /** Whether the instance is imported in this run. */
   readonly isImport?: boolean;
 }
 
-/** More names than this are counted. */
+/** The number of names that an abbreviated list shows before "and N more". */
 const mostNames = 3;
 
 /** Returns the phrase that follows an instance's address, such as `will be created`. */
@@ -81,7 +79,7 @@ function creation({ decision }: PlannedChange): string {
   }
 }
 
-/** Why something stays on its host, in brackets. */
+/** The explanations of why an object is left on its host, which the plan shows in parentheses. */
 export const keeping: Record<Exclude<KeptBecause, "no_object">, string> = {
   on_remove: 'on_remove = "keep"',
   default: 'set on_remove = "delete" to remove it',
@@ -105,7 +103,10 @@ function removal({ decision }: PlannedChange): string {
   return decision.reasons.some(({ kind }) => kind === "destroy") ? "will be destroyed" : "will be deleted";
 }
 
-/** A handler's action runs when its instance is made; anything else runs nothing (C9). */
+/**
+ * Describes the planned change to a handler. A handler runs when its instance is created or replaced (C9), or if the
+ * decision sets `runs`.
+ */
 function describeHandler({ decision }: PlannedChange, names: ReasonNames): string {
   const { action, reasons, runs } = decision;
   if (runs) return "will run because a step that notified it was removed";
@@ -200,7 +201,10 @@ function settings(paths: readonly Path[], one: string, several: string): string 
 
 const pathList = (paths: readonly Path[]): string => `its ${listed(paths.map(formatPath))}`;
 
-/** `a`, `a and b`, `a, b and c`, `a, b, c and 4 more` */
+/**
+ * Formats names as an English list, such as `a and b` or `a, b and c`. Long lists are abbreviated, as in
+ * `a, b, c and 4 more`.
+ */
 export function listed(names: readonly string[]): string {
   if (names.length > mostNames + 1) {
     return `${names.slice(0, mostNames).join(", ")} and ${names.length - mostNames} more`;

@@ -1,20 +1,22 @@
 /**
- * @module What a replacement is made of, one step after the other (U2): the old object's end, the new one, and what is
- * done in between to the instances that depend on it.
+ * @module Lists the steps of a replacement in execution order (U2): deleting the old object, creating the new object,
+ * and changing the instances that depend on it.
  */
 import type { PlannedChange } from "../../engine/index.ts";
 
 /**
- * @param name what an instance is called
- * @param all changes by address
- * @returns `create the new object`, `update conn3x_file.web__b["web1"]`; empty for anything else than a replacement
+ * Returns the steps of a replacement, such as `create the new object` and `update conn3x_file.web__b["web1"]`. The list
+ * is empty for any other action.
+ *
+ * @param name returns the display name for an address
+ * @param all the changes of the plan, keyed by address
  */
 export function stepsOfReplacement(
   { decision, role, dependants = [] }: PlannedChange,
   name: (address: string) => string,
   all: ReadonlyMap<string, PlannedChange>,
 ): readonly string[] {
-  // Of a handler's instance nothing is on a host.
+  // A handler has no object on the host to delete or create.
   if (decision.action !== "replace" || role === "handler") return [];
   const changing = dependants.flatMap((address) => all.get(address) ?? []);
   const replaced = changing.filter((change) => isReplaced(change) && change.role !== "handler");

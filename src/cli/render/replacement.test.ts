@@ -1,4 +1,4 @@
-/** How replacements are shown: which half comes first, what is done in between, and what they left. */
+/** Tests how plans show replacements, including the order of their steps and deposed objects. */
 import pico from "picocolors";
 import { describe, expect, it } from "vitest";
 import { planJson } from "../../engine/json/plan-json.ts";
@@ -66,7 +66,7 @@ const comments = (hosts: readonly string[], createFirst: boolean, replaceSteps: 
     .filter((line) => /^ {2}#/.test(line));
 
 describe("a replacement", () => {
-  it("U2: is one line", () => {
+  it("U2: is described in one line by default", () => {
     expect(comments(["web1"], true, false)).toEqual([
       '  # conn3x_file.web__config["web1"] must be replaced because its path changed in the configuration',
       '  # conn3x_file.web__note["web1"] will be updated because its content changed in the configuration',
@@ -74,7 +74,7 @@ describe("a replacement", () => {
     ]);
   });
 
-  it("U2: has its steps with -show-replace-steps: create, what depends on it, delete", () => {
+  it("U2: lists its steps with -show-replace-steps, and updates dependants between the create and the delete", () => {
     expect(comments(["web1"], true, true).slice(0, 5)).toEqual([
       '  # conn3x_file.web__config["web1"] must be replaced because its path changed in the configuration',
       "  #   1. create the new object",
@@ -84,7 +84,7 @@ describe("a replacement", () => {
     ]);
   });
 
-  it("U2: has them in OpenTofu's order without create_before_destroy, for several hosts at once", () => {
+  it("U2: deletes first without create_before_destroy, and lists its steps once for several hosts", () => {
     expect(comments(["web1", "web2"], false, true).slice(0, 6)).toEqual([
       "  # conn3x_file.web__config on 2 hosts must be replaced because its path changed in the configuration",
       "  #   web1, web2",
@@ -95,7 +95,7 @@ describe("a replacement", () => {
     ]);
   });
 
-  it("U3: of what depends on it is done in between", () => {
+  it("U3: replaces its dependants between its own create and delete", () => {
     const dependant = { ...change({ ...replaced("web1", true), member: "note" }) };
     const first = { ...change(replaced("web1", true)), dependants: [dependant.address] };
     const text = renderPlan(plan([first, dependant]), {
@@ -115,7 +115,7 @@ describe("a replacement", () => {
     ]);
   });
 
-  it("has OpenTofu's marks and words for its order", () => {
+  it("uses OpenTofu's symbols and JSON actions for both orders", () => {
     const options = { colors, width: 78, format: "resources" as const, expand: false, replaceSteps: false };
     expect(renderPlan(planned(["web1"], true), options)).toContain(
       '\n+/- resource "conn3x_file" "web__config"',
@@ -133,7 +133,7 @@ describe("a replacement", () => {
     expect(actions(false)).toEqual(["delete", "create"]);
   });
 
-  it("by a trigger has OpenTofu's reason", () => {
+  it("reports OpenTofu's action reason if a trigger causes it", () => {
     const triggered = change({
       ...replaced("web1", false),
       decision: {
@@ -149,7 +149,7 @@ describe("a replacement", () => {
   });
 });
 
-describe("what a replacement left", () => {
+describe("a deposed object", () => {
   const left = (host: string) => ({
     ...change({
       host,
@@ -160,7 +160,7 @@ describe("what a replacement left", () => {
   });
   const current = change({ before: { path: "/b" }, after: { path: "/b" }, decision: { action: "none" } });
 
-  it("is named as OpenTofu names it", () => {
+  it("is labelled as in OpenTofu", () => {
     const options = { colors, width: 78, format: "resources" as const, expand: false, replaceSteps: false };
     expect(renderPlan(plan([left("web1"), current]), options)).toContain(
       '# conn3x_file.web__config["web1"] (deposed object 6f5eb581) will be deleted because it is left over from an earlier replacement\n',
@@ -179,7 +179,7 @@ describe("what a replacement left", () => {
     expect(first.action_reason).toBeUndefined();
   });
 
-  it("is an entry of its own beside its instance", () => {
+  it("has a separate entry from the current object", () => {
     const options = { colors, width: 78, format: "resources" as const, expand: true, replaceSteps: false };
     const text = renderPlan(plan([left("web1"), change(replaced("web1", true))]), options);
     expect(text.match(/^ {2}# .*$/gm)).toHaveLength(2);

@@ -1,5 +1,6 @@
 /**
- * @module What a document (Markdown, HTML) says of a plan, of drift or of an apply, apart from its form.
+ * @module Builds the format-independent content of a plan, drift or apply report, which is then rendered as Markdown or
+ * HTML.
  */
 
 import pico from "picocolors";
@@ -25,19 +26,20 @@ import {
 } from "./plan.ts";
 
 export interface RunReport {
-  /** `Conn3x plan` */
+  /** The title of the report, such as `Conn3x plan`. */
   readonly title: string;
-  /** The last line on a terminal. */
+  /** The summary line, as it is printed at the end of the terminal output. */
   readonly summary: string;
   readonly listing: Listing;
   /** Sections of preformatted text, worded as on a terminal. */
   readonly appendices: readonly Appendix[];
 }
 
+/** A titled block of preformatted text in a report. */
 export interface Appendix {
   readonly title: string;
   readonly text: string;
-  /** Whether it reports an error. */
+  /** Whether the appendix reports an error. */
   readonly isError?: boolean;
 }
 
@@ -83,7 +85,10 @@ export function applyReport(plan: Plan, outcome: ApplyOutcome, results: readonly
   return { title, summary, listing: resultListing(plan, outcome, results), appendices };
 }
 
-/** Of a run that ended before it had a plan: the document of an earlier run must not pass for its own. */
+/**
+ * Returns the report for a run that ended before it created a plan. It overwrites any earlier report, which could
+ * otherwise be mistaken for the current one.
+ */
 export const failureReport = (): RunReport => ({
   title: "Conn3x",
   summary: "The run ended before a plan was created. Nothing was changed.",
@@ -91,7 +96,7 @@ export const failureReport = (): RunReport => ({
   appendices: [],
 });
 
-/** The plan's rows, and for what did not go as planned, what happened instead. */
+/** Creates a listing of the applied plan. Changes that did not go as planned show their actual result. */
 function resultListing({ changes }: Plan, outcome: ApplyOutcome, results: readonly Result[]): Listing {
   const planned = planListing(changes, "past");
   const byChange = new Map(results.map((result) => [result.change, result]));
@@ -110,11 +115,13 @@ function resultListing({ changes }: Plan, outcome: ApplyOutcome, results: readon
   return { changes, describe, verb: "changed", isApplied: true };
 }
 
-/** As on a terminal, where what is sensitive is concealed. The first line is `Error: SUMMARY`. */
+/**
+ * Formats a diagnostic as on a terminal, with sensitive values redacted. The first line has the form `Error: SUMMARY`.
+ */
 export const diagnosticText = (diagnostic: Diagnostic): string =>
   renderDiagnostic(diagnostic, { ...plainStyle, width: 100 }).trim();
 
-/** Errors first. */
+/** Converts diagnostics to report appendices, with errors before warnings. */
 export const diagnosticAppendices = (diagnostics: readonly Diagnostic[]): readonly Appendix[] =>
   diagnostics
     .toSorted((a, b) => Number(b.severity === "error") - Number(a.severity === "error"))

@@ -9,7 +9,7 @@ import { object } from "./testing/planned.ts";
 const colors = pico.createColors(false);
 
 describe("renderState", () => {
-  it("shows instances as blocks, and outputs", () => {
+  it("shows instances as resource blocks, followed by the outputs", () => {
     const instances = [
       {
         address: 'conn3x_file.web__a["web1"]',
@@ -59,7 +59,7 @@ url = "http://x"
     );
   });
 
-  it("says that there is nothing", () => {
+  it("reports that the state is empty", () => {
     expect(renderState([], new Map(), colors)).toBe("The state is empty. No objects are managed yet.\n");
   });
 });

@@ -1,6 +1,4 @@
-/**
- * @module A state in readable form: every instance as a resource block.
- */
+/** @module Renders the state as text, with a resource block for each instance. */
 import type { Colors } from "picocolors/types";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { compareText } from "../../values/set-order.ts";
@@ -10,18 +8,18 @@ import { objectLines } from "./entry.ts";
 import { formatLine, line } from "./line.ts";
 import { isHidden, plainSpelling } from "./value-lines.ts";
 
-/** The shown parts of an instance. */
+/** The fields of a stored instance that are needed to display it. */
 export interface ShownInstance {
-  /** `conn3x_file.web__config["web1"]` */
+  /** The resource address, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
-  /** `web / config on web1`; absent outside of circuits. */
+  /** The display name, such as `web / config on web1`. Resources outside circuits have no title. */
   readonly title?: string | undefined;
   readonly type: string;
   readonly name: string;
   readonly tainted: boolean;
   /** The key of a deposed object. */
   readonly deposed?: string;
-  /** Sensitive parts are marked. */
+  /** The stored object, with its sensitive values marked. */
   readonly object: Value;
 }
 
@@ -38,7 +36,7 @@ export function renderState(
       ...objectLines(object, " ", plainSpelling),
       line(0, " ", "}"),
     ];
-    // A state has no column for marks, as a plan has.
+    // Unlike a plan, the state output has no column for change symbols.
     const text = lines.map((each) => formatLine(each, colors).slice(4)).join("\n");
     const status = `${tainted ? " (tainted)" : ""}${deposed === undefined ? "" : ` (deposed object ${deposed})`}`;
     const heading = title === undefined ? "" : `${colors.bold(`# ${sanitizeText(title)}`)}\n`;
@@ -47,7 +45,7 @@ export function renderState(
   return [...blocks, ...(outputs.size === 0 ? [] : [`Outputs:\n\n${outputText(outputs)}`])].join("\n");
 }
 
-/** `name = value` for each, as `tofu output` prints them; a sensitive one is not shown. */
+/** Formats outputs as `name = value` lines, as `tofu output` does. Sensitive values are hidden. */
 export const outputText = (outputs: ReadonlyMap<string, Value>): string =>
   [...outputs]
     .sort(([a], [b]) => compareText(a, b))

@@ -1,17 +1,15 @@
-/**
- * @module Changed text as a unified diff.
- */
+/** @module Renders the difference between two strings as a unified diff. */
 import { structuredPatch } from "diff";
 import { type Line, type LineMark, line } from "./line.ts";
 
-/** Lines of unchanged text around each change. */
+/** The number of unchanged lines that are shown around each change. */
 const context = 3;
-/** With more edited lines than this a diff does not help, and takes long to compute. */
+/** The maximum number of changed lines in a diff. Larger diffs are slow to compute and too long to be useful. */
 const mostEdits = 4000;
 
 /**
- * The hunks of the change from `before` to `after`. Their headers (`@@ -12,7 +12,8 @@`) are left out when nothing of
- * the text is. Undefined when too much differs.
+ * Returns the unified diff from `before` to `after`, or undefined if too many lines differ. The hunk header
+ * (`@@ -12,7 +12,8 @@`) is omitted if a single hunk covers the whole text.
  */
 export function textDiff(before: string, after: string, depth: number): Line[] | undefined {
   const patch = structuredPatch("", "", before, after, "", "", { context, maxEditLength: mostEdits });
@@ -27,7 +25,10 @@ export function textDiff(before: string, after: string, depth: number): Line[] |
   ]);
 }
 
-/** Blanks at the end of a changed line are made visible: they may be all that changes. */
+/**
+ * Removes the mark from a diff line and makes trailing whitespace visible in a changed line, because it may be the only
+ * difference.
+ */
 function shownLine(marked: string): string {
   const text = marked.slice(1);
   const end = markOf(marked) === " " ? text.length : text.trimEnd().length;

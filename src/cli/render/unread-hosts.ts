@@ -1,5 +1,6 @@
 /**
- * @module Which hosts of a plan were not read, and which in part only. What was not chosen counts as neither.
+ * @module Determines which hosts of a plan were not read or only partly read. Hosts and steps outside the selection do
+ * not count as unread.
  */
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
@@ -9,11 +10,11 @@ import { compareText } from "../../values/set-order.ts";
 import { isNull } from "../../values/value.ts";
 import { listed } from "./reason.ts";
 
-/** Names of hosts, in order. */
+/** The sorted names of the hosts that were not completely read. */
 export interface UnreadHosts {
-  /** Nothing that is stored about them was read. */
+  /** The hosts on which no managed object was read. */
   readonly wholly: readonly string[];
-  /** Some of it was. */
+  /** The hosts on which only some managed objects were read. */
   readonly inPart: readonly string[];
 }
 
@@ -26,17 +27,26 @@ export function unreadHosts(changes: readonly PlannedChange[]): UnreadHosts {
   };
 }
 
-/** The instances that count as compared. Handlers are never marked as unread, not even those of hosts that were not read. */
+/**
+ * Returns the instances that were compared with their hosts. Handlers are never marked as unread, so they are excluded
+ * by host.
+ */
 export function comparedOf(changes: readonly PlannedChange[]): readonly PlannedChange[] {
   const absent = new Set(unreadHosts(changes).wholly);
   return changes.filter(({ unread, host = "" }) => !unread && !absent.has(host));
 }
 
-/** Whether everything that was to be read was: of the rest nobody knows whether it is as configured. */
+/**
+ * Checks whether planning reached every host that it needed to read. An unreachable host may differ from the
+ * configuration.
+ */
 export const wasReached = ({ changes }: Pick<Plan, "changes">): boolean =>
   !changes.some(({ unreached }) => unreached);
 
-/** Likewise, once the plan is applied: what was changed was reached then, whether or not it could be read before. */
+/**
+ * Checks whether every host was reached by the end of the apply. A host that the apply changed counts as reached even
+ * if planning could not read it.
+ */
 export const nothingLeftUnread = (plan: Pick<Plan, "changes">, outcome: ApplyOutcome): boolean =>
   leftUnread(plan, outcome).length === 0;
 
@@ -45,7 +55,7 @@ function leftUnread(
   { confirmed, failed, notDone }: ApplyOutcome,
 ): readonly PlannedChange[] {
   const missed = new Set([...notDone, ...failed.map(({ address }) => address)]);
-  // What only leaves the state, or is only recorded there, is done without its host.
+  // Changes that only affect the state do not contact the host, so they do not prove that it was reached.
   const reached = hostsOf(
     changes.filter(
       (change) => changesHost(change) && change.decision.keeps === undefined && !missed.has(change.address),
@@ -58,26 +68,29 @@ function leftUnread(
   );
 }
 
-/** ` 1 of 2 hosts was not read: web2.` of what an applied plan has left unread; empty when nothing is. */
+/**
+ * Returns a sentence such as ` 1 of 2 hosts was not read: web2.` for the hosts that are still unread after an apply, or
+ * an empty string.
+ */
 export function leftUnreadText(plan: Pick<Plan, "changes">, outcome: ApplyOutcome): string {
   const wholly = [...hostsOf(leftUnread(plan, outcome))].sort(compareText);
   return unreadText({ wholly, inPart: [] }, hostsOf(plan.changes).size);
 }
 
 /**
- * Of a handler or a command that was run nothing is on a host. What is to be made was looked for there, unless it is reported
- * to be unread.
+ * Checks whether planning read an instance from its host. Handlers and commands have no object to read. A new object
+ * counts as read because planning checks whether it already exists.
  */
 const isRead = ({ unread, type, role, before, decision }: PlannedChange): boolean =>
   !unread && role !== "handler" && (decision.action === "create" || !isNull(before)) && isFound(type);
 
-/** Whether what resources of the type are like is found on a host. */
+/** Checks whether resources of a type have attributes that are read from the host. */
 function isFound(type: string): boolean {
   const kind = kinds.get(type);
   return kind === undefined || isObservable(kind.schema);
 }
 
-/** ` 1 of 2 hosts was not read: web2.`; empty when all were. */
+/** Returns a sentence such as ` 1 of 2 hosts was not read: web2.`, or an empty string if all hosts were read. */
 export function unreadText({ wholly, inPart }: UnreadHosts, all: number): string {
   return sentence(wholly, all, "not read") + sentence(inPart, all, "only partly read");
 }
@@ -90,7 +103,10 @@ const sentence = (hosts: readonly string[], all: number, how: string): string =>
 export const hostsOf = (changes: readonly PlannedChange[]): Set<string> =>
   new Set(changes.flatMap(({ host }) => (host === undefined ? [] : [host])));
 
-/** ` on 3 hosts`; nothing where the instances are hand-written resources, which are of no circuit's host. */
+/**
+ * Returns a suffix such as ` on 3 hosts`. It is empty for a count of zero, which occurs if all resources are outside
+ * circuits.
+ */
 export const onHosts = (count: number): string => (count === 0 ? "" : ` on ${hostCount(count)}`);
 
 export const hostCount = (count: number): string => `${count} ${count === 1 ? "host" : "hosts"}`;

@@ -20,7 +20,7 @@ const style = { ...plainSpelling, requiresReplace: [], drifted: [] };
 const place = { path: [{ attribute: "x" }], depth: 1, label: "x = ", end: "" };
 const lines = (before: Value | undefined, after: Value | undefined) => diffLines(before, after, place, style);
 
-/** Any value; a secret one holds the word. */
+/** The marker that every generated sensitive value contains, so that leaks can be detected. */
 const secretWord = "swordfish";
 const { value } = fc.letrec<{ value: Value; leaf: Value }>((tie) => ({
   leaf: fc.oneof(
@@ -45,7 +45,7 @@ const { value } = fc.letrec<{ value: Value; leaf: Value }>((tie) => ({
 }));
 
 describe("diffLines", () => {
-  it("has lines exactly when something differs, and marks at least one of them", () => {
+  it("returns at least one marked line if the values differ, and no lines otherwise", () => {
     fc.assert(
       fc.property(value, value, (before, after) => {
         const found = lines(before, after);
@@ -56,7 +56,7 @@ describe("diffLines", () => {
     fc.assert(fc.property(value, (same) => lines(same, same).length === 0));
   });
 
-  it("never shows a secret, whichever way it comes", () => {
+  it("never reveals a sensitive value at any depth", () => {
     fc.assert(
       fc.property(
         fc.option(value, { nil: undefined }),

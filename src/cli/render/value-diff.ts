@@ -1,6 +1,6 @@
 /**
- * @module What changes between two values, as OpenTofu's plan shows it: `+ ~ -`, texts as a unified diff, what stays
- * the same counted and hidden.
+ * @module Renders the difference between two values in the style of an OpenTofu plan. Multi-line strings appear as a
+ * unified diff, and unchanged values are replaced by a count.
  */
 import { isBinary } from "../../diagnostics/terminal-text.ts";
 import { valuesEqual } from "../../values/equal.ts";
@@ -23,31 +23,32 @@ import {
   valueLines,
 } from "./value-lines.ts";
 
-/** How a diff is written, and what is reported about paths besides their values. */
+/** The value formatter for a diff, together with the paths that get an annotation. */
 export interface DiffStyle extends Spelling {
-  /** Settings that force a replacement. */
+  /** The paths that are annotated with "forces replacement". */
   readonly requiresReplace: readonly Path[];
-  /** Settings at which it is noted that they changed on the host. */
+  /** The paths that are annotated with "changed outside Conn3x". */
   readonly drifted: readonly Path[];
 }
 
-/** Stands for a value that is another one on each of several hosts. */
+/** The placeholder for a value that differs between the hosts of a folded entry. */
 export const differsText = "(differs by host)";
 
-/** Where in the object a value is, how deep it stands, and what is written around it. */
+/** The position of a value in a diff: its path, its indentation level and the text around it. */
 export interface Position {
   readonly path: Path;
   readonly depth: number;
-  /** `name = `, or nothing in a list. */
+  /** The prefix of the value, such as `name = `. It is empty for a list element. */
   readonly label: string;
-  /** `,` in a list. */
+  /** The suffix of the value, which is a comma for a list element. */
   readonly end: string;
 }
 
 /**
- * @param before undefined where there was none: an attribute or element that is added
- * @param after undefined where there will be none
- * @returns no lines when both are equal
+ * Returns the lines that show the change from one value to another, or an empty list if the values are equal.
+ *
+ * @param before the old value, or undefined if the attribute or element is added
+ * @param after the new value, or undefined if the attribute or element is removed
  */
 export function diffLines(
   before: Value | undefined,
@@ -78,13 +79,16 @@ export function diffLines(
   return changedLeaf(before, after, position, style);
 }
 
-/** Whether there is something to show: an attribute that is null and one that is not there are the same. */
+/** Checks whether two values differ. A null attribute is considered equal to a missing attribute. */
 export function differs(before: Value | undefined, after: Value | undefined): boolean {
   if (before === undefined || isNull(before)) return after !== undefined && !isNull(after);
   return after === undefined || !valuesEqual(before, after);
 }
 
-/** The attributes of an object, or the entries of a map, that differ; the others counted. */
+/**
+ * Returns the diff lines for the changed attributes of an object or entries of a map, followed by a count of the
+ * unchanged ones.
+ */
 export function entryDiffLines(
   before: Value,
   after: Value,
@@ -116,7 +120,7 @@ function becomesUnknown(before: Value, position: Position, style: DiffStyle): Li
   return [{ ...first!, mark: "~" }, ...rest];
 }
 
-/** Lists are compared by position, as decisions are (X3). */
+/** Returns the diff lines for two lists. Elements are compared by position, as they are during planning (X3). */
 function listLines(
   before: readonly Value[],
   after: readonly Value[],
@@ -141,7 +145,7 @@ function listLines(
   return bracketed("[", "]", lines, position, style);
 }
 
-/** Scalars, and values that have no common form. */
+/** Returns the diff lines for two scalars, or for two values whose types cannot be compared element by element. */
 function changedLeaf(before: Value, after: Value, position: Position, style: DiffStyle): Line[] {
   const [old, now] = [style.leaf(before, position.path), style.leaf(after, position.path)];
   if (old === differsText && now === differsText) return [changeLine(differsText, position, style)];

@@ -1,6 +1,4 @@
-/**
- * @module A value as OpenTofu's plan shows it: HCL over as many lines as it takes, nothing sensitive.
- */
+/** @module Renders a value as HCL in the style of an OpenTofu plan, with sensitive values hidden. */
 
 import { isBinary } from "../../diagnostics/terminal-text.ts";
 import { BigFloat } from "../../values/big-float.ts";
@@ -13,14 +11,20 @@ import { type Line, type LineMark, line, type Note } from "./line.ts";
 export const knownAfterApply = "(known after apply)";
 export const sensitiveText = "(sensitive value)";
 
-/** How leaves and keys are spelled: an entry for several hosts does not show what differs between them. */
+/**
+ * The functions that format scalar values and map keys. A folded entry uses them to mask values that differ between
+ * hosts.
+ */
 export interface Spelling {
-  /** Text of a value that fits on one line; undefined for one that does not. */
+  /** Formats a value on one line, or returns undefined if the value needs several lines. */
   readonly leaf: (value: Value, path: Path) => string | undefined;
   readonly key: (key: string) => string;
 }
 
-/** What stands around a value on its first and last line: `name = `, ` -> null`, `,`. */
+/**
+ * The position and mark of a rendered value, with the text before its first line (`name = `) and after its last line
+ * (` -> null` or `,`).
+ */
 export interface Frame {
   readonly path: Path;
   readonly depth: number;
@@ -33,7 +37,7 @@ export interface Frame {
 export const isHidden = (value: Value): boolean =>
   isMarked(value, "sensitive") || isMarked(value, "ephemeral");
 
-/** Whether a text is shown as a heredoc. */
+/** Checks whether a string contains a newline and is therefore shown as a heredoc. */
 export const isMultiLine = (text: string): boolean => text.includes("\n");
 
 const binaryText = (text: string): string => `(binary, ${byteText(Buffer.byteLength(text))})`;
@@ -45,7 +49,7 @@ function byteText(bytes: number): string {
   return `${size.toFixed(1)} ${unit}`;
 }
 
-/** A value that fits on one line; undefined for collections with elements and texts of several lines. */
+/** Formats a value on one line. Returns undefined for non-empty collections and multi-line strings. */
 export function oneLine(value: Value): string | undefined {
   if (isHidden(value)) return isMarked(value, "sensitive") ? sensitiveText : "(ephemeral value)";
   if (isUnknown(value)) return knownAfterApply;
@@ -64,7 +68,7 @@ function stringText(text: string): string | undefined {
 
 export const plainSpelling: Spelling = { leaf: oneLine, key: String };
 
-/** The whole value, every line with the frame's mark. */
+/** Returns the lines that show a complete value, using the mark of the frame. */
 export function valueLines(value: Value, frame: Frame, spelling: Spelling): Line[] {
   const { depth, mark, before, after, note, path } = frame;
   const short = spelling.leaf(value, path);
@@ -79,7 +83,7 @@ export function valueLines(value: Value, frame: Frame, spelling: Spelling): Line
   return [line(depth, mark, `${before}${open}`, note), ...inner, line(depth, " ", `${close}${after}`)];
 }
 
-/** Lines of a text between the heredoc's markers; says so, in the words of `diff`, when the last one does not end. */
+/** Returns the lines of a heredoc body. A missing final newline is reported with the same notice that `diff` uses. */
 function heredocLines(text: string, depth: number): Line[] {
   const ended = text.endsWith("\n");
   const lines = (ended ? text.slice(0, -1) : text).split("\n").map((content) => line(depth, " ", content));
@@ -98,7 +102,7 @@ function elementLines(elements: readonly Value[], { path, depth, mark }: Frame, 
 
 function entryLines(value: Value, { path, depth, mark }: Frame, spelling: Spelling): Line[] {
   const entries = entriesOf(value);
-  // An attribute that is null is one that is not set; a map's null is an entry.
+  // A null attribute is unset and therefore omitted, but a null value in a map is a real entry.
   const names = [...entries.keys()].filter((name) => isMap(value) || !isNull(entries.get(name)!)).sort();
   const label = labels(names, isMap(value), spelling);
   return names.flatMap((name) =>
@@ -115,11 +119,14 @@ export const entriesOf = ({ data }: Value): ReadonlyMap<string, Value> =>
 
 export const isMap = ({ type }: Value): boolean => type.kind === "map";
 
-/** The step from a map or object to what is under a name. */
+/** Returns the path step that selects a name: a key for a map, or an attribute for an object. */
 export const stepTo = (value: Value, name: string): PathStep =>
   isMap(value) ? { key: name } : { attribute: name };
 
-/** `name = ` with the names of a block padded to one width; a map's keys are quoted. */
+/**
+ * Creates a function that formats `name = ` labels, padded so that the equals signs of all `names` are aligned. Pass
+ * `quoted` for map keys.
+ */
 export function labels(
   names: readonly string[],
   quoted: boolean,

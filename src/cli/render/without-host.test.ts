@@ -6,6 +6,6 @@ test.each([
   ['conn3x_file.web__a["h1"]', "conn3x_file.web__a"],
   ['conn3x_file.web__a["h1/sp ace"]', "conn3x_file.web__a (sp ace)"],
   ['conn3x_file.web__a["h1/two\\nlines"]', 'conn3x_file.web__a ("two\\nlines")'],
-])("%s without its host stays on one line", (address, expected) => {
+])("formats %s on one line without its host", (address, expected) => {
   expect(withoutHost(formerInstance(address)!)).toBe(expected);
 });

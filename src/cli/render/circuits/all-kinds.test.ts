@@ -1,5 +1,6 @@
 /**
- * A kind's words for a plan get stand-ins for what is sensitive or unknown, whatever the type of the setting.
+ * Checks that the display hooks of every kind can handle the placeholders that replace sensitive and unknown values,
+ * for settings of any type.
  */
 import { expect, test } from "vitest";
 import { kinds } from "../../../resources/index.ts";
@@ -19,19 +20,22 @@ function sensitive(type: Type): Value {
     : withMark(nullValue(type), "sensitive");
 }
 
-test.each([...kinds])("%s is shown with every setting sensitive or unknown", (type, { schema }) => {
-  const filled = (valueOfType: (type: Type) => Value) =>
-    Object.fromEntries(
-      Object.entries(schema.attributes).map(([name, attribute]) => [name, valueOfType(attribute.type)]),
+test.each([...kinds])(
+  "renders a plan for %s when every setting is sensitive or unknown",
+  (type, { schema }) => {
+    const filled = (valueOfType: (type: Type) => Value) =>
+      Object.fromEntries(
+        Object.entries(schema.attributes).map(([name, attribute]) => [name, valueOfType(attribute.type)]),
+      );
+    const [kind, hidden, unknown] = [type.replace("conn3x_", ""), filled(sensitive), filled(unknownValue)];
+    const changes = [
+      change({ kind, after: hidden, decision: { action: "create" } }),
+      change({ kind, after: unknown, decision: { action: "create" } }),
+      change({ kind, before: hidden, after: unknown, decision: { action: "update" } }),
+      change({ kind, before: hidden, decision: { action: "delete" } }),
+    ];
+    expect(renderPlan(plan(changes), { ...plainStyle, format: "circuits" })).not.toMatch(
+      /HUSH|undefined|\[object/,
     );
-  const [kind, hidden, unknown] = [type.replace("conn3x_", ""), filled(sensitive), filled(unknownValue)];
-  const changes = [
-    change({ kind, after: hidden, decision: { action: "create" } }),
-    change({ kind, after: unknown, decision: { action: "create" } }),
-    change({ kind, before: hidden, after: unknown, decision: { action: "update" } }),
-    change({ kind, before: hidden, decision: { action: "delete" } }),
-  ];
-  expect(renderPlan(plan(changes), { ...plainStyle, format: "circuits" })).not.toMatch(
-    /HUSH|undefined|\[object/,
-  );
-});
+  },
+);

@@ -1,6 +1,6 @@
 /**
- * @module What is under a step's row in the plan of circuits: its settings and texts that change, and nothing that is
- * computed of them.
+ * @module Renders the lines below a step's row in a plan. They show the settings and file contents that change, and
+ * omit derived attributes such as hashes.
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
@@ -31,10 +31,13 @@ import {
 import { shownObject } from "./subject.ts";
 import { isWithheld, unseenLines } from "./unseen.ts";
 
-/** Settings that say how the host is reached or what the engine does, and nothing of what is made. */
+/** The settings that configure the connection or the engine instead of describing the managed object. */
 const notOfTheObject: ReadonlySet<string> = new Set(["ssh", "id", "drift", "triggers"]);
 
-/** @param whole whether new texts are shown with all their lines */
+/**
+ * Returns the lines that appear below the row of a planned change.
+ * @param expand whether to show new file contents, scripts and details in full
+ */
 export function bodyOf(change: PlannedChange, effect: Effect, whole: boolean): readonly Line[] {
   const { before, after, decision } = change;
   switch (effect) {
@@ -61,7 +64,7 @@ export function bodyOf(change: PlannedChange, effect: Effect, whole: boolean): r
   }
 }
 
-/** Details that are shown, unless all are asked for. */
+/** The maximum number of kind-specific detail lines that are shown without `-expand`. */
 const shownDetails = 20;
 
 function detailLines({ type, after }: PlannedChange, before: Value, whole: boolean): readonly Line[] {
@@ -72,14 +75,14 @@ function detailLines({ type, after }: PlannedChange, before: Value, whole: boole
     : [...shown, line(0, " ", `(and ${details.length - shown.length} more)`)];
 }
 
-/** Of a replacement whose new object is on the host already. */
+/** Returns the lines that show how a replacement changes an object that already exists on the host. */
 function overwrittenLines(change: PlannedChange): readonly Line[] {
   if (change.decision.found !== "different") return [];
   const lines = bodyOf(change, "taken_over", false).map((each) => ({ ...each, depth: each.depth + 1 }));
   return [line(0, "~", "the replacement adopts an object that already exists"), ...lines];
 }
 
-/** The settings of the resource that a person writes, in the order of its schema. */
+/** Returns the names of the user-facing settings of a resource, in schema order. */
 function settingsOf({ type, after, before }: PlannedChange): readonly string[] {
   const kind = kinds.get(type);
   const object = isNull(after) ? before : after;
@@ -98,16 +101,16 @@ function changedLines(change: PlannedChange, before: Value, after: Value, whole:
   const [old, now] = [entriesOf(before), entriesOf(after)];
   const kind = kinds.get(change.type);
   const edited = editedIn(change);
-  // What is left to the host, and is found out again, is no edit.
+  // A computed setting that the user did not edit only becomes unknown because the apply reads it again.
   const isFound = (name: string): boolean =>
     !edited.has(name) &&
     kind?.schema.attributes[name]?.computed === true &&
     isUnknown(now.get(name) ?? before);
   const settings = settingsOf(change);
   const differing = settings.filter((name) => differs(old.get(name), now.get(name)) && !isFound(name));
-  // Drift in a file that is rendered from the settings is in none of them.
+  // Drift in a file that is generated from the settings appears only in the `rendered` attribute.
   if (differing.length === 0 && differs(old.get("rendered"), now.get("rendered"))) differing.push("rendered");
-  // What a replacement overwrites is shown with the object that is taken over.
+  // The content that a replacement overwrites is shown separately, below the line about the adopted object.
   const copied =
     change.decision.action === "replace" && before === change.before ? undefined : copyLines(change);
   const reverted = revertedDifferences(change, before);
@@ -131,7 +134,7 @@ function changedLines(change: PlannedChange, before: Value, after: Value, whole:
         : settingLines(displayName(kind?.schema, name), layOut(old.get(name)), layOut(next), onlyOne);
     }),
     ...(copied ?? (kind === undefined ? [] : unseenLines(kind.schema, before, after, differing))),
-    // What is only written is in no object: that it was edited is all that is known.
+    // Write-only values are never stored, so the plan can only report that they were edited.
     ...settings.flatMap((name) =>
       kind?.schema.attributes[name]?.writeOnly !== undefined &&
       edited.has(name) &&
@@ -142,13 +145,16 @@ function changedLines(change: PlannedChange, before: Value, after: Value, whole:
   ];
 }
 
-/** Without sizes where the plan has none: the host was not read, or the new content is not known yet. */
+/**
+ * Returns the line for file content that an import did not fetch. The size is omitted if the host was not read or the
+ * new content is not known yet.
+ */
 const withheldLine = ({ decision: { contents } }: PlannedChange): Line =>
   contents === undefined
     ? line(0, "-", "(current content not shown because only the file's owner can read it)")
     : notShownLine(contents.before);
 
-/** A setting of the host that goes back to its default is shown with that, and not as null. */
+/** Returns the default value for a setting that is being unset, so that the plan shows the default instead of null. */
 function orDefault(
   attribute: AttributeSchema | undefined,
   old: Value | undefined,
@@ -159,14 +165,14 @@ function orDefault(
   return differs(old, standard) ? standard : now;
 }
 
-/** A text that is JSON, with a line for each member; any other value as it is. */
+/** Pretty-prints a string value that contains JSON. Any other value is returned unchanged. */
 function indented(value: Value | undefined): Value | undefined {
   if (typeof value?.data !== "string") return value;
   const json = tryParseJson(value.data);
   return json === undefined ? value : { ...value, data: jsonText(json, { indent: 2 }) };
 }
 
-/** Settings that the reasons of a change name. */
+/** Returns the names of the top-level settings that the reasons for a change refer to. */
 const editedIn = ({ decision }: PlannedChange): ReadonlySet<string> =>
   new Set(
     decision.reasons.flatMap(({ paths = [] }) =>
@@ -179,10 +185,12 @@ const namesIn = (list: Value | undefined): readonly string[] =>
     ? list.data.map((each) => String(each.data))
     : [];
 
-/** What a new object is like: its settings on one line, the beginning of its text. */
+/**
+ * Returns the lines for a new object: its short settings on one line, followed by a preview of each multi-line setting.
+ */
 function newLines(change: PlannedChange, whole: boolean): readonly Line[] {
   const kind = kinds.get(change.type);
-  // What is left to the host is found out when the object is made.
+  // Computed settings are only read from the host when the object is created, so there is no value to show.
   const isFound = (name: string, value: Value): boolean =>
     isUnknown(value) && kind?.schema.attributes[name]?.computed === true;
   const named = new Set<string>(
@@ -190,7 +198,7 @@ function newLines(change: PlannedChange, whole: boolean): readonly Line[] {
   );
   const values = settingsOf(change).flatMap((name): [string, Value][] => {
     const value = unlessNull(entriesOf(change.after).get(name));
-    // Each step of a module with a `when` would say so.
+    // Otherwise "when true" would be repeated for every step of a module that has a `when` condition.
     if (name === "when" && value?.data === true) return [];
     return value === undefined || named.has(name) || isFound(name, value) ? [] : [[name, value]];
   });
@@ -205,7 +213,7 @@ function newLines(change: PlannedChange, whole: boolean): readonly Line[] {
   return [...(short.length === 0 ? [] : [line(0, "+", short.join(", "))]), ...long];
 }
 
-/** The texts of what runs, where its row cannot show them whole. */
+/** Returns the lines of a multi-line command or script, which does not fit into its row. */
 function textsOf(change: PlannedChange, whole: boolean): readonly Line[] {
   return ["run", "script"].flatMap((name) => {
     const value = entriesOf(change.after).get(name);

@@ -1,5 +1,6 @@
 /**
- * @module The difference between a local file and its copy on the host, or their sizes where the texts are not shown.
+ * @module Renders the diff between a local source file and its copy on the host. Only the sizes are shown if the
+ * content is sensitive or unavailable.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { sizeOfOtherContent } from "../../../revision/other-content.ts";
@@ -11,12 +12,15 @@ import { textChange, unlessNull } from "./setting-lines.ts";
 import { hiddenChange, sizeText } from "./sizes.ts";
 import { isWithheld } from "./unseen.ts";
 
-/** How the copy of a local file changes; undefined where the plan does not have its contents. */
+/**
+ * Returns the diff for a file that is copied from a local `source`, or undefined if the plan does not include the
+ * contents.
+ */
 export function copyLines(change: PlannedChange): readonly Line[] | undefined {
   const { before, after } = change;
   const { contents } = change.decision;
   if (contents === undefined || unlessNull(entriesOf(after).get("source")) === undefined) return undefined;
-  // The hash is sensitive whenever one of the settings is that it follows from.
+  // The hash is marked as sensitive if any setting that it is derived from is sensitive.
   const hashes = [before, after].flatMap((object) => entriesOf(object).get("sha256") ?? []);
   const wasSecret =
     typeof entriesOf(before).get("secret_intact")?.data === "boolean" &&

@@ -12,7 +12,7 @@ import { appearances, plannedLabel } from "./marks.ts";
 import type { Result } from "./results.ts";
 import { coverageText } from "./scope.ts";
 
-/** Effects that are counted by their names. */
+/** The effects that have their own count in the summary line, in display order. */
 const counted: readonly Effect[] = [
   "new",
   "taken_over",

@@ -15,7 +15,7 @@ test.each([
   ["jq", "cron jq tree", ['~ names: expected nothing, found "cron" and "tree"']],
   ["jq tree cron", "cron htop", ['~ names: expected "jq" and "tree", found "htop"']],
   ["jq tree", "jq htop", ['~ names[1]: expected "tree", found "htop"']],
-])("of the list %j that has become %j", (expected, found, lines) => {
+])("describes the drift of a list from %j to %j", (expected, found, lines) => {
   const [old, now] = [expected.split(" "), found.split(" ")];
   const element = (text: string | undefined) => (text === undefined ? undefined : stringValue(text));
   const changes = [0, 1, 2]
@@ -35,6 +35,6 @@ test.each([
   ],
   ["content", secret("a"), secret("bc"), "~ content: expected (sensitive value), found (sensitive value)"],
   ["secret_intact", boolValue(true), boolValue(false), "~ secret_content (sensitive) differs on the host"],
-])("of a secret no more is said than in a plan: %s, case %#", (name, before, after, text) => {
+])("reveals no more about a secret than a plan does: %s, case %#", (name, before, after, text) => {
   expect(driftLines("file", [{ path: at(name), before, after }]).map(lineText)).toEqual([text]);
 });

@@ -1,6 +1,4 @@
-/**
- * @module What is under the row of a step that drifted: what was expected, and what was found.
- */
+/** @module Renders the expected and actual values below the row of a step that has drifted. */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
@@ -23,7 +21,7 @@ type Attributes = Readonly<Record<string, AttributeSchema>>;
 /**
  * Returns the lines for a drifted instance: first the differences that its kind describes, then the other attributes.
  *
- * @param whole whether long lists are shown completely
+ * @param expand whether to show long lists in full
  */
 export function driftBody(change: PlannedChange, whole: boolean): readonly Line[] {
   const { type, before, after, decision } = change;
@@ -38,7 +36,10 @@ export function driftBody(change: PlannedChange, whole: boolean): readonly Line[
   return [...differenceLines(sentences, whole), ...driftLines(type, others)];
 }
 
-/** @param changes `before` is what was expected, `after` what was found */
+/**
+ * Returns the lines for drifted attributes. In each change, `before` is the expected value and `after` is the actual
+ * value.
+ */
 function driftLines(type: string, changes: readonly PropertyChange[]): readonly Line[] {
   const attributes = kinds.get(type)?.schema.attributes ?? {};
   const settings = groupBy(withoutDerived(attributes, changes), ({ path }) => topName(path));
@@ -49,7 +50,7 @@ function driftLines(type: string, changes: readonly PropertyChange[]): readonly 
   });
 }
 
-/** Without what follows from another change, such as the hash of a content. */
+/** Filters out changes that are derived from another change, such as the hash of changed content. */
 function withoutDerived(
   attributes: Attributes,
   changes: readonly PropertyChange[],
@@ -64,9 +65,10 @@ function withoutDerived(
 }
 
 /**
- * What a list of another length lacks and has besides. By positions, all that follows a missing package would seem to have changed.
+ * Returns a line that names the missing and extra elements of a list whose length has changed. A comparison by position
+ * would report every element after a missing one as changed.
  *
- * @returns undefined where the changes are not those of such a list
+ * @returns undefined if the changes do not describe such a list
  */
 function membersLine(name: string, changes: readonly PropertyChange[]): Line | undefined {
   if (!changes.every(({ path }) => /^\w+\[\d+\]$/.test(formatPath(path)))) return undefined;
@@ -97,13 +99,16 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
   const [expected, found] = [before, after].map(inOneLine);
   if (expected !== undefined && found !== undefined) return [expectedLine(name, expected, found)];
   const [first, ...rest] = settingLines(name, before, after, false);
-  // The other way round than in a plan, which shows how it is put back.
+  // The note is needed because a plan shows the opposite direction, from the actual value back to the expected one.
   return first === undefined
     ? []
     : [first.text === name ? { ...first, note: { text: "(- expected, + found)" } } : first, ...rest];
 }
 
-/** Undefined for a text of lines, also a sensitive one: its lines are counted. */
+/**
+ * Formats a value on one line. Returns undefined for a multi-line string, even a sensitive one, so that its line count
+ * can be reported.
+ */
 function inOneLine(value: Value | undefined): string | undefined {
   if (value === undefined) return nothing;
   return isHidden(value) && isLong(textIn(value)) ? undefined : oneLine(value);

@@ -1,6 +1,6 @@
 /**
- * @module Instances of one step to which the same happens become one row; where what is shown of them differs, each form
- * is shown once. Unchanged lines around a change, and whatever is computed, make no difference.
+ * @module Groups the instances of a step that have the same action and reason into one row. If their diffs differ
+ * between hosts, each variant is shown once. Context lines and computed values do not affect the grouping.
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
@@ -17,19 +17,19 @@ import { removedCauses } from "./removed-causes.ts";
 import { objectTitle } from "./subject.ts";
 import { type Tense, whyOf } from "./words.ts";
 
-/** What is shown of one instance. */
+/** The information that a plan or report displays for one instance. */
 export interface Description {
   readonly state: State;
   readonly why: string;
   readonly body: readonly Line[];
-  /** What it does to objects that it does not name: `removes apache2 2.4.57-2`. */
+  /** The effects on objects that the step does not manage, such as `removes apache2 2.4.57-2`. */
   readonly besides: readonly string[];
 }
 
-/** Instances, and what to say of each: what is planned for it, what became of that, or how it drifted. */
+/** A list of instances, with a function that describes the planned change, apply result or drift of each one. */
 export interface Listing {
   readonly changes: readonly PlannedChange[];
-  /** @param whole whether long texts have all their lines */
+  /** Describes one instance. If `expand` is true, long contents are not truncated. */
   readonly describe: (change: PlannedChange, whole: boolean) => Description;
   /** The verb that follows a count of hosts: `will change`, `changed` or `drifted`. */
   readonly verb: string;
@@ -37,33 +37,35 @@ export interface Listing {
   readonly isApplied?: true;
 }
 
-/** What some hosts' instances have in common, to the letter. */
+/** A diff and its side effects, together with the instances of a row that share them. */
 export interface Form extends Pick<Description, "body" | "besides"> {
   readonly changes: readonly PlannedChange[];
 }
 
-/** A step or handler on the hosts on which the same happens to it. */
+/** A row of a plan, which shows one step or handler on all hosts that have the same action and reason. */
 export interface Row {
-  /** `config`, `tools["curl"]` */
+  /** The name of the step or handler, such as `config` or `tools["curl"]`. */
   readonly name: string;
   readonly state: State;
   readonly subject: string;
   readonly why: string;
-  /** Never empty; in the plan's order. */
+  /** The changes that the row covers, in plan order. There is always at least one. */
   readonly changes: readonly PlannedChange[];
   readonly forms: readonly Form[];
 }
 
+/** The part of a plan or report that shows one circuit. */
 export interface Section {
-  /** `web`, `module.site["a"].web` */
+  /** The name of the circuit, such as `web` or `module.site["a"].web`. */
   readonly circuit: string;
-  /** The hosts of the circuit, as far as the plan knows them. */
+  /** The hosts of the circuit that appear in the plan. */
   readonly hosts: ReadonlySet<string>;
-  /** `3 of 12 hosts will change` */
+  /** The count of affected hosts, such as `3 of 12 hosts will change`. */
   readonly tally: string;
   readonly rows: readonly Row[];
 }
 
+/** Creates a listing that describes each planned change in the given tense. */
 export function planListing(changes: readonly PlannedChange[], tense: Tense = "future"): Listing {
   const named = new Map(changes.map((change) => [change.address, change]));
   const causes = removedCauses(changes);
@@ -81,7 +83,7 @@ export function planListing(changes: readonly PlannedChange[], tense: Tense = "f
   return { changes, describe, verb: "will change" };
 }
 
-/** Of an instance in which no difference was found, if it was read at all. */
+/** Describes an instance that has no changes or was not read. */
 export const unremarkable = ({ unread }: PlannedChange): Description => ({
   state: unread ? "unread" : "none",
   why: "",
@@ -91,11 +93,14 @@ export const unremarkable = ({ unread }: PlannedChange): Description => ({
 
 const withoutRow: ReadonlySet<State> = new Set(["none", "unread", "left_out"]);
 
+/** Returns the title of the section that a change belongs to, which is normally the name of its circuit. */
 export const circuitOf = ({ circuit }: PlannedChange): string => circuit ?? "Resources outside circuits";
 
 /**
- * @param expand whether each instance has a row of its own
- * @returns sections and rows in the order of their first instances; nothing of what neither changes nor is of interest
+ * Groups the changes of a listing into one section per circuit. Unchanged, unread and skipped instances are omitted.
+ *
+ * @param expand whether each instance gets its own row
+ * @returns the sections and their rows, ordered by their first instance
  */
 export function sectionsOf({ changes: all, describe, verb }: Listing, expand: boolean): readonly Section[] {
   return [...groupBy(all, circuitOf)].flatMap(([circuit, changes]) => {
@@ -147,7 +152,10 @@ function formsOf(described: readonly Described[]): readonly Form[] {
   });
 }
 
-/** Equal for bodies that differ in context only. Without a changed line there is no context: a script counts whole. */
+/**
+ * Returns a key that is equal for diffs that differ only in their context lines. A body without changed lines, such as
+ * a script, is compared in full.
+ */
 export function formKey({ body, besides }: Description): string {
   const changed = body.filter(({ mark }) => mark !== " ");
   return JSON.stringify([besides, changed.length === 0 ? body : changed]);
@@ -166,11 +174,14 @@ export function rowNames(changes: readonly PlannedChange[]): RowName {
   };
 }
 
-/** A step's name, and in brackets the key of its own that the instance has beside its host's. */
+/** Returns the name of a step, followed by the instance's `for_each` key in brackets if it has one. */
 const nameOf = ({ member, name, ownKey }: PlannedChange): string =>
   withKey(memberText(member ?? name), ownKey);
 
-/** How another instance is named in what is reported of one: with its circuit where that is another. */
+/**
+ * Returns the name by which the description of one instance refers to another. The name includes the circuit if the
+ * circuits differ.
+ */
 function nameFrom(change: PlannedChange, other: PlannedChange | undefined, address: string): string {
   if (other === undefined) return addressWithoutKey(address);
   const name = memberText(other.member ?? other.name);

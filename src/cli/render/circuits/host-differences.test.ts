@@ -1,5 +1,6 @@
 /**
- * Plans, drift reports and errors describe drift in the host's terms, and never print an attribute that only stands for it.
+ * Plans, drift reports and errors describe drift in the host's terms, and never print the internal attribute that
+ * tracks it.
  */
 import { describe, expect, test } from "vitest";
 import { verifyObject } from "../../../core/apply/verify-object.ts";
@@ -18,7 +19,10 @@ import { lineText } from "../line.ts";
 import { change, object } from "../testing/planned.ts";
 import { type Description, planListing } from "./group.ts";
 
-/** Attributes that are properties of the host under the same name. Every other computed or boolean one needs `read.differences`. */
+/**
+ * The attributes whose names match a real property of the host. Every other computed or boolean attribute needs a
+ * `read.differences` hook.
+ */
 const hostProperties: Readonly<Record<string, readonly string[]>> = {
   container: ["running"],
   container_network: ["internal"],
@@ -75,7 +79,10 @@ function samples(name: string, { type }: AttributeSchema): readonly [Plain, Plai
 
 type Settings = Readonly<Record<string, Value>>;
 
-/** Returns what a plan and a drift report show. The terminal, Markdown and HTML formats are all built from these descriptions. */
+/**
+ * Returns the lines of a plan and of a drift report. The terminal, Markdown and HTML formats are all built from these
+ * descriptions.
+ */
 function reports(
   kind: string,
   expected: Settings,
@@ -145,14 +152,14 @@ const writeOnlySettings = ({ schema }: AnyStepKind) =>
     Object.entries(schema.attributes).filter(([, { writeOnly }]) => writeOnly !== undefined),
   );
 
-describe("a description from the refresh", () => {
+describe("a drift description recorded during the refresh", () => {
   const text = "The file has an extra key: ssh-ed25519 SHA256:abc (alice@laptop).";
   const described = {
     differences: { exclusive: [{ text, remedy: "It will be removed.", sideEffect: "removes it" }] },
   };
   const keys = (key: Value, exclusive: boolean) => ({ key, exclusive: boolValue(exclusive) });
 
-  test("has a remedy only in the plan, where it replaces the same side effect", () => {
+  test("includes the remedy only in the plan, and suppresses the matching side effect", () => {
     const key = stringValue("key");
     expect(
       reports("authorized_key", keys(key, true), keys(key, false), described, ["removes it", "other"]),
@@ -162,7 +169,7 @@ describe("a description from the refresh", () => {
     });
   });
 
-  test("is replaced by a general one if a setting is sensitive", () => {
+  test("is replaced by a generic description if a setting is sensitive", () => {
     const key = withMark(stringValue("key"), "sensitive");
     expect(reports("authorized_key", keys(key, true), keys(key, false), described).drift).toEqual([
       "~ The user has extra authorized keys.",
@@ -170,7 +177,7 @@ describe("a description from the refresh", () => {
   });
 });
 
-test("an edit of exclusive is shown as a setting", () => {
+test("shows an edit to the exclusive setting as an ordinary setting change", () => {
   const edits = [{ path: at("exclusive"), before: boolValue(false), after: boolValue(true) }];
   const [before, after] = [{ exclusive: boolValue(false) }, { exclusive: boolValue(true) }];
   const edited = change({ kind: "authorized_key", before, after, decision: { action: "update", edits } });
@@ -179,14 +186,14 @@ test("an edit of exclusive is shown as a setting", () => {
   ]);
 });
 
-test("the names in a sensitive list are not shown", () => {
+test("hides the names in a sensitive list", () => {
   const list = (...names: string[]) =>
     fromPlain(names, kinds.get("conn3x_git")!.schema.attributes.modified!.type);
   const { drift } = reports("git", { modified: withMark(list(), "sensitive") }, { modified: list("HUSH") });
   expect(drift).toEqual(["~ The checkout has local changes."]);
 });
 
-test("text from a host is escaped and limited", () => {
+test("escapes and truncates text that comes from a host", () => {
   expect(excerpt("a\n\u001b[2Jb")).toBe('"a\\n\\u001b[2Jb"');
   expect(excerpt("x".repeat(10_000))).toHaveLength(203);
   const hooks = { list: () => Array.from({ length: 1000 }, () => ({ text: "x\n".repeat(1000) })) };

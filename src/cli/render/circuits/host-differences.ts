@@ -1,5 +1,6 @@
 /**
- * @module The differences that a kind describes in the host's terms, as lines of a plan or a drift report.
+ * @module Renders a kind's own descriptions of drift, such as "The file has an extra key", as lines of a plan or drift
+ * report.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { type Difference, describeDifferences } from "../../../resources/framework/differences.ts";
@@ -12,10 +13,13 @@ import { differs } from "../value-diff.ts";
 import { entriesOf } from "../value-lines.ts";
 import { shownObject } from "./subject.ts";
 
-/** The number of lines that are shown without `-expand`. */
+/** The maximum number of differences that are shown without `-expand`. */
 const shownLines = 20;
 
-/** Returns the description of an attribute's drift, or undefined if its values describe it. */
+/**
+ * Returns the kind's description of the drift in one attribute, or undefined if the kind provides none and the raw
+ * values should be shown.
+ */
 export function hostDifferences(
   { type, differences }: Pick<PlannedChange, "type" | "differences">,
   name: string,
@@ -24,11 +28,12 @@ export function hostDifferences(
 ): readonly Difference[] | undefined {
   const kind = kinds.get(type);
   if (kind?.role !== "step" || kind.differences?.[name] === undefined) return undefined;
-  // The host's copy of a secret has no mark, so a setting that is sensitive on one side is hidden on both.
+  // A secret that is read back from the host is not marked as sensitive, so a setting that is sensitive on either side
+  // is hidden on both.
   const sensitive = [expected, found].flatMap((object) =>
     [...entriesOf(object)].flatMap(([key, value]) => (key !== "ssh" && containsHidden(value) ? [key] : [])),
   );
-  // The provider does not know which settings are sensitive, so its description may quote one.
+  // The provider cannot detect which values are sensitive, so its description might quote one.
   if (sensitive.length === 0 && differences?.[name] !== undefined) return differences[name];
   const placeholders = Object.fromEntries(sensitive.map((key) => [key, "(sensitive)"]));
   const shown = (object: Value) => ({ ...shownObject(object), ...placeholders });
@@ -36,7 +41,7 @@ export function hostDifferences(
 }
 
 /**
- * Returns the differences that a plan reverts, by attribute. An edited setting is not among them.
+ * Returns the differences that a plan reverts, keyed by attribute name. Settings that the user edited are excluded.
  *
  * @param found the refreshed object, or the object that is adopted
  */
@@ -67,7 +72,7 @@ export function remainingSideEffects(change: PlannedChange, whole: boolean): rea
   return besides.filter((text) => !reported.has(text));
 }
 
-/** Returns one line for each distinct sentence. @param whole whether all of them are shown */
+/** Returns one line for each distinct sentence. The list is truncated unless `expand` is true. */
 export function differenceLines(sentences: readonly string[], whole: boolean): readonly Line[] {
   const distinct = [...new Set(sentences)];
   const shown = distinct.slice(0, whole ? undefined : shownLines).map((text) => line(0, "~", text));

@@ -9,7 +9,7 @@ const result = (host: string, status: Status, member = "config"): Result => ({
   effect: status === "done" ? "updated" : "none",
 });
 
-test("hosts are in the order of the rollout, and those not started are one line whatever they lack", () => {
+test("lists hosts in rollout order and groups all hosts that were not started in one row", () => {
   const rollouts = [{ circuit: "web", batches: [["d"], ["a"], ["b", "c"]] }];
   const results = [
     result("a", "done"),
@@ -26,6 +26,6 @@ test("hosts are in the order of the rollout, and those not started are one line 
 `);
 });
 
-test("an apply without batches or failures needs no table", () => {
+test("omits the table if the apply had no batches and no failures", () => {
   expect(hostResults(plan([]), [result("a", "done"), result("b", "done")], 80).table).toBe("");
 });

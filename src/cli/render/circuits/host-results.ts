@@ -1,5 +1,6 @@
 /**
- * @module What an apply did on each host: shown after a rollout, and whenever some hosts got further than others.
+ * @module Renders the table of apply results per host. It is shown after a rollout, and when the apply did not finish
+ * on every host.
  */
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan } from "../../../engine/index.ts";
@@ -10,14 +11,17 @@ import { doneText } from "./counts.ts";
 import type { Result } from "./results.ts";
 
 export interface HostResults {
-  /** A row for all hosts with the same result; empty where the summary says as much. */
+  /**
+   * The rendered table, in which hosts with the same result share a row. It is empty if the summary line is sufficient.
+   */
   readonly table: string;
-  /** Hosts of the table on which nothing was begun. */
+  /** The hosts in the table on which the apply never started. */
   readonly notStarted: ReadonlySet<string | undefined>;
 }
 
 const notStartedText = "not started";
 
+/** Builds the table of results per host, for a terminal that is `width` columns wide. */
 export function hostResults({ rollouts = [] }: Plan, results: readonly Result[], width: number): HostResults {
   const work = results.filter(({ change }) => change.host !== undefined && change.decision.action !== "none");
   const byHost = groupBy(work, ({ change }) => change.host!);

@@ -1,21 +1,19 @@
-/**
- * @module The states that an instance is shown in, each with its mark and its name.
- */
+/** @module Defines the states in which an instance can be displayed, and the symbol, label and colour of each state. */
 import type { Effect } from "../../../engine/json/index.ts";
 import type { Status } from "./results.ts";
 
-/** What is planned for an instance, what became of that, or what was found on its host. */
+/** The state that is displayed for an instance: its planned effect, its apply result or its drift status. */
 export type State = Effect | Exclude<Status, "done"> | "drifted" | "gone" | "unread";
 
 export interface Appearance {
   readonly mark: string;
   readonly label: string;
   readonly color: "green" | "yellow" | "red" | "magenta" | "cyan" | "plain";
-  /** Whether its host counts among those that change, changed or drifted. */
+  /** Whether an instance in this state makes its host count as changed or drifted in the summary. */
   readonly counts: boolean;
 }
 
-/** In the order of a legend. */
+/** The symbol, label and colour of each display state, in the order in which a legend lists them. */
 export const appearances: Readonly<Record<State, Appearance>> = {
   failed: { mark: "×", label: "failed", color: "red", counts: false },
   ignored: { mark: "i", label: "failure ignored", color: "yellow", counts: false },

@@ -1,13 +1,16 @@
 /**
- * @module Which removed steps make a handler run: an instance's triggers no longer have their revisions, and nothing of the
- * configuration names those steps any more.
+ * @module Finds the removed steps that cause a handler to run. The configuration no longer refers to these steps, so
+ * they are identified by their revisions in the handler's prior triggers.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { at } from "../../../values/path.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../../values/walk.ts";
 
-/** @returns addresses of the removed instances whose revisions were among the triggers of an instance */
+/**
+ * Creates a function that returns the addresses of the removed instances whose revisions were among the triggers of a
+ * given instance.
+ */
 export function removedCauses(
   changes: readonly PlannedChange[],
 ): (change: PlannedChange) => readonly string[] {
@@ -26,7 +29,7 @@ export function removedCauses(
   };
 }
 
-/** An entry of triggers is a revision, or those of a step with keys of its own or of a module. */
+/** Flattens a `triggers` value into its revisions. Modules and steps with `for_each` contribute nested collections. */
 const leavesOf = ({ data }: Value): readonly unknown[] =>
   isElements(data) || isEntries(data) ? [...data.values()].flatMap(leavesOf) : [data];
 

@@ -1,28 +1,32 @@
-/**
- * @module What became of each planned change in an apply, in the words of the plan.
- */
+/** @module Determines the result of each planned change from the events of an apply. */
 import type { ApplyOutcome, Event, Plan, PlannedChange } from "../../../engine/index.ts";
 import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
 
 /**
- * - `done`: it had its effect
- * - `unneeded`: there was nothing to do once everything was known, or a guard kept it from running
- * - `ignored`: it failed, and its step has `ignore_errors`
+ * The status of a planned change after the apply.
+ *
+ * - `done`: the change was applied.
+ * - `unneeded`: nothing had to change once all values were known, or a guard prevented the command from running.
+ * - `ignored`: the change failed, but its step sets `ignore_errors`.
  */
 export type Status = "done" | "unneeded" | "failed" | "ignored" | "not_done";
 
+/** A planned change together with its result in an apply. */
 export interface Result {
   readonly change: PlannedChange;
   readonly status: Status;
-  /** What happened on the host, which may be less than what was planned. */
+  /** The actual effect on the host, which may fall short of the planned effect. */
   readonly effect: Effect;
 }
 
 type Completion = Extract<Event, { kind: "apply_complete" }>;
 
-/** Follows the events of an apply, which say where it departs from its plan. Both engines send them. */
+/**
+ * Records the events of an apply in order to detect where the apply deviated from its plan. Both the embedded engine
+ * and external engines emit these events.
+ */
 export class ApplyRecord {
-  /** The last one of each instance, by address. */
+  /** The latest completion event of each instance, keyed by address. */
   readonly #completions = new Map<string, Completion>();
   readonly #errored = new Set<string>();
 
@@ -32,7 +36,7 @@ export class ApplyRecord {
       this.#completions.set(event.subject.address, event);
   }
 
-  /** @returns a result for each change of the plan, in its order */
+  /** Returns the result of each planned change, in plan order. */
   results({ changes }: Plan, outcome: ApplyOutcome): readonly Result[] {
     const unfinished = new Map<string, Status>([
       ...[...this.#errored].map((address) => [address, "ignored"] as const),
@@ -59,7 +63,7 @@ function finished(change: PlannedChange, last: Completion | undefined): Result {
 
 function wasUnneeded({ decision }: PlannedChange, effect: Effect, last: Completion | undefined): boolean {
   if (effect === "left_out" || effect === "recorded") return false;
-  // OpenTofu does not announce an update that turns out to change nothing.
+  // OpenTofu emits no event for an update that turns out to be a no-op.
   if (last === undefined) return decision.action === "update";
   if (last.unchanged === true) return true;
   const isSparedHandler = decision.action === "replace" && last.action === "update";

@@ -1,5 +1,6 @@
 /**
- * @module The lines of a plan about the whole run: which part is selected, and the order of hosts.
+ * @module Renders the lines of a plan that describe the run as a whole: the selected steps and hosts, and the rollout
+ * order.
  */
 import { sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Coverage, Plan } from "../../../engine/index.ts";
@@ -27,10 +28,12 @@ function shareText({ steps, hosts }: Coverage): string {
   return ` Selected ${steps.chosen} of ${steps.all} ${steps.all === 1 ? "step" : "steps"}${where}.`;
 }
 
-/** More batches than this are counted. */
+/** The maximum number of rollout batches that are listed by host name. */
 const mostBatches = 5;
 
-/** A line for each circuit with several batches: `Rollout of web: web3, then web1 and web2.` */
+/**
+ * Returns a line for each circuit that has several batches, such as `Rollout order for web: web3, then web1 and web2.`
+ */
 export function rolloutsText({ rollouts = [] }: Plan, width: number): string {
   const lines = rollouts.flatMap(({ circuit, batches }) => {
     const shown = batches.length > mostBatches ? batches.slice(0, mostBatches - 1) : batches;

@@ -1,6 +1,6 @@
 /**
- * What a person sees of six situations, at five widths: each screen is a file that can be read and judged. A screen that
- * is to change is deleted and written again by `CONN3X_WRITE_SCREENS=1 npx vitest run --project unit screens`.
+ * Compares the plan output for six scenarios at five terminal widths with snapshot files. To update a snapshot, delete
+ * it and run `CONN3X_WRITE_SCREENS=1 npx vitest run --project unit screens`.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -226,7 +226,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
     ]),
   "small-words": () =>
     plan([
-      // A guard decides when it is the command's turn.
+      // The guards of a command are only evaluated during the apply.
       ...on(fleet(2), () =>
         created("setup", "command", {
           run: "bin/setup",
@@ -302,7 +302,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
 };
 
 describe.each(Object.entries(situations))("%s", (situation, planned) => {
-  test.each([60, 80, 100, 120, 200])("in %i columns", (width) => {
+  test.each([60, 80, 100, 120, 200])("matches the snapshot at %i columns", (width) => {
     const colors = pico.createColors(false);
     const text = renderPlan(planned(), { colors, width, format: "circuits", expand: false });
     const file = join(screens, situation, `${width}.txt`);
@@ -315,24 +315,24 @@ describe.each(Object.entries(situations))("%s", (situation, planned) => {
     expect(wide.filter((line) => line.trim().includes(" ") && line.trim().length > width)).toEqual([]);
   });
 
-  test("in Markdown", () => {
+  test("matches the Markdown snapshot", () => {
     const text = reportMarkdown(planReport(planned()), []);
     const file = join(screens, situation, "comment.md");
     if (writes && !existsSync(file)) writeFileSync(file, text);
     expect(text).toBe(readFileSync(file, "utf8"));
   });
 
-  test("is told apart by marks and words, not by colours alone", () => {
+  test("shows the same symbols and text with and without colour", () => {
     const options = { width: 120, format: "circuits", expand: false } as const;
     const colored = renderPlan(planned(), { ...options, colors: pico.createColors(true) });
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: what colours are
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: ANSI colour codes start with the escape character.
     expect(colored.replace(/\u001b\[\d+m/g, "")).toBe(
       renderPlan(planned(), { ...options, colors: pico.createColors(false) }),
     );
   });
 });
 
-test("a long text begins with its first lines, and -expand shows all of it", () => {
+test("truncates long content unless -expand is used", () => {
   const content = Array.from({ length: 9 }, (_, i) => `line ${i + 1}`).join("\n");
   const planned = plan([change(created("long", "file", { id: "/a", path: "/a", content }))]);
   const shown = (expand: boolean) =>
@@ -347,7 +347,7 @@ test("the documentation quotes the current screens", () => {
     expect(documentation).toContain(readFileSync(join(screens, screen), "utf8").trim());
 });
 
-test("of a large map only what changes is shown", () => {
+test("shows only the changed entries of a large map", () => {
   const map = (value: string) => object({ A: value, B: "x".repeat(100) });
   expect(settingLines("labels", map("1"), map("2"), true).map(lineText)).toEqual([
     "~ labels {",
@@ -356,7 +356,7 @@ test("of a large map only what changes is shown", () => {
   ]);
 });
 
-test("a long line of a text breaks between words, hanging, and keeps its blanks", () => {
+test("wraps a long content line between words with a hanging indent, and preserves its spaces", () => {
   const content = "  log_format  main one two three four five six seven eight nine ten\n";
   const planned = plan([change(created("long", "file", { id: "/a", path: "/a", content }))]);
   expect(

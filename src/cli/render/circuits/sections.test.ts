@@ -43,7 +43,7 @@ const plans = steps.map((all) =>
 );
 
 describe.each([80, 100, 120])("at %i columns", (width) => {
-  test("only a line with a single long word exceeds the width", () => {
+  test("exceeds the width only for a line that consists of a single long word", () => {
     fc.assert(
       fc.property(plans, (changes) => {
         const lines = render(changes, width).split("\n");
@@ -53,7 +53,7 @@ describe.each([80, 100, 120])("at %i columns", (width) => {
     );
   });
 
-  test("wrapping keeps every word whole and in order", () => {
+  test("keeps every word intact and in order when wrapping", () => {
     const words = (text: string) => text.split(/:?\s+/).filter((each) => each !== "on");
     fc.assert(
       fc.property(plans, (changes) => {
@@ -62,7 +62,7 @@ describe.each([80, 100, 120])("at %i columns", (width) => {
     );
   });
 
-  test("either all rows or no rows have their hosts and reason on a separate line", () => {
+  test("uses the same layout, table or stacked, for every row", () => {
     fc.assert(
       fc.property(plans, (changes) => {
         const rows = render(changes, width).split("\n  + ").slice(1);
@@ -76,7 +76,7 @@ describe.each([80, 100, 120])("at %i columns", (width) => {
   });
 });
 
-test("a handler with the name of a step is labelled in every format", () => {
+test("labels a handler that has the same name as a step in every format", () => {
   const changes = ["command", "command_action"].map((kind) =>
     change({ kind, member: "reload", after: { run: "true" }, decision: { action: "create" } }),
   );

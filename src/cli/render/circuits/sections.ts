@@ -28,16 +28,19 @@ export interface SectionOptions {
   readonly expand: boolean;
 }
 
-/** Columns of the names of hosts in a row; with more they are counted there, and named below. */
+/**
+ * The maximum width of the host column. If the names do not fit, the row shows a count and the hosts are listed below
+ * it.
+ */
 const hostColumns = 28;
-/** More hosts than this are counted below, too. */
+/** The maximum number of hosts that are listed below a row without `-expand`. */
 const mostHosts = 20;
-/** More forms of one step than this are counted. */
+/** The maximum number of diff variants that are shown for one row without `-expand`. */
 const mostForms = 5;
-/** Lines about other objects that a step changes as well. */
+/** The maximum number of side effects that are shown for one variant without `-expand`. */
 const mostBesides = 40;
 
-/** @returns empty where nothing is to be shown */
+/** Renders a section for each circuit of a listing. Returns an empty string if there are no rows to show. */
 export function renderSections(listing: Listing, options: SectionOptions): string {
   const sections = sectionsOf(listing, options.expand).map((section) => ({
     section,
@@ -51,7 +54,7 @@ export function renderSections(listing: Listing, options: SectionOptions): strin
     .join("");
 }
 
-/** Columns before the name in a row: the indentation, the mark and a space. */
+/** The width of the prefix before the name in a row, which consists of the indentation, the mark and a space. */
 const markWidth = 4;
 
 function renderSection(section: Section, layout: Layout, options: SectionOptions): string {
@@ -154,7 +157,7 @@ function hostNames({ changes }: Row, { hosts }: Section): string | undefined {
 const hostsCell = (row: Row, section: Section): string =>
   hostNames(row, section) ?? `${hostsOf(row.changes).size} of ${hostCount(section.hosts.size)}`;
 
-/** The names that the row had no room for. */
+/** Returns the lines that list the hosts of a row if their names did not fit into the host column. */
 function hostLines(row: Row, section: Section, { colors, width, expand }: SectionOptions): readonly string[] {
   const names = [...hostsOf(row.changes)];
   const isCounted = hostNames(row, section) === undefined;
@@ -196,7 +199,10 @@ function bodyText({ body, besides }: Form, options: SectionOptions): readonly st
   ];
 }
 
-/** A line of a difference, coloured as a whole. What does not fit goes on below it, further in and without a mark. */
+/**
+ * Renders one diff line in the colour of its mark. Text that exceeds the width continues on indented lines without a
+ * mark.
+ */
 function bodyLines({ mark, depth, text, note }: Line, { colors, width }: SectionOptions): readonly string[] {
   const indent = `      ${"  ".repeat(depth)}`;
   const color =
@@ -210,7 +216,7 @@ function bodyLines({ mark, depth, text, note }: Line, { colors, width }: Section
   return fits ? [...lines.slice(0, -1), `${lines.at(-1)}  ${noted}`] : [...lines, `${indent}    ${noted}`];
 }
 
-/** Breaks between words and keeps all other blanks: in a file they mean something. */
+/** Wraps a line between words and preserves all other whitespace, which can be significant in file content. */
 function broken(start: string, text: string, indent: string, width: number): readonly string[] {
   if (width === Number.POSITIVE_INFINITY) return [start + text];
   const [first, ...words] = text.split(/(?<=\S)(?= )/);

@@ -9,6 +9,6 @@ test.each([
   ["a b", "a\u2009b", ['~ content "a b" -> "a‹U+2009›b"']],
   ["a\u00adb", "a\u200db", ["~ content a‹U+00AD›b -> a‹U+200D›b"]],
   ["a\u{e0041}", "👩\u200d💻", ["~ content a‹U+E0041› -> 👩\u200d💻"]],
-])("a difference that cannot be seen is named: %j and %j", (before, after, lines) => {
+])("labels the invisible characters that distinguish %j from %j", (before, after, lines) => {
   expect(settingLines("content", stringValue(before), stringValue(after), true).map(lineText)).toEqual(lines);
 });

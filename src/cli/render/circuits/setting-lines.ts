@@ -1,6 +1,4 @@
-/**
- * @module How one setting's value, or its change, is shown in the plan of circuits.
- */
+/** @module Renders the value of one setting, or a change to that value, in the `circuits` plan format. */
 
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { isOtherContent, sizeOfOtherContent } from "../../../revision/other-content.ts";
@@ -13,10 +11,14 @@ import { diffLines } from "../value-diff.ts";
 import { entriesOf, isMultiLine, knownAfterApply, plainSpelling } from "../value-lines.ts";
 import { hiddenChange, sizeText } from "./sizes.ts";
 
-/** Lines of a new text that are shown. */
+/** The number of lines of new content that are shown without `-expand`. */
 const shownLines = 6;
 
-/** @param alone whether nothing else changes: a text that does needs no name then */
+/**
+ * Returns the lines that show a change to one setting.
+ *
+ * @param isOnlyChange whether no other setting changes, in which case a diff of `content` needs no heading
+ */
 export function settingLines(
   name: string,
   old: Value | undefined,
@@ -53,7 +55,7 @@ export function settingLines(
   ).filter((each) => !isHiddenLine(each));
 }
 
-/** Characters up to which a list or map is shown whole, before and after. */
+/** The maximum length, in characters, of a line that shows both the old and the new value of a list or map in full. */
 const longestCollection = 100;
 
 const isCollection = (value: Value | undefined): boolean =>
@@ -70,6 +72,10 @@ export const textIn = (value: Value | undefined): string | undefined =>
 export const isLong = (text: string | undefined): boolean =>
   text !== undefined && isMultiLine(text) && !isBinary(text);
 
+/**
+ * Returns a diff of two strings, or only their sizes if the new value is unknown, the content is binary or the diff is
+ * too large.
+ */
 export function textChange(
   before: string | undefined,
   after: string | undefined,
@@ -84,22 +90,23 @@ export function textChange(
   const lines = textDiff(before ?? "", after ?? "", 0);
   if (lines === undefined)
     return [line(0, "~", `${sizeText(before ?? "")} -> ${sizeText(after ?? "")} (too many changes to show)`)];
-  // That the last line has no end is worth a line where that changes.
+  // A missing final newline is only worth reporting if it differs between the two versions.
   const endsAlike = before !== undefined && after !== undefined && endsLine(before) === endsLine(after);
   // The marker comes from the `diff` library, which uses the wording of diff(1).
   return endsAlike ? lines.filter(({ text }) => !text.startsWith("\\ No newline")) : lines;
 }
 
-/** @param standIn for what is on the host */
+/** Returns a line that reports the size of the content on the host, given the placeholder for that content. */
 export const notShownLine = (standIn: string): Line =>
   line(0, "-", `(${sizeText(standIn)} on the host, not shown)`);
 
 const endsLine = (text: string): boolean => text.endsWith("\n");
 
+/** Returns the lines of a string with the given mark. Long content is truncated unless `whole` is true. */
 export function textLines(text: string, mark: "+" | " ", whole: boolean): Line[] {
   const lines = (text.endsWith("\n") ? text.slice(0, -1) : text).split("\n");
   const more = whole ? 0 : lines.length - shownLines;
-  // One line is as long as the line that says that it is left out.
+  // Omitting a single line would save no space, because the notice also takes up a line.
   const shown = more > 1 ? lines.slice(0, shownLines) : lines;
   return [
     ...shown.map((each) => line(0, mark, each)),
@@ -107,7 +114,7 @@ export function textLines(text: string, mark: "+" | " ", whole: boolean): Line[]
   ];
 }
 
-/** A value without HCL's punctuation where none is needed: `0644`, `[a, b]`. */
+/** Formats a value on one line without unnecessary quotes, such as `0644` or `[a, b]`. */
 export function wordsOf(value: Value): string {
   if (containsHidden(value)) return "(sensitive)";
   if (isUnknown(value)) return knownAfterApply;
@@ -133,7 +140,10 @@ const words = {
   drifted: [],
 };
 
-/** Collections with elements are compared element by element. */
+/**
+ * Formats a scalar or an empty collection. Returns undefined for other collections, which are compared element by
+ * element.
+ */
 const leafOf = (value: Value): string | undefined =>
   isElements(value.data) && value.data.length > 0
     ? undefined

@@ -1,13 +1,11 @@
-/**
- * @module What may be reported of a text that is not shown: its size, and how many lines come and go.
- */
+/** @module Describes content that cannot be shown by its size and by the number of added and removed lines. */
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { sizeOfOtherContent } from "../../../revision/other-content.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { textDiff } from "../text-diff.ts";
 import { knownAfterApply } from "../value-lines.ts";
 
-/** `120 bytes`, `4 lines` */
+/** Formats the size of a string, such as `120 bytes` or `4 lines`. */
 export function sizeText(text: string): string {
   const unfetched = sizeOfOtherContent(text);
   if (unfetched !== undefined) return unfetched;
@@ -15,13 +13,16 @@ export function sizeText(text: string): string {
   return counted(text.split("\n").length - (text.endsWith("\n") ? 1 : 0), "line");
 }
 
-/** `(sensitive): 4 lines -> 5 lines, 2 added, 1 removed`; nothing of what either says. */
+/**
+ * Describes a change to a sensitive value without revealing it, such as `(sensitive): 4 lines -> 5 lines, 2 added, 1
+ * removed`.
+ */
 export function hiddenChange(before: Value | undefined, after: Value | undefined): string {
   const [old, now] = [before?.data, after?.data];
   if (after !== undefined && isUnknown(after)) return `(sensitive) -> ${knownAfterApply}`;
   if (before === undefined) return "(sensitive) is added";
   if (after === undefined) return "(sensitive) is removed";
-  // What is short, as a password is, could be guessed by its size.
+  // The size of a single-line value is not shown, because it would help an attacker to guess a password.
   const isText =
     typeof old === "string" && typeof now === "string" && (old.includes("\n") || now.includes("\n"));
   if (!isText) return "(sensitive) changes";

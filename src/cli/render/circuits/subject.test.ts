@@ -5,6 +5,9 @@ import { objectTitle } from "./subject.ts";
 
 const steps = [...kinds.values()].filter(({ role }) => role === "step").map(({ name }) => name);
 
-test.each(steps)("names only the kind %s if the object exists neither before nor after", (kind) => {
-  expect(objectTitle(change({ kind, decision: { action: "none" } }))).toBe(kind);
-});
+test.each(steps)(
+  "shows only the kind name %s if the object exists neither before nor after the change",
+  (kind) => {
+    expect(objectTitle(change({ kind, decision: { action: "none" } }))).toBe(kind);
+  },
+);

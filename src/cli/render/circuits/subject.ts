@@ -1,5 +1,6 @@
 /**
- * @module What a step or handler is about, for people: `file /etc/web.conf`, `command bin/migrate --up`, `service nginx reload`.
+ * @module Formats a readable title for the object of a step or handler, such as `file /etc/web.conf`,
+ * `command bin/migrate --up` or `service nginx reload`.
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
@@ -11,11 +12,11 @@ import { isNull, isUnknown } from "../../../values/value.ts";
 import { isEntries } from "../../../values/walk.ts";
 import { knownAfterApply } from "../value-lines.ts";
 
-/** The object of the change in one line. Nothing sensitive is in it. */
+/** Returns a one-line title for the object that a change affects. The title never contains sensitive values. */
 export function objectTitle({ type, before, after, deposed, decision }: PlannedChange): string {
   const kind = kinds.get(type);
   const name = kind?.name ?? type.replace(/^[^_]*_/, "");
-  // Where drift is shown, `after` is what was found: the step is named by what was expected.
+  // In a drift report, `after` holds the actual values, but the title should use the expected ones.
   const isFound = decision.action === "none" && decision.drift.length > 0;
   const object = shownObject(isNull(after) || isFound ? before : after);
   // An object that is neither on the host nor in the configuration has no settings from which a kind could format a title.
@@ -25,7 +26,7 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
   return `${text}${deposed === undefined ? "" : " (deposed object)"}`;
 }
 
-/** The settings as plain values: a stand-in for each that is sensitive or not known yet. */
+/** Converts an object to plain values, and replaces each sensitive or unknown setting with a placeholder. */
 export function shownObject({ data }: PlannedChange["after"]): PlainObject {
   if (!isEntries(data)) return {};
   return Object.fromEntries(

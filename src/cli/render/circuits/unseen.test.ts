@@ -5,7 +5,7 @@ import { lineText } from "../line.ts";
 import { change, nothing } from "../testing/planned.ts";
 import { planListing } from "./group.ts";
 
-test("an imported file that only its owner may read is not shown as empty, nor as a secret that was edited", () => {
+test("does not show an imported owner-only file as empty or as an edited secret", () => {
   const imported = change({
     before: { path: "/a", content: nothing, secret_intact: boolValue(true) },
     after: { path: "/a", content: "new\n", secret_intact: nothing },

@@ -1,5 +1,6 @@
 /**
- * @module Lines for differences whose values no object holds: the content of a local file, a write-only secret.
+ * @module Renders differences in values that the state does not store, such as the content of a local file or a
+ * write-only secret.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
@@ -14,8 +15,8 @@ export const isHash = (value: Value | undefined): boolean =>
 export const secretDiffers = (name: string): Line => line(0, "~", `${name} (sensitive) differs on the host`);
 
 /**
- * Whether an import has taken what is on the host for the value of this write-only setting, so as not to fetch it, and the
- * configuration has no such setting: nobody has written or edited it.
+ * Checks whether an import treated the host's content as the value of a write-only setting to avoid fetching it,
+ * although the configuration does not use that setting. Such a setting must not be reported as edited.
  */
 export function isWithheld({ type, before, after, decision }: PlannedChange, name: string): boolean {
   const witness = kinds.get(type)?.schema.attributes[name]?.writeOnly;
@@ -23,7 +24,11 @@ export function isWithheld({ type, before, after, decision }: PlannedChange, nam
   return entriesOf(before).get(witness)?.data === true && entriesOf(after).get(witness)?.data === null;
 }
 
-/** @param shown settings that have a line already */
+/**
+ * Returns a line for each write-only secret or local source file that differs from its copy on the host.
+ *
+ * @param shown the settings that already have a line
+ */
 export function unseenLines(
   { attributes }: ResourceSchema,
   before: Value,

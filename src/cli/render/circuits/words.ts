@@ -28,11 +28,15 @@ const verbs = {
 export interface RowContext {
   /** Returns the name of another instance within the circuit, such as `config`. */
   readonly name: (address: string) => string;
-  /** Names of removed steps whose revisions were among the triggers. */
+  /** The names of the removed steps whose revisions were among the instance's triggers. */
   readonly removed: readonly string[];
   readonly tense: Tense;
 }
 
+/**
+ * Returns the last column of a row: the action and its reason, followed by any notes about data loss, moves and
+ * imports.
+ */
 export function whyOf(change: PlannedChange, effect: Effect, context: RowContext): string {
   const { decision, movedFrom, importing, unread } = change;
   const dataLoss = describeDataLoss(change);
@@ -48,7 +52,7 @@ export function whyOf(change: PlannedChange, effect: Effect, context: RowContext
   return clauses.join("; ");
 }
 
-/** Names the origin of a moved instance: `host a`, `step old`, `step old on host a`, or its former address. */
+/** Returns the origin of a moved instance: `host a`, `step old`, `step old on host a`, or its former address. */
 function formerName({ member, role, host }: PlannedChange, movedFrom: string): string {
   const old = formerInstance(movedFrom);
   if (old === undefined) return movedFrom;
@@ -114,7 +118,10 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Row
 const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
   kinds.get(type)?.shown?.drift?.(shownObject(before)) ?? `changed outside Conn3x and ${be} reverted`;
 
-/** A kind may supply its own phrase in the present tense, such as `is removed if it is empty`. */
+/**
+ * Describes the removal of an object. A kind may supply its own phrase in the present tense, such as
+ * `is removed if it is empty`.
+ */
 function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
   const phrase = kinds.get(type)?.shown?.removal?.(shownObject(before));
   if (phrase === undefined) return because(`${be} removed`, why);
@@ -127,8 +134,8 @@ const wereRemoved = (steps: readonly string[]): string =>
   `${listed(steps)} ${steps.length === 1 ? "was" : "were"} removed`;
 
 /**
- * The reasons without what follows from others, such as the hash of a content that was edited, and without settings that
- * nobody writes.
+ * Returns the reasons for a change without derived attributes, such as the hash of edited content, and without internal
+ * settings.
  */
 function writtenOnly(change: PlannedChange): readonly Reason[] {
   const { reasons } = change.decision;
@@ -145,12 +152,13 @@ function writtenOnly(change: PlannedChange): readonly Reason[] {
     first !== undefined && "attribute" in first && kind.shown?.hidden?.includes(first.attribute) === true;
   return reasons.flatMap((reason) => {
     const { paths = [] } = reason;
-    // A setting that nobody writes is no reason beside others, and no words for one where it is the only.
+    // A reason that only involves internal settings is dropped. If it is the only reason, it is kept without the
+    // setting names.
     if (paths.length > 0 && paths.every(isHidden))
       return reasons.length > 1 ? [] : [{ ...reason, paths: [] }];
     const written = paths.filter((path) => isWritten(path) && !isHidden(path));
     if (reason.kind === "drift") {
-      // The lines below the row describe the drift that an attribute only stands for.
+      // Drift that the kind describes below the row does not need the name of its internal attribute here.
       const described = revertedDifferences(change, change.before);
       return [{ ...reason, paths: written.filter((path) => !described.has(topName(path))) }];
     }

@@ -1,6 +1,6 @@
 /**
- * @module The data of the HTML page: rendered text only, never values. Most text repeats from host to host, so each text and
- * body is stored once and referred to by its index.
+ * @module Builds the data that is embedded in the HTML report. It contains only rendered text, never raw values. Most
+ * text repeats across hosts, so each string and diff is stored once and referenced by index.
  */
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -12,18 +12,21 @@ import { lineText } from "../line.ts";
 export interface PageData {
   readonly states: readonly (Appearance & { readonly name: string })[];
   readonly texts: readonly string[];
-  /** Lines, as indices of texts. The first character of a line is its mark. */
+  /** The diffs, each as a list of indices into `texts`. The first character of each line is its mark. */
   readonly bodies: readonly (readonly number[])[];
   readonly circuits: readonly {
     readonly name: string;
     readonly tally: string;
     readonly cells: readonly Cell[];
   }[];
-  /** How many instances lack their differences, for the size of the page. */
+  /** The number of instances whose diffs were omitted to limit the size of the page. */
   readonly omitted: number;
 }
 
-/** One instance: indices of four texts, of a state and of a body; bodies of one `form` differ in context only. */
+/**
+ * One instance in the matrix, encoded as indices into the `texts`, `states` and `bodies` tables. Cells with the same
+ * `form` have diffs that differ only in their context lines.
+ */
 type Cell = readonly [
   host: number,
   step: number,
@@ -34,16 +37,19 @@ type Cell = readonly [
   form: number,
 ];
 
-/** Bytes of texts and bodies. With the cells of 1,000 hosts × 40 steps the page stays under 15 MB. */
+/** The size limit for all strings and diffs, in bytes. It keeps a page with 1,000 hosts and 40 steps under 15 MB. */
 const mostBytes = 9_000_000;
-/** Bytes of a body that refer to one line, at most. */
+/** The maximum number of bytes that a diff needs to reference one line. */
 const indexBytes = 7;
 const noRoom = ["  This diff is omitted to keep the page small. Use -limit to select fewer hosts."];
 
-/** JSON that can stand in a `script` element. Source: HTML, "Restrictions for contents of script elements". */
+/**
+ * Serialises a value as JSON that is safe inside a `script` element. Source: HTML, "Restrictions for contents of script
+ * elements".
+ */
 export const embeddedJson = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c");
 
-/** Numbers distinct texts in the order in which they come. */
+/** Assigns consecutive indices to distinct strings and tracks their total size. */
 class Pool extends Map<string, number> {
   bytes = 0;
 
@@ -55,7 +61,7 @@ class Pool extends Map<string, number> {
     return this.get(text)!;
   }
 
-  /** Bytes that the text would add. */
+  /** Returns the number of bytes that adding the string would require. */
   cost(text: string): number {
     return this.has(text) ? 0 : Buffer.byteLength(embeddedJson(text)) + 1;
   }

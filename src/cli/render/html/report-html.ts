@@ -1,6 +1,6 @@
 /**
- * @module A plan, drift or an apply as one self-contained page. Its content security policy allows the page's own style and
- * script, by their hashes, and nothing else: whatever a host put into a text can neither run nor cause a request.
+ * @module Renders a plan, drift report or apply result as a self-contained HTML page. The content security policy
+ * allows only the page's own style and script, by hash, so text from a host can neither run code nor trigger a request.
  * Source: https://www.w3.org/TR/CSP3/
  */
 import { createHash } from "node:crypto";
@@ -19,17 +19,24 @@ import { embeddedJson, pageData } from "./page-data.ts";
 
 const style = pageStyle + circuitStyle;
 
-/** Characters of a text in a terminal's form. */
+/** The maximum number of characters in a block of preformatted text. */
 const longestText = 300_000;
-/** More diagnostics than this are folded together, so that the matrix stays in sight. */
+/**
+ * The number of diagnostics that are shown separately. The rest are collapsed into one notice so that the matrix stays
+ * visible.
+ */
 const mostUnfolded = 4;
 
-/** @param diagnostics of the run @param time when the page is made */
+/**
+ * Renders a report and the diagnostics of its run as an HTML page.
+ *
+ * @param time the creation time that the page displays
+ */
 export function reportHtml(report: RunReport, diagnostics: readonly Diagnostic[], time: Date): string {
   const { title, summary, listing, appendices } = report;
   const data = pageData(listing);
   const omitted = `<p class="notice">The diffs of ${data.omitted} instances are omitted to keep this page small.</p>`;
-  // The summary comes before the data, and is painted while they are read.
+  // The summary precedes the data so that the browser can display it while the data is still loading.
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -59,7 +66,10 @@ ${appendices.map((one) => `<section><h2>${escaped(one.title)}</h2>${preformatted
 `;
 }
 
-/** Shown by the script. Where none may run, as in the artifacts of many CI servers, the plan stays as text. */
+/**
+ * The filter form, which is hidden until the script runs. If scripts are blocked, as in many CI artifact viewers, the
+ * page shows the plan as plain text.
+ */
 const controls = `<form id="filters" role="search" hidden>
 <label>Search <input type="search" name="text" placeholder="path, command, line" aria-keyshortcuts="/"></label>
 <label>Host <input type="search" name="host" placeholder="web*, !web3" autocapitalize="none"></label>

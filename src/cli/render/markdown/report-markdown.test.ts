@@ -17,12 +17,12 @@ const planMarkdown = (planned: Plan, warnings: readonly Diagnostic[]) =>
 const unknown = unknownValue(stringType);
 const create = { action: "create", reasons: [{ kind: "create" }] } as const;
 
-/** A new file on a host. */
+/** Returns a change that creates a file on a host. */
 const file = (host: string, path: string, content: string) =>
   change({ host, after: { id: path, path, content, revision: unknown }, decision: create });
 
-describe("texts mean themselves", () => {
-  test("outside of blocks, whatever they are made of", () => {
+describe("Markdown escaping", () => {
+  test("escapes every special character outside code blocks", () => {
     const unit = fc.constantFrom(..."a1 _*`[]()<>&#@|\\~!-+.:\n\té\u001b\u202e");
     fc.assert(
       fc.property(fc.string({ unit }), (text) => {
@@ -34,7 +34,7 @@ describe("texts mean themselves", () => {
     );
   });
 
-  test("in blocks, which no line of them ends", () => {
+  test("chooses a code fence that the content cannot close", () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: fc.constantFrom("`", " ", "a", "\n") })), (lines) => {
         const [first, ...rest] = fenced(lines, "diff").trimEnd().split("\n");
@@ -46,7 +46,7 @@ describe("texts mean themselves", () => {
   });
 });
 
-test("has a table of each circuit, what changes, warnings, and the counts", () => {
+test("includes a table for each circuit, the diffs, the warnings and the summary", () => {
   const text = planMarkdown(plan([file("web1", "/etc/a|b", "one\n<b>two</b>\n")]), [
     warningDiagnostic("test-problem", "Something <odd>", "Look at `it`."),
   ]);
@@ -58,7 +58,7 @@ test("has a table of each circuit, what changes, warnings, and the counts", () =
   expect(text).toContain("```diff\n+ one\n+ <b>two</b>\n```\n");
 });
 
-test("fits a comment, and names what does not", () => {
+test("stays within the size limit of a comment and names the omitted parts", () => {
   const steps = Array.from({ length: 400 }, (_, i) =>
     change({
       member: `step${i}`,
@@ -75,7 +75,7 @@ test("fits a comment, and names what does not", () => {
   expect(wide).toMatch(/and \d+ more rows/);
 });
 
-test("shows nothing that is sensitive", () => {
+test("never shows sensitive values", () => {
   const secret = (text: string) => withMark(stringValue(text), "sensitive");
   const edited = change({
     before: { id: "/t", path: "/t", content: secret("HUSH1\n"), revision: "1" },
@@ -87,7 +87,7 @@ test("shows nothing that is sensitive", () => {
   expect(text).not.toContain("HUSH");
 });
 
-test("says so where nothing changes", () => {
+test("reports that there are no changes", () => {
   const same = change({
     before: { id: "/a", revision: "1" },
     after: { id: "/a", revision: "1" },
@@ -96,7 +96,7 @@ test("says so where nothing changes", () => {
   expect(planMarkdown(plan([same]), [])).toContain("No changes&#46; The hosts match the configuration&#46;");
 });
 
-test("fits a comment however many circuits there are", () => {
+test("stays within the size limit of a comment with hundreds of circuits", () => {
   const changes = Array.from({ length: 900 }, (_, i) => ({
     ...file("web1", "/a", "x"),
     circuit: `site${i}`,
@@ -106,7 +106,7 @@ test("fits a comment however many circuits there are", () => {
   expect(text).toMatch(/Omitted to fit .*circuit site\d+ and \d+ more/);
 });
 
-test("a list of YAML is not taken for removed lines (runatlantis/atlantis#1899)", () => {
+test("does not render YAML list items as removed lines (runatlantis/atlantis#1899)", () => {
   const edited = change({
     before: { path: "/a", content: "- a\n- b\n" },
     after: { path: "/a", content: "- a\n- c\n" },
@@ -115,7 +115,7 @@ test("a list of YAML is not taken for removed lines (runatlantis/atlantis#1899)"
   expect(planMarkdown(plan([edited]), [])).toContain("```diff\n  - a\n- - b\n+ - c\n```");
 });
 
-test("differences of a step with several rows name their hosts", () => {
+test("names the hosts of each diff if a step has several rows", () => {
   const edited = (host: string, name: string) =>
     change({
       host,

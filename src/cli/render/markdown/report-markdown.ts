@@ -1,7 +1,8 @@
 /**
- * @module A plan, drift or an apply as Markdown, for the comment of a pull request: a table for each circuit, and below it what changes, folded.
+ * @module Renders a plan, drift report or apply result as Markdown for a pull request comment. Each circuit has a
+ * table, followed by collapsible diffs.
  *
- * A comment has at most 65,536 characters on GitHub: what has no room is left out and named.
+ * GitHub limits a comment to 65,536 characters, so parts that do not fit are omitted and listed by name.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -13,28 +14,28 @@ import { type Line, lineText } from "../line.ts";
 import { type Appendix, diagnosticAppendices, type RunReport } from "../report.ts";
 import { hostCount, hostsOf } from "../unread-hosts.ts";
 
-/** Bytes of the whole text. */
+/** The maximum size of the whole comment, in bytes. */
 const mostBytes = 60_000;
-/** Bytes of tables, so that something of the differences has room as well. */
+/** The number of bytes that the tables share, which leaves some space for the diffs. */
 const mostOfTables = 40_000;
-/** Bytes that each table may have, however many there are. */
+/** The minimum number of bytes that each table may use, regardless of the number of tables. */
 const leastOfTable = 1_000;
-/** Bytes kept for saying what was left out. */
+/** The number of bytes reserved for the notice about omitted parts. */
 const reserve = 4_000;
-/** More hosts than this are counted. */
+/** The maximum number of hosts that are listed by name in a table cell. */
 const mostHosts = 12;
-/** More names than this are counted. */
+/** The maximum number of omitted parts that are listed by name. */
 const mostNames = 10;
-/** Characters of a name of something that was left out. */
+/** The maximum length of the name of an omitted part, in characters. */
 const longestName = 40;
 
-/** What may be left out, with what names it. */
+/** A part of the report that can be omitted, with the name that the omission notice uses for it. */
 interface Part {
   readonly name: string;
   readonly text: string;
 }
 
-/** @param diagnostics of the run: their summaries are shown, and their texts folded */
+/** Renders a report as Markdown. Each diagnostic appears as a collapsible section that is titled with its summary. */
 export function reportMarkdown(report: RunReport, diagnostics: readonly Diagnostic[]): string {
   const sections = sectionsOf(report.listing, false);
   const parts = [
@@ -49,7 +50,7 @@ export function reportMarkdown(report: RunReport, diagnostics: readonly Diagnost
   return fitting(`### ${report.title}\n\n**${plainText(report.summary)}**\n`, parts);
 }
 
-/** As much as there is room for, in order, and the names of the rest. */
+/** Joins the parts that fit within the size limit, in order, and appends a notice that names the omitted parts. */
 function fitting(head: string, parts: readonly Part[]): string {
   let text = head;
   let room = mostBytes - reserve - Buffer.byteLength(head);
@@ -99,7 +100,7 @@ function rowParts(section: Section): readonly Part[] {
 
 const titleOf = ({ state, name, subject }: Row): string => `${appearances[state].mark} ${name}: ${subject}`;
 
-/** What changes on the row's hosts; none where the row says it all. */
+/** Returns the collapsible diff for a row, or an empty list if the row has no diff and no side effects. */
 function rowPart(section: Section, row: Row, title: string): readonly Part[] {
   const forms = row.forms.filter(({ body, besides }) => body.length > 0 || besides.length > 0);
   if (forms.length === 0) return [];
@@ -116,7 +117,7 @@ const formLines = ({ body, besides }: Form): readonly string[] => [
   ...body.map(diffLine),
 ];
 
-/** `!` is what diff views show a changed line by. */
+/** Formats a line for a `diff` code block, in which syntax highlighters expect `!` as the mark of a changed line. */
 const diffLine = (line: Line): string => lineText(line).replace(/^~/, "!");
 
 const appendixPart = ({ title, text }: Appendix): Part => ({
@@ -133,7 +134,7 @@ export const plainText = (text: string): string =>
     .replace(/\s+/g, " ")
     .replace(/[^\p{L}\p{N} ,;'"%/=()]/gu, (character) => `&#${character.codePointAt(0)};`);
 
-/** Lines as they are, in a block that no line of them ends. */
+/** Wraps lines in a code block whose fence is longer than any run of backticks in the content. */
 export function fenced(lines: readonly string[], language: string): string {
   const shown = lines.map((line) => sanitizeText(line).replace(/\n/g, " "));
   const longest = Math.max(
@@ -144,6 +145,6 @@ export function fenced(lines: readonly string[], language: string): string {
   return `${fence}${language}\n${shown.join("\n")}\n${fence}\n`;
 }
 
-/** Closed until somebody opens it. */
+/** Wraps content in a `details` element that is collapsed by default. */
 const folded = (summary: string, content: string): string =>
   `<details><summary>${plainText(summary)}</summary>\n\n${content}\n</details>\n`;

@@ -1,6 +1,4 @@
-/**
- * @module Hand-made plans for tests.
- */
+/** @module Builds plans and planned changes for tests. */
 import type { Plan, PlannedChange } from "../../../engine/plan.ts";
 import type { Decision } from "../../../revision/decision.ts";
 import { dynamicType } from "../../../values/type.ts";
@@ -32,7 +30,7 @@ export interface Given {
   readonly decision: Partial<Decision> & Pick<Decision, "action">;
 }
 
-/** A change of circuit `web`: step `config`, kind `file`, host `web1` by default. */
+/** Builds a planned change in the circuit `web`. It defaults to the step `config` of kind `file` on the host `web1`. */
 export function change({
   host = "web1",
   member = "config",

@@ -1,14 +1,15 @@
 /**
- * @module Runs in the browser: draws the matrix and the list of changes from `PageData` (../page-data.ts), and filters them.
- * Texts only ever become text nodes. A page at a time is drawn, so that a fleet is as quick as three hosts.
+ * @module The browser script of the HTML report. It draws and filters the matrix and the list of changes from
+ * `PageData` (../page-data.ts). Strings are only inserted as text nodes, never as HTML. Long lists are paginated so
+ * that large fleets load quickly.
  */
 const query = (selector) => document.querySelector(selector);
 const { states, texts, bodies, circuits } = JSON.parse(query("#data").textContent);
 const [form, dialog] = [query("#filters"), query("dialog")];
 
-/** How much is drawn before "Show more". */
+/** The number of items of each type that are drawn before a "Show more" button appears. */
 const pageSizes = { cells: 2400, rows: 50, forms: 3, lines: 40, hosts: 12 };
-/** With more hosts than this, equal ones are folded at first. */
+/** The number of hosts above which identical hosts are grouped by default. */
 const manyHosts = 20;
 let isPrinting = false;
 
@@ -21,15 +22,15 @@ for (const circuit of circuits) {
 const everything = circuits.flatMap(({ cells }) => cells);
 
 const isChange = ({ state }) => state.name !== "none" && state.name !== "left_out";
-/** What was not read stays in the matrix beside the changes, but has nothing to list. */
+/** Checks whether a cell belongs in the list of changes. Unread instances appear only in the matrix. */
 const isListed = (cell) => isChange(cell) && cell.state.name !== "unread";
 const distinct = (cells, field) => [...new Set(cells.map((cell) => cell[field]))];
 const byName = new Intl.Collator("en", { numeric: true }).compare;
 const hostsOf = (cells) => distinct(cells, "host").sort(byName);
-const counted = (count, what) => `${count.toLocaleString("en")} ${what}${count === 1 ? "" : "s"}`;
+const counted = (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 const groups = (items, keyOf) => [...Map.groupBy(items, keyOf).values()];
 
-/** @param name a tag with its classes: `span.mark.red` */
+/** Creates a DOM element. The name consists of a tag and optional classes, such as `span.mark.red`. */
 function element(name, properties, ...children) {
   const [tag, ...classes] = name.split(".");
   const node = Object.assign(document.createElement(tag), properties);
@@ -38,14 +39,17 @@ function element(name, properties, ...children) {
   return node;
 }
 
-/** Draws the first items into the parent. @returns a button that draws more; nothing when there are no more */
-function paged(parent, items, size, what, draw) {
+/**
+ * Appends the first page of items to the parent. Returns a "Show more" button, or an empty string if all items were
+ * drawn.
+ */
+function paged(parent, items, size, noun, draw) {
   let drawn = 0;
   const button = element("button.more", { type: "button" });
   const next = (count) => {
     for (const item of items.slice(drawn, drawn + count)) parent.append(draw(item));
     drawn += count;
-    button.textContent = `Show more (${counted(items.length - drawn, what)} left)`;
+    button.textContent = `Show more (${counted(items.length - drawn, noun)} left)`;
     if (drawn >= items.length) button.remove();
   };
   button.onclick = () => next(drawn * 3);
@@ -70,7 +74,7 @@ function diffLine(index) {
   return element({ "+": "ins.green", "-": "del.red", "~": "span.yellow" }[line[0]] ?? "span", {}, line);
 }
 
-/** Hosts on which the same lines change, and these lines. */
+/** Draws one variant of a diff, together with the hosts that it applies to. */
 function formBlock(cells) {
   const [{ body, host }] = cells;
   const diff = element("pre.diff", {});
@@ -80,7 +84,7 @@ function formBlock(cells) {
   return element("div.form", {}, hostNames(cells), diff, more, element("p.note", {}, note));
 }
 
-/** A step on the hosts on which the same happens to it. */
+/** Draws one step for all hosts that have the same action and reason. */
 function rowBlock(cells) {
   const [{ state, step, subject, why }] = cells;
   const forms = groups(cells, (cell) => cell.form);
@@ -99,7 +103,7 @@ function changeList(cells) {
 
 // The matrix.
 
-/** A button that opens what happens to the cells. */
+/** Creates a button that opens the detail panel for the given cells. */
 function opener(title, cells, content, ariaLabel = title) {
   const onclick = () => {
     query("#detail-title").textContent = title;
@@ -109,7 +113,12 @@ function opener(title, cells, content, ariaLabel = title) {
   return element("button", { type: "button", tabIndex: -1, title: ariaLabel, ariaLabel, onclick }, content);
 }
 
-/** @param cells of one host, or of equal ones @param usual the most frequent reason of each step */
+/**
+ * Draws one row of the matrix.
+ *
+ * @param cells the cells of one host, or of a group of identical hosts
+ * @param usual the most frequent reason for each step
+ */
 function matrixRow(cells, usual) {
   const hosts = hostsOf(cells);
   const name = hosts.length > 2 ? `${hosts[0]} and ${hosts.length - 1} more` : hosts.join(", ");
@@ -124,7 +133,10 @@ function matrixRow(cells, usual) {
   return element("tr", {}, element("th", { scope: "row" }, opener(name, cells, name)), ...columns);
 }
 
-/** The cells of each row. Of folded hosts the rare come first: they are what a reviewer looks for. */
+/**
+ * Splits cells into matrix rows. If identical hosts are grouped, the smallest groups come first because outliers matter
+ * most to a reviewer.
+ */
 function hostRows(cells) {
   const hosts = groups(cells, (cell) => cell.host).sort(([a], [b]) => byName(a.host, b.host));
   if (!form.fold.checked) return hosts;
@@ -155,7 +167,10 @@ function matrix(name, cells) {
   return element("div", {}, element("div.matrix", {}, table), more);
 }
 
-/** A matrix is one stop of Tab; arrows move in it. Source: WAI-ARIA Authoring Practices, "Grid". */
+/**
+ * Moves the focus within the matrix with the arrow keys, so that the matrix is a single tab stop. Source: WAI-ARIA
+ * Authoring Practices, "Grid".
+ */
 function moveFocus(event) {
   const table = event.currentTarget;
   const { cellIndex: x, parentElement: row } = event.target.closest("td, th");
@@ -175,7 +190,10 @@ function moveFocus(event) {
 
 // Filters.
 
-/** Names with `*` and `?`, and `!` before those to leave out. A word that is no host's name may be a part of one. */
+/**
+ * Creates a filter from host patterns, which support the wildcards `*` and `?` and the prefix `!` for exclusion. A
+ * plain word that is not a host name matches as a substring.
+ */
 function hostFilter(text) {
   const names = new Set(distinct(everything, "host"));
   const pattern = (word) => {
@@ -228,7 +246,7 @@ function draw() {
     shown.flatMap(({ cells }) => cells),
     "host",
   ).length;
-  // Whoever approves a filtered page has to know that it is not all.
+  // A reviewer must be able to see that the filters hide some changes before approving the plan.
   query("#status").textContent =
     `${counted(hosts, "host")} shown.${hidden === 0 ? "" : ` The filters hide ${counted(hidden, "change")}.`}`;
   query("#status").classList.toggle("filtered", hidden > 0);
@@ -248,12 +266,12 @@ function fillFilters() {
   form.hidden = false;
 }
 
-/** The filters are kept in the address, so that a link shows what its sender saw. */
+/** Restores the filters from the URL fragment, so that a shared link opens the same view. */
 function readAddress() {
-  const given = new URLSearchParams(location.hash.slice(1));
-  for (const input of given.size === 0 ? [] : form.elements) {
-    if (input.type === "checkbox") input.checked = given.getAll(input.name).includes(input.value);
-    else input.value = given.get(input.name) ?? "";
+  const params = new URLSearchParams(location.hash.slice(1));
+  for (const input of params.size === 0 ? [] : form.elements) {
+    if (input.type === "checkbox") input.checked = params.getAll(input.name).includes(input.value);
+    else input.value = params.get(input.name) ?? "";
   }
   draw();
 }
