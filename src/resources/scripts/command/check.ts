@@ -1,6 +1,4 @@
-/**
- * @module Settings of a command that exclude each other, or that look like a mistake.
- */
+/** @module Validates the settings of a command for invalid combinations and likely mistakes. */
 
 import {
   at,
@@ -12,12 +10,15 @@ import {
 } from "../../framework/index.ts";
 import type { CommonCommandSettings } from "./settings.ts";
 
+/**
+ * Returns an error for an invalid combination of command settings, or a warning for each script with CRLF line endings.
+ */
 export function checkCommand({
   config,
   isSet,
 }: ValidateRequest<CommonCommandSettings>): readonly Diagnostic[] {
   const { run, script } = config;
-  // An unknown value may turn out to be null.
+  // An unknown value does not count as set, because it may turn out to be null.
   const [hasInterpreter, hasStdin] = (["interpreter", "stdin"] as const).map(
     (name) => isSet(name) && !(config[name] instanceof Unknown),
   );

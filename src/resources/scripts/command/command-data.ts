@@ -1,6 +1,4 @@
-/**
- * @module `data "conn3x_command"`: what a command prints on a host.
- */
+/** @module Defines the `conn3x_command` data source, which runs a command on a host and returns its output. */
 
 import { defineDataSource, emptyQuery } from "../../framework/index.ts";
 import { checkCommand } from "./check.ts";

@@ -25,25 +25,61 @@ const commandResponse = (status: number, stdout = "", stderr = "") => ({
 
 describe("operate", () => {
   test.each<[string, PlainObject, GuardFacts, PlainObject | undefined, boolean]>([
-    ["a new one", {}, {}, undefined, true],
-    ["one that has run", {}, {}, {}, false],
-    ["another text", { run: "false" }, {}, {}, true],
-    ["another trigger", { triggers: { config: "b" } }, {}, { triggers: { config: "a" } }, true],
-    ["the same trigger", { triggers: { config: "a" } }, {}, { triggers: { config: "a" } }, false],
-    ["another variable", { environment: { A: "2" } }, {}, { environment: { A: "1" } }, true],
-    ["another time limit", { timeout: 9 }, {}, { timeout: 8 }, false],
-    ["a new one whose work is there", { creates: "/x" }, { created: true }, undefined, false],
-    ["a new one whose work is missing", { creates: "/x" }, { created: false }, undefined, true],
-    ["a new one where unless holds", { unless: "u" }, { unless: 0 }, undefined, false],
-    ["a new one where unless fails", { unless: "u" }, { unless: 1 }, undefined, true],
-    ["a new one that cannot run", { only_if: "o" }, { onlyIf: 3 }, undefined, false],
-    ["a trigger, where the work is there", { triggers: { a: "b" } }, { created: true }, {}, false],
+    ["runs a new command", {}, {}, undefined, true],
+    ["skips a command that has already run", {}, {}, {}, false],
+    ["runs again when the command changes", { run: "false" }, {}, {}, true],
+    [
+      "runs again when a trigger changes",
+      { triggers: { config: "b" } },
+      {},
+      { triggers: { config: "a" } },
+      true,
+    ],
+    [
+      "does not run again when the triggers are unchanged",
+      { triggers: { config: "a" } },
+      {},
+      { triggers: { config: "a" } },
+      false,
+    ],
+    [
+      "runs again when an environment variable changes",
+      { environment: { A: "2" } },
+      {},
+      { environment: { A: "1" } },
+      true,
+    ],
+    ["does not run again when only the timeout changes", { timeout: 9 }, {}, { timeout: 8 }, false],
+    [
+      "skips a new command if the path in creates exists",
+      { creates: "/x" },
+      { created: true },
+      undefined,
+      false,
+    ],
+    [
+      "runs a new command if the path in creates is missing",
+      { creates: "/x" },
+      { created: false },
+      undefined,
+      true,
+    ],
+    ["skips a new command if unless succeeds", { unless: "u" }, { unless: 0 }, undefined, false],
+    ["runs a new command if unless fails", { unless: "u" }, { unless: 1 }, undefined, true],
+    ["skips a new command if only_if fails", { only_if: "o" }, { onlyIf: 3 }, undefined, false],
+    [
+      "ignores a changed trigger if the path in creates exists",
+      { triggers: { a: "b" } },
+      { created: true },
+      {},
+      false,
+    ],
   ])("%s", (_, settings, facts, prior, runs) => {
     const before = prior === undefined ? undefined : commandObject(prior);
     expect(commandKind.operate(commandObject(settings), present(facts), before)).toHaveLength(runs ? 1 : 0);
   });
 
-  test("hands on input, time limit and which statuses are fine", () => {
+  test("passes stdin, timeout and success_codes to the operation", () => {
     const settings = { stdin: "in", timeout: 5, success_codes: [0, 2] };
     expect(commandKind.operate(commandObject(settings), present({}))).toMatchObject([
       { do: "command", stdin: Buffer.from("in"), timeout: 5, accept: [0, 2] },
@@ -51,7 +87,7 @@ describe("operate", () => {
   });
 });
 
-test("is not run when its guards did not tell", () => {
+test("refuses to run the command if its guards could not be evaluated", () => {
   const unreadable = { state: "unreadable", why: "could not be read in time" } as const;
   expect(commandKind.operate(commandObject({ unless: "sleep 9" }), unreadable)).toMatchObject([
     { do: "refuse", detail: "On the host, the command's condition could not be read in time." },
@@ -78,14 +114,24 @@ test.each([
 
 describe("exists", () => {
   test.each<[string, GuardFacts, PlainObject, boolean]>([
-    ["without guards it has run", {}, { ran: true }, true],
-    ["its work is there", { created: true }, { ran: true }, true],
-    ["its work is gone", { created: false }, { ran: true }, false],
-    ["unless does not hold any more", { unless: 1 }, { ran: true }, false],
-    ["one of the two is enough", { created: false, unless: 0 }, { ran: true }, true],
-    ["it is still not possible", { onlyIf: 1 }, { ran: false }, true],
-    ["it has become possible", { onlyIf: 0 }, { ran: false }, false],
-    ["it has run, and would be possible again", { onlyIf: 0 }, { ran: true }, true],
+    ["is true for a command without guards that has run", {}, { ran: true }, true],
+    ["is true if the path in creates exists", { created: true }, { ran: true }, true],
+    ["is false if the path in creates was deleted", { created: false }, { ran: true }, false],
+    ["is false if unless no longer succeeds", { unless: 1 }, { ran: true }, false],
+    [
+      "is true if unless succeeds although the path in creates is missing",
+      { created: false, unless: 0 },
+      { ran: true },
+      true,
+    ],
+    ["is true for a postponed command while only_if still fails", { onlyIf: 1 }, { ran: false }, true],
+    ["is false for a postponed command once only_if succeeds", { onlyIf: 0 }, { ran: false }, false],
+    [
+      "is true for a command that has run, even if only_if still succeeds",
+      { onlyIf: 0 },
+      { ran: true },
+      true,
+    ],
   ])("%s", (_, facts, object, expected) => {
     expect(commandKind.exists?.(facts, commandObject(object))).toBe(expected);
   });
@@ -95,21 +141,21 @@ describe("outcome", () => {
   const outcome = (settings: PlainObject, responses: readonly CommandResponse[], prior?: PlainObject) =>
     commandKind.outcome?.(commandObject(settings), responses, prior);
 
-  test("what it printed", () => {
+  test("records the output and exit status", () => {
     expect(outcome({}, [commandResponse(2, "out\n", "err")])).toEqual({
       attributes: { stdout: "out\n", stderr: "err", exit_code: 2, ran: true },
       changed: true,
     });
   });
-  test("nothing of what is sensitive", () => {
+  test("does not record sensitive output", () => {
     expect(outcome({ sensitive: true }, [commandResponse(0, "out")])?.attributes).toMatchObject({
       stdout: null,
       ran: true,
     });
   });
-  test("the end of what is long, masked before it is cut", () => {
+  test("masks long output before truncating it to the last 256 KiB", () => {
     const settings = { secret_environment: { TOKEN: "s3cr3t-token" } };
-    // The cut goes through the secret, which leaves its last 6 bytes.
+    // Truncating first would split the secret and leave its last 6 bytes unmasked.
     const long = `s3cr3t-token${"x".repeat(256 * 1024 - 6)}`;
     const stdout = String(outcome(settings, [commandResponse(0, long)])?.attributes.stdout);
     expect(stdout).not.toContain("token");
@@ -117,12 +163,12 @@ describe("outcome", () => {
     const wide = `é${"x".repeat(256 * 1024 - 1)}`;
     expect(outcome({}, [commandResponse(0, wide)])?.attributes.stdout).toBe("x".repeat(256 * 1024 - 1));
   });
-  test("what it printed last, when it was not run", () => {
+  test("keeps the previous output if the command was skipped", () => {
     const before = commandObject({ stdout: "old", exit_code: 0, ran: true });
     expect(outcome({}, [], before)?.attributes).toMatchObject({ stdout: "old", exit_code: 0, ran: true });
     expect(outcome({}, [])?.attributes).toEqual({ stdout: null, stderr: null, exit_code: null, ran: false });
   });
-  test("changed_when says what a change is", () => {
+  test("reports a change only if the output matches changed_when", () => {
     expect(outcome({ changed_when: "^changed" }, [commandResponse(0, "unchanged\n")])?.changed).toBe(false);
     expect(outcome({ changed_when: "^changed" }, [commandResponse(0, "changed\n")])?.changed).toBe(true);
   });
@@ -147,7 +193,7 @@ describe("in a shell", () => {
       return run(buildInvocation(object, commandText(object)), input).stdout;
     };
 
-    test("variables, directory, input", () => {
+    test("applies the environment, working directory and standard input", () => {
       const settings = {
         run: 'printf "%s|" "$A" "$B" "$PWD"; cat',
         environment: { A: "it's $HOME" },
@@ -157,7 +203,7 @@ describe("in a shell", () => {
       expect(runs(settings, "in")).toBe(`it's $HOME|a\nb"|${root}|in`);
     });
 
-    test("a variable without a value is left out", () => {
+    test("does not export a variable whose value is null", () => {
       const settings = {
         run: 'echo "${A-unset} ${B-unset}"',
         environment: { A: null },
@@ -167,7 +213,7 @@ describe("in a shell", () => {
       expect(buildMaskedInvocation(commandObject(settings), "true")).not.toContain("export");
     });
 
-    test("without a directory, at home", () => {
+    test("runs in the home directory by default, or in / if the home directory is missing", () => {
       expect(run(`HOME=${root}\n${buildInvocation(commandObject({ run: "pwd" }), "pwd")}`).stdout).toBe(
         `${root}\n`,
       );
@@ -176,30 +222,30 @@ describe("in a shell", () => {
       );
     });
 
-    test("a directory that is missing", () => {
+    test("exits with status 126 if the working directory does not exist", () => {
       expect(run(buildInvocation(commandObject({ cwd: "/nowhere" }), "echo ran"))).toMatchObject({
         status: 126,
         stdout: "",
       });
     });
 
-    test("a script for another program", () => {
+    test("pipes a script to the configured interpreter", () => {
       expect(runs({ run: null, script: "s/a/b/\ns/b/c/", interpreter: ["cat", "-"] })).toBe(
         "s/a/b/\ns/b/c/\n",
       );
     });
 
-    test("as the user that acts anyway", () => {
+    test("runs the command directly if user is the current user", () => {
       const me = run("id -un").stdout.trim();
       expect(runs({ run: "cat; exit 3", user: me }, "in")).toBe("in");
     });
 
-    test("as a user that does not exist", () => {
+    test("exits with status 126 if the user does not exist", () => {
       const { status, stdout } = run(buildInvocation(commandObject({ user: "nobody-at-all" }), "echo ran"));
       expect({ status, stdout }).toEqual({ status: 126, stdout: "" });
     });
 
-    test("what it creates, in one question", () => {
+    test("checks the creates paths of all commands in one query", () => {
       const subjects = [join(root, "there"), null, join(root, "missing")];
       const { stdout } = run(commandKind.facts.buildScript(subjects).text);
       expect(commandKind.facts.parse(Buffer.from(stdout), subjects)).toEqual([
@@ -211,17 +257,21 @@ describe("in a shell", () => {
     });
 
     test.each<[string, PlainObject, GuardFacts]>([
-      ["both hold", { unless: "true", only_if: "true" }, { unless: 0, onlyIf: 0 }],
-      ["statuses are told", { unless: "exit 3", only_if: "(exit 4)" }, { unless: 3, onlyIf: 4 }],
-      ["a syntax error is a failure", { unless: "fi", only_if: "true" }, { unless: 2, onlyIf: 0 }],
-      ["output does not matter", { unless: 'echo "conn3x-unless 7"' }, { unless: 0 }],
+      ["reports status 0 if both succeed", { unless: "true", only_if: "true" }, { unless: 0, onlyIf: 0 }],
+      [
+        "reports the exit status of each guard",
+        { unless: "exit 3", only_if: "(exit 4)" },
+        { unless: 3, onlyIf: 4 },
+      ],
+      ["treats a syntax error as a failure", { unless: "fi", only_if: "true" }, { unless: 2, onlyIf: 0 }],
+      ["ignores the output of a guard", { unless: 'echo "conn3x-unless 7"' }, { unless: 0 }],
     ])("guards: %s", (_, settings, facts) => {
       expect(commandKind.followUp?.parse(commandResponse(0, run(guardScript(settings)).stdout), {})).toEqual(
         facts,
       );
     });
 
-    test("guards that do not come to an end tell nothing", () => {
+    test("throws if the shell is killed before the guards finish", () => {
       const { stdout } = run(guardScript({ unless: "true", only_if: "kill -9 $$" }));
       expect(() => commandKind.followUp?.parse(commandResponse(137, stdout), {})).toThrow(ResponseError);
     });
@@ -233,7 +283,7 @@ describe("in a shell", () => {
     return probe.script;
   }
 
-  test("guards are not run where what it creates is there, nor while a plan is checked", () => {
+  test("does not run the guards if the path in creates exists, or during a plan check", () => {
     const object = commandObject({ unless: "true" });
     expect(commandKind.followUp?.buildProbe({ created: true }, object, "refresh")).toBeUndefined();
     expect(commandKind.followUp?.buildProbe({}, object, "plan_check")).toBeUndefined();
@@ -260,7 +310,7 @@ describe("check", () => {
     ["timeout", 0],
     ["creates", "x"],
     ["changed_when", "("],
-  ])("%s cannot be %j", (name, value) => {
+  ])("rejects %s = %j", (name, value) => {
     expect(commandKind.schema.attributes[name]?.check?.(value as never, showValues)).toEqual(
       expect.any(String),
     );

@@ -1,8 +1,12 @@
 /**
- * @module `conn3x_command`: runs what the user wrote, once and whenever something that it depends on changes.
+ * @module Defines `conn3x_command`, which runs a user's command once, and again whenever its settings or triggers
+ * change.
  *
- * Faults of its peers that it avoids: a child in the background keeps the run waiting (pyinfra-dev/pyinfra#947); secrets show
- * in the process list or in an error; it runs again on every run; a `creates` that it never creates goes unnoticed.
+ * It avoids these bugs of similar tools:
+ * - A background child process makes the run hang (pyinfra-dev/pyinfra#947).
+ * - Secrets appear in the process list or in an error message.
+ * - The command runs again in every apply.
+ * - No error is reported if the command never creates the path in `creates`.
  */
 
 import {
@@ -68,7 +72,7 @@ export const commandKind = defineStep({
   plan: {
     modify: condition.modifyPlan,
     checksHost: false,
-    // The user is optional because a guard may prevent the run.
+    // The user account does not have to exist, because a guard may skip the command.
     needs: ({ planned }) => requireAccounts(planned, "user", "user").map(asOptional),
   },
   apply: runUnlessGuarded,

@@ -1,6 +1,4 @@
-/**
- * @module Whether a command has to run: `creates`, `unless` and `only_if`.
- */
+/** @module Evaluates the guards `creates`, `unless` and `only_if`, which determine whether a command has to run. */
 
 import {
   buildPathsScript,
@@ -26,28 +24,30 @@ import type { CommandStepSettings } from "./schema.ts";
 
 type PlannedCommand = Planned<CommandStepSettings>;
 
-/** The results of the guards that are set. */
+/** The results of a command's guards. A field is undefined if its guard is not configured or was not evaluated. */
 export interface GuardFacts {
-  /** Whether what `creates` names exists. */
+  /** Whether the path in `creates` exists. */
   readonly created?: boolean;
-  /** Set if another user may have created that path in advance. */
+  /** The ownership of the path in `creates`. It is set only if another user may have created the path in advance. */
   readonly squatter?: EntryOwnership;
-  /** Exit status. */
+  /** The exit status of the `unless` script. */
   readonly unless?: number;
-  /** Exit status. */
+  /** The exit status of the `only_if` script. */
   readonly onlyIf?: number;
 }
 
-/** Whether it is done already; undefined when no guard says. */
+/**
+ * Returns whether `creates` or `unless` shows that the command's work is done, or undefined if neither was evaluated.
+ */
 export function isDone({ created, unless }: GuardFacts): boolean | undefined {
   if (created === undefined && unless === undefined) return undefined;
   return created === true || unless === 0;
 }
 
-/** Whether it can be run now. */
+/** Returns whether the `only_if` guard allows the command to run now. */
 export const canRun = ({ onlyIf }: GuardFacts): boolean => onlyIf === undefined || onlyIf === 0;
 
-/** What `creates` names, of all commands at once. */
+/** The query that checks whether the paths in `creates` exist. One request covers all commands on a host. */
 export const guardFacts: FactQuery<GuardFacts, string | null, PlannedCommand> = {
   subject: ({ creates }) => definiteValue(creates) ?? null,
   buildScript(subjects) {
@@ -77,7 +77,7 @@ function findSquatter(facts: PathFacts | DanglingLink): GuardFacts["squatter"] {
   return facts.squatted || facts.parentSquatter ? facts : undefined;
 }
 
-/** Returns the reason why `creates` is no evidence that the command has run, or undefined if it is. */
+/** Returns an error message if the path in `creates` cannot be trusted because another user may have created it. */
 export function findUntrustedResult(
   { squatter }: GuardFacts,
   { creates, user }: Pick<PlannedCommand, "creates" | "user">,
@@ -89,7 +89,7 @@ export function findUntrustedResult(
   );
 }
 
-/** Explains why the guards still call for a run after the command has succeeded. Returns undefined if they do not. */
+/** Explains which guards are still unmet after the command has succeeded. Returns undefined if none is unmet. */
 export function explainUnmetGuards({ created, unless }: GuardFacts): string | undefined {
   const causes = [
     ...(created === false ? ["the path in creates does not exist"] : []),
@@ -100,13 +100,13 @@ export function explainUnmetGuards({ created, unless }: GuardFacts): string | un
     : `The command succeeded, but ${causes.join(" and ")}, so it would run again in every apply. Correct the command or its condition.`;
 }
 
-/** A link counts as well, wherever it leads to. */
+/** Returns a query subject that does not follow symbolic links, so that even a dangling link satisfies `creates`. */
 const toPathSubject = (path: string): PathSubject => [path, false];
 
 const configuredPaths = (subjects: readonly (string | null)[]): readonly string[] =>
   subjects.filter((path) => path !== null);
 
-/** `unless` and `only_if`, which run what the user wrote. */
+/** The follow-up query that runs the user's `unless` and `only_if` scripts and records their exit statuses. */
 export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
   buildProbe({ facts, settings, purpose }) {
     if (isPlanRead(purpose) || purpose === "in_place" || facts.created === true) return undefined;
@@ -158,14 +158,17 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
   },
 };
 
-/** Last line of the answer: something that kills the shell is no answer. */
+/** The last line of the guard script's output. It is missing if a guard killed the shell. */
 const endMarker = "conn3x-guards-end";
 
-/** Each in a subshell, its output away: only its status counts. */
+/** Returns shell code that runs a guard in a subshell, discards its output and prints its exit status. */
 const buildGuardLine = (name: "unless" | "only_if", text: string): string =>
   `( eval ${quote(` ${text}\n`)} ) </dev/null >/dev/null 2>&1; echo "conn3x-${name} $?"`;
 
-/** A command whose guards say that it has to be run stands for nothing on the host. */
+/**
+ * Returns whether the command does not need to run. Otherwise a refresh reports it as absent, so that the plan runs it
+ * again.
+ */
 export function isSatisfied({ facts, settings }: ExistsRequest<CommandStepSettings, GuardFacts>): boolean {
   if (findUntrustedResult(facts, settings) !== undefined) return false;
   const done = isDone(facts);

@@ -1,13 +1,14 @@
 /**
- * @module The script for a host's shell: the user's text with its environment, directory and user.
+ * @module Builds the shell script that runs a user's command with the configured environment, working directory and
+ * user.
  *
- * Neither the text nor a variable's value is ever an argument of a process, where others could see it.
+ * The command and the values of variables are never passed as process arguments, which other users could read.
  */
 
 import { quote, raw, requireTrustedCwd, runAsUser } from "../../framework/index.ts";
 import { secretPlaceholder } from "./secrets.ts";
 
-/** Environment variables. One with a null value is left out. */
+/** Environment variables by name. Variables with a null value are not exported. */
 export type Variables = Readonly<Record<string, string | null>>;
 
 /** The settings that determine where, and as which user, a script runs. */
@@ -18,27 +19,33 @@ export interface ExecutionSettings {
   readonly user?: string | null;
 }
 
-/** The settings that contain the text of a command. */
+/** The settings that specify the code that a command runs. */
 export interface CommandSource {
   readonly run?: string | null;
   readonly script?: string | null;
-  /** Null if the setting is unset. The host's shell then runs `script` itself, and leaves standard input to it. */
+  /**
+   * The program that runs `script`, with its arguments. If null, the host's shell runs `script` directly, so the script
+   * can read standard input.
+   */
   readonly interpreter?: readonly string[] | null;
 }
 
-/** Returns the shell text that runs a command. */
+/** Returns the shell code for `run`, or for `script` with its interpreter. */
 export function commandText({ run, script, interpreter }: CommandSource): string {
   if (typeof run === "string") return run;
   const text = script ?? "";
   return interpreter?.length ? `printf '%s\\n' ${quote(text)} | ${interpreter.map(quote).join(" ")}` : text;
 }
 
-/** Ends the script before the user's text has run. The cause line lets the error distinguish that from a failed command. */
+/**
+ * Shell code that exits before the user's command starts. It prints a cause line, so that the error is not reported as
+ * a failure of the command.
+ */
 const exitNotStarted = "{ printf '\\036cause=not-started\\n' >&2; exit 126; }";
 
-/** `text` in the environment, the directory and as the user that the settings say. */
+/** Returns a script that runs the shell code `text` with the configured environment, working directory and user. */
 export function buildInvocation(settings: ExecutionSettings, text: string): string {
-  // The check comes first, because the environment may replace PATH.
+  // The working directory is checked before the variables are exported, because they may override PATH.
   const lines =
     typeof settings.cwd === "string" ? [requireTrustedCwd(settings.cwd, undefined, exitNotStarted)] : [];
   lines.push(...buildExports(settings.environment), ...buildExports(settings.secret_environment));
@@ -50,7 +57,7 @@ export function buildInvocation(settings: ExecutionSettings, text: string): stri
   return typeof settings.user === "string" ? wrapForUser(settings.user, script) : script;
 }
 
-/** The same, as a log may show it. */
+/** Returns the script of {@link buildInvocation} with the values of `secret_environment` masked, for use in logs. */
 export function buildMaskedInvocation(settings: ExecutionSettings, text: string): string {
   const { secret_environment: secrets } = settings;
   const masked = secrets
@@ -71,8 +78,12 @@ $conn3x_text
 "`;
 
 /**
- * The other user's shell reads the script by a pipe from a builtin; descriptor 3 carries the input past it.
- * (`runuser` and `su` differ in what they set, so all of it is set here; `~name` is the shell's own.)
+ * Wraps a script so that it runs as the given user.
+ *
+ * The user's shell receives the script through a pipe from a shell builtin, and file descriptor 3 carries the original
+ * standard input.
+ * HOME, USER and LOGNAME are set explicitly, because `runuser` and `su` set different variables. The shell expands
+ * `~name` itself.
  */
 function wrapForUser(user: string, script: string): string {
   return `conn3x_text=${quote(script)}

@@ -8,15 +8,18 @@ import {
 } from "./invocation.ts";
 import { createOutputMasker, type SecretSettings } from "./secrets.ts";
 
-/** Everything that determines how a command runs. */
+/** The settings that determine how a command runs. */
 export interface Command extends CommandSource, ExecutionSettings, SecretSettings {
-  /** In seconds. */
+  /** The time limit in seconds. */
   readonly timeout?: number | null;
   readonly success_codes?: readonly number[] | null;
   readonly creates?: string | null;
 }
 
-/** Returns the command that a step, handler or data source configures. */
+/**
+ * Returns the command that a step, handler or data source configures. The interpreter is null unless the user set it
+ * explicitly.
+ */
 export const configuredCommand = (settings: Command, isSet: (name: "interpreter") => boolean): Command =>
   isSet("interpreter") ? settings : { ...settings, interpreter: null };
 
@@ -29,7 +32,7 @@ export function runCommand(settings: Command): CommandOperation {
     written: buildMaskedInvocation(settings, commandText(settings)),
     ...(typeof stdin === "string" ? { stdin: Buffer.from(stdin, "utf8") } : {}),
     ...(typeof timeout === "number" ? { timeout } : {}),
-    // What makes the same is the same work, though its text was edited meanwhile.
+    // Commands with the same `creates` path count as the same work, even if the command was edited between two runs.
     ...(typeof settings.creates === "string" ? { work: `creates ${settings.creates}` } : {}),
     purpose: "run the command",
     subject: "the command",
@@ -38,10 +41,10 @@ export function runCommand(settings: Command): CommandOperation {
   };
 }
 
-/** Bytes of a stream that are stored: what is longer keeps its end. */
+/** The maximum number of bytes that are stored for each output stream. Longer output is truncated at the start. */
 const maxStoredBytes = 256 * 1024;
 
-/** The last bytes of a text, from the beginning of a character on. */
+/** Returns at most the last {@link maxStoredBytes} bytes of a string, without splitting a UTF-8 character. */
 function truncateToTail(text: string): string {
   const bytes = Buffer.from(text, "utf8");
   if (bytes.length <= maxStoredBytes) return text;
@@ -50,10 +53,10 @@ function truncateToTail(text: string): string {
   return bytes.toString("utf8", start);
 }
 
-/** The computed attributes: what it printed, unless that is secret, and its status. */
+/** Returns the computed attributes for a command's response. The output is masked, or null if it is sensitive. */
 export function toResultAttributes(settings: SecretSettings, response: CommandResponse) {
   const mask = createOutputMasker(settings);
-  // Masked before it is cut: the cut may go through a secret.
+  // The output is masked before it is truncated, because truncation could split a secret.
   const text = (stream: Buffer) =>
     settings.sensitive === true ? null : truncateToTail(mask(stream.toString("utf8")));
   return {

@@ -7,7 +7,7 @@ import { commandSettings } from "./settings.ts";
 
 const guardSetting = (description: string) => string({ optional: true, hostEffect: false, description });
 
-/** A command may print any of these, without the settings that are masked in what it prints. */
+/** The settings whose values can appear unmasked in a command's output. */
 const invocationSettingNames = ["run", "script", "interpreter", "environment", "cwd", "user"] as const;
 
 export type CommandStepSettings = typeof commandStepSettings;

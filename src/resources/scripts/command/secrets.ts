@@ -1,6 +1,4 @@
-/**
- * @module Keeps secrets out of what a command printed.
- */
+/** @module Masks secrets in the output of a command. */
 import {
   createStringMasker,
   defaultMinMaskLength,
@@ -8,9 +6,10 @@ import {
   type StringMasker,
 } from "../../framework/index.ts";
 
+/** The string that replaces a secret in output and logs. */
 export const secretPlaceholder = "(secret)";
 
-/** The settings that contain secrets, or that make all output secret. */
+/** The settings of a command that contain secrets or mark all of its output as sensitive. */
 export interface SecretSettings {
   readonly sensitive?: boolean | null;
   readonly secret_environment?: Readonly<Record<string, string | null>> | null;

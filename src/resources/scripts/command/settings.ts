@@ -1,5 +1,6 @@
 /**
- * @module Settings of everything that runs what the user wrote: the command of a step and that of a handler.
+ * @module Declares the settings that are shared by all kinds that run a user's command, such as the command step and
+ * handler.
  */
 
 import {
@@ -14,7 +15,7 @@ import {
   stringMap,
 } from "../../framework/index.ts";
 
-/** Names as POSIX has them: what a shell can export. */
+/** Checks that each variable has a valid POSIX name, so that a shell can export it. */
 const checkVariableNames = (
   environment: { readonly [name: string]: unknown },
   show: Show,
@@ -32,7 +33,10 @@ export const checkNotEmpty = (text: string): string | undefined =>
 export type CommonCommandSettings = ReturnType<typeof commandSettings>;
 
 /**
- * @param flags of each setting that says what is run: those of a handler's command have no effect of their own
+ * Returns the declarations of the settings that all commands share.
+ *
+ * @param flags added to each setting that affects how the command runs. A handler passes `hostEffect: false`, because
+ *   editing its command does not run it.
  */
 export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => ({
   run: string({

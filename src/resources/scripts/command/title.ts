@@ -1,12 +1,10 @@
-/**
- * @module What a plan calls a command, and what it says of its guards.
- */
+/** @module Formats the title and the guards of a command for display in a plan. */
 
 import type { Displayed } from "../../framework/index.ts";
 import type { CommandStepSettings } from "./schema.ts";
 import type { CommonCommandSettings } from "./settings.ts";
 
-/** `bin/migrate --up`; of several lines the first, of a script what it is for and its length. */
+/** Returns the title of a command in a plan: the first line of `run`, or the interpreter and line count of `script`. */
 export function commandTitle({
   settings: { run, script, interpreter },
 }: {
@@ -26,7 +24,10 @@ function summarizeLines(text: string): string {
     : `${first} (and ${rest.length} more ${rest.length === 1 ? "line" : "lines"})`;
 }
 
-/** Describes the guards. They are evaluated when the step is applied, so earlier steps may change their result. */
+/**
+ * Describes a command's guards for the plan. Guards are evaluated during the apply, so earlier steps may change their
+ * results.
+ */
 export const describeGuards = ({
   settings: { creates, unless, only_if },
 }: {

@@ -16,7 +16,7 @@ test("runs the command with its input, time limit and accepted statuses", () => 
 });
 
 test.each([
-  // A pipe would take standard input away from the script.
+  // The script is not piped by default, so that it can read standard input.
   [null, /\necho hi$/],
   [["/bin/sh"], /'echo hi' \| \/bin\/sh$/],
 ])("pipes a script to the interpreter %j only if the setting is set", (interpreter, expected) => {

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x_command_action`: what a handler with a `command` block runs (C6–C10).
- */
+/** @module Defines `conn3x_command_action`, the resource that implements a handler with a `command` block (C6–C10). */
 
 import { actionTriggers, defineAction, runAgainOnTriggers } from "../../framework/index.ts";
 import { checkCommand } from "../command/check.ts";

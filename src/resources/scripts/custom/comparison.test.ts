@@ -14,7 +14,7 @@ test.each<[Mode, string[], string, string]>([
   ["json", ["[*].id"], '[{"n":1},{"n":2}]', '[{"n":1,"id":8},{"n":2,"id":9}]'],
   ["json", ['*["a.b"]'], '{"l":{"c":1}}', '{"l":{"a.b":0,"c":1}}'],
   ["json_subset", [], '{"a":[{"b":1}]}', '{"a":[{"b":1,"id":2}],"c":3}'],
-])("as %s without %j, %j equals %j", (compare, ignore, wanted, present) => {
+])("in %s mode, ignoring %j, treats %j and %j as equal", (compare, ignore, wanted, present) => {
   expect(createComparison({ compare, ignore }).observed(wanted, present)).toBe(wanted);
 });
 
@@ -35,12 +35,15 @@ test.each<[Mode, string[], string, string, string, string]>([
   ],
   ["json_subset", [], '{"a":{"b":1}}', '{"a":{"b":2,"c":3}}', '{"a":{"b":2}}', '{"a":{"b":1,"c":3}}'],
   ["json_subset", [], "[1]", "[1,2]", "[1,2]", "[1]"],
-])("as %s without %j, %j differs from %j", (compare, ignore, wanted, present, observed, written) => {
-  const comparison = createComparison({ compare, ignore });
-  expect(comparison.observed(wanted, present)).toBe(observed);
-  expect(comparison.written(wanted, present)).toBe(written);
-});
+])(
+  "in %s mode, ignoring %j, reports a difference between %j and %j",
+  (compare, ignore, wanted, present, observed, written) => {
+    const comparison = createComparison({ compare, ignore });
+    expect(comparison.observed(wanted, present)).toBe(observed);
+    expect(comparison.written(wanted, present)).toBe(written);
+  },
+);
 
-test.each(["", "a..b", "a.", "a[", "a[b]", "a b", 'a["\\q"]'])("%j is no path", (text) => {
+test.each(["", "a..b", "a.", "a[", "a[b]", "a b", 'a["\\q"]'])("rejects the invalid path %j", (text) => {
   expect(parsePath(text)).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 /**
- * @module Compares a wanted state with a present one, as text or as JSON. Numbers keep all of their digits.
+ * @module Compares the desired state of an object with its current state, as text or as JSON. JSON numbers keep their
+ * full precision.
  */
 
 import {
@@ -19,7 +20,7 @@ import {
 } from "../../framework/index.ts";
 import { checkJsonPath, copyAtPath, getChild, parsePath } from "./json-path.ts";
 
-/** The settings `compare` and `ignore`. @param defaultMode the default of `compare` */
+/** Returns the declarations of the `compare` and `ignore` settings, with the given default for `compare`. */
 export const comparisonSettings = (defaultMode: "text" | "json" | "json_subset") => ({
   compare: oneOf(["text", "json", "json_subset"], {
     optional: true,
@@ -35,16 +36,22 @@ export const comparisonSettings = (defaultMode: "text" | "json" | "json_subset")
   }),
 });
 
+/**
+ * A strategy for comparing the desired state of an object (`wanted`) with its current state on the host (`present`).
+ */
 export interface Comparison {
-  /** The present state as far as it is compared; `wanted` itself where they are equal. */
+  /** Returns the compared parts of the current state, or `wanted` unchanged if the two states are equal. */
   readonly observed: (wanted: string, present: string) => string;
-  /** What an update writes: the wanted state, with all that is left to the host as the host has it. */
+  /**
+   * Returns the state that an update writes: the desired state, plus the current values of all ignored and unmanaged
+   * parts.
+   */
   readonly written: (wanted: string, present: string) => string;
-  /** A text that is the same for equal states. */
+  /** Returns a canonical form of a state, which is identical for states that compare as equal. */
   readonly canonical: (state: string) => string;
 }
 
-/** Strings of the language are in NFC, whatever the host printed. */
+/** Removes trailing line breaks and normalises host output to Unicode NFC, the form that all HCL strings have. */
 const normalizeText = (text: string): string => text.normalize().replace(/(?<![\r\n])[\r\n]+$/, "");
 
 const textComparison: Comparison = {
@@ -58,7 +65,10 @@ const textComparison: Comparison = {
 
 type ComparisonSettings = ReturnType<typeof comparisonSettings>;
 
-/** Returns the comparison that `compare` and `ignore` select. A present state that is not JSON differs as a whole. */
+/**
+ * Returns the comparison that `compare` and `ignore` select. A JSON comparison falls back to text if a state is not
+ * valid JSON.
+ */
 export function createComparison({ compare, ignore }: Settings<ComparisonSettings>): Comparison {
   if (compare !== "json" && compare !== "json_subset") return textComparison;
   const paths = ignore.map((path) => parsePath(path)!);
@@ -87,16 +97,18 @@ export function createComparison({ compare, ignore }: Settings<ComparisonSetting
   };
 }
 
-/** `have` without the members that `want` does not name, at any depth. */
+/** Returns `have` without the object keys that are missing from `want`, at any depth. */
 function restrictToDesired(have: Json, want: Json | undefined): Json {
-  if (isJsonArray(have))
-    return have.map((element, index) => restrictToDesired(element, getChild(want, index)));
+  if (isJsonArray(have)) return have.map((element, index) => restrictToDesired(element, getChild(want, index)));
   if (!isJsonObject(have) || !isJsonObject(want)) return have;
   const named = Object.entries(have).filter(([key]) => Object.hasOwn(want, key));
   return Object.fromEntries(named.map(([key, member]) => [key, restrictToDesired(member, want[key])]));
 }
 
-/** `want` laid over `have`. An array that differs is replaced whole: positions do not say which element is which. */
+/**
+ * Merges `want` into `have` recursively. An array that differs is replaced entirely, because its elements cannot be
+ * matched by position.
+ */
 function mergeJson(have: Json | undefined, want: Json): Json {
   if (isJsonArray(have) && jsonText(restrictToDesired(have, want)) === jsonText(want)) return have;
   if (!isJsonObject(have) || !isJsonObject(want)) return want;
@@ -105,7 +117,8 @@ function mergeJson(have: Json | undefined, want: Json): Json {
 }
 
 /**
- * Checks that the comparison fits the desired state.
+ * Checks that `compare` is consistent with `ignore`, and that the desired state is valid JSON if it is compared as
+ * JSON.
  *
  * @param setting the name of the setting that contains the desired state
  */

@@ -29,7 +29,7 @@ test.each([
   expect(kind.operate(object(), read(stdout, status))).toMatchObject(operations);
 });
 
-test("leaves an externally managed state as it is", () => {
+test("does not change an externally managed state", () => {
   const desired = object({ want: null, drift: { mode: null, ignore: ["want"] } });
   expect(kind.operate(desired, read("graphical\n", 0), object())).toEqual([]);
 });

@@ -1,9 +1,11 @@
 /**
- * @module `conn3x_custom`: plan and drift for anything that a script can read.
+ * @module Defines `conn3x_custom`, which provides plans and drift detection for any object that a script can read.
  *
- * Faults of `shell` with `changed_when`, `exec` with `unless` and `cmd.run` that it avoids: a check that fails (a missing tool)
- * counts as "not done", and the change runs; a script that succeeds without effect is "changed" on every run; a dry run shows
- * no difference; reordered JSON or a time stamp in it counts as a change.
+ * It avoids these problems of `shell` with `changed_when`, `exec` with `unless`, and `cmd.run`:
+ * - A check that fails with an error, such as a missing tool, counts as "not done" and triggers the change.
+ * - A script that succeeds but has no effect reports "changed" on every run.
+ * - A dry run shows no diff.
+ * - Reordered JSON keys or a timestamp in the JSON count as a change.
  *
  * Reported in saltstack/salt#15350.
  */
@@ -34,7 +36,7 @@ import { checkComparison, createComparison } from "./comparison.ts";
 import { defineScriptQuery, type ScriptResult, toReadFailure } from "./read-scripts.ts";
 import { type CustomSettings, customSettings, scriptSettingNames } from "./schema.ts";
 
-/** What `read` printed; null where the object is absent. */
+/** The output of the `read` script in its original and canonical forms, or null if the object does not exist. */
 type CustomFacts = { readonly printed: string; readonly canonical: string } | null;
 
 const readSettings = [
@@ -67,7 +69,7 @@ export const customKind = defineStep({
   read: {
     query: defineScriptQuery<CustomFacts, CustomSubject, Planned<CustomSettings>>({
       subject: (settings) => knownSettings(settings, readSettings),
-      // An import has no configuration, and so no script. The object counts as present until its first apply reads it.
+      // An imported object has no read script yet, so it counts as present until the first apply reads it.
       script: (subject) => buildInvocation(toCommand(subject), subject.read ?? ":"),
       interpret: interpretReadResult,
     }),
@@ -116,10 +118,17 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
   return checkComparison(config, config.secret_want === null ? "want" : "secret_want");
 }
 
-/** Linux starts no program with a variable of more than 128 KiB: execve(2). */
+/**
+ * The maximum size of a state that is passed in an environment variable. On Linux, execve(2) fails if a variable
+ * exceeds 128 KiB.
+ */
 const maxVariableBytes = 100_000;
 
-/** Returns the command that runs one of the object's scripts. @param states further environment variables */
+/**
+ * Returns the command settings for running one of the object's scripts.
+ *
+ * @param states additional environment variables. Values larger than {@link maxVariableBytes} are omitted.
+ */
 function toCommand(subject: CustomSubject, states: Readonly<Record<string, string>> = {}): Command {
   const { name, environment, secret_environment, cwd, user, timeout, sensitive, secret_intact } = subject;
   const variables = Object.entries(states).filter(([, text]) => Buffer.byteLength(text) <= maxVariableBytes);
@@ -179,7 +188,7 @@ function runScript(
   const states = { CONN3X_WANT: wanted, CONN3X_PRESENT: present.replace(/\n$/, "") };
   return {
     ...runCommand({ ...toCommand(settings, states), ...text }),
-    // The states are contents of the host, which no log shows.
+    // The logged script omits the desired and current states, because logs must not contain data from the host.
     written: runCommand({ ...toCommand(settings), ...text }).written,
     stdin: Buffer.from(action === "delete" ? present : wanted),
     purpose: `run the ${action} script`,

@@ -1,17 +1,19 @@
 /**
- * @module Paths into JSON documents: `spec.ports[0].name`, `labels["app.example/tier"]`, `items[*].id`.
+ * @module Parses and applies paths into JSON documents, such as `spec.ports[0].name`, `labels["app.example/tier"]` or
+ * `items[*].id`.
  */
 
 import { isJsonArray, isJsonObject, type Json, type Show, tryParseJson } from "../../framework/index.ts";
 
-/** Stands for every element of an array, and every member of an object. */
+/** The path segment `*`, which matches every element of an array and every key of an object. */
 const wildcard = Symbol("every");
 
+/** A parsed JSON path: a sequence of object keys, array indexes and wildcards. */
 export type JsonPath = readonly (string | number | typeof wildcard)[];
 
 const stepPattern = /(?:^|\.)([^\s.[\]"]+)|\[(\d+|\*)\]|\[("(?:[^"\\]|\\.)*")\]/gy;
 
-/** @returns undefined for a text that is no path */
+/** Parses a JSON path. Returns undefined if the syntax is invalid. */
 export function parsePath(text: string): JsonPath | undefined {
   const matches = [...text.matchAll(stepPattern)];
   if (text === "" || matches.map(([whole]) => whole).join("") !== text) return undefined;
@@ -23,17 +25,25 @@ export function parsePath(text: string): JsonPath | undefined {
   return steps.every((step) => step !== undefined) ? steps : undefined;
 }
 
+/** Returns a validation message if the string is not a valid JSON path. */
 export const checkJsonPath = (text: string, show: Show): string | undefined =>
   parsePath(text) === undefined
     ? `must be a JSON path such as spec.ports[0].name, items[*].id or labels["a.b"]${show(`, not "${text}"`)}`
     : undefined;
 
+/**
+ * Returns the array element or object value that one path segment selects, or undefined if it is missing or the segment
+ * is a wildcard.
+ */
 export function getChild(json: Json | undefined, step: JsonPath[number]): Json | undefined {
   if (typeof step === "number") return isJsonArray(json) ? json[step] : undefined;
   return step !== wildcard && isJsonObject(json) && Object.hasOwn(json, step) ? json[step] : undefined;
 }
 
-/** `target` with what `source` has at the path, and with nothing there where `source` has nothing. */
+/**
+ * Returns a copy of `target` with the value at `path` taken from `source`. If `source` has no such value, it is removed
+ * from the copy.
+ */
 export function copyAtPath(
   target: Json | undefined,
   source: Json | undefined,
@@ -46,7 +56,7 @@ export function copyAtPath(
       ? copyAtPath(getChild(target, key), getChild(source, key), rest)
       : getChild(target, key);
   if (isJsonArray(target)) {
-    // Only a path that ends at elements adds any.
+    // The array grows only if the path selects whole elements.
     const length = Math.max(target.length, rest.length === 0 && isJsonArray(source) ? source.length : 0);
     return Array.from({ length }, (_, index) => copyChild(index)).filter((element) => element !== undefined);
   }
@@ -57,7 +67,7 @@ export function copyAtPath(
   })
     .map((key) => [key, copyChild(key)])
     .filter(([, member]) => member !== undefined);
-  // An object that exists only for what is at the path comes and goes with that.
+  // An object that contains only the selected value is created and removed together with that value.
   const isOnlyHolder = target === undefined || (source === undefined && Object.keys(target).length > 0);
   return members.length === 0 && isOnlyHolder ? undefined : Object.fromEntries(members);
 }

@@ -1,4 +1,4 @@
-# Runs a user's read script. It needs c3x_section.
+# Runs a user's read script. Requires c3x_section.
 
 # c3x_run_read_script TEXT
 # Runs TEXT in a subshell, without arguments or input, and prints the sections "stdout", "status" and "stderr".

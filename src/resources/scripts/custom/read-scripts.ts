@@ -1,5 +1,6 @@
 /**
- * @module Runs the reading scripts of all objects of a kind in one request, each in a subshell, and separates their answers.
+ * @module Runs the read scripts of all objects of a kind in one request. Each script runs in a subshell and has a
+ * separate result.
  */
 
 import {
@@ -19,29 +20,34 @@ import {
 import { createOutputMasker, type SecretSettings } from "../command/secrets.ts";
 import readFunction from "./read-scripts.sh";
 
+/** The exit status and output of one read script. */
 export interface ScriptResult {
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** The settings that a read script depends on. Objects in which they are equal are read once. */
+/** The settings that a read script depends on. Objects with identical settings share a single read. */
 export type ScriptSubject = { readonly timeout: number | null; readonly user?: string | null };
 
 interface ScriptReader<F, Q, O> {
-  /** Returns the subject, or null while one of its settings is unknown. */
+  /** Returns the settings that the read depends on, or null if any of them is unknown. */
   readonly subject: (settings: O) => Q | null;
-  /** Returns the text for `/bin/sh`. */
+  /** Returns the `/bin/sh` script that reads the object. */
   readonly script: (subject: Q) => string;
   readonly interpret: (result: ScriptResult, subject: Q) => ReadResult<F>;
 }
 
-/** Seconds for a read where `timeout` is not set. */
+/** The time limit in seconds for a read if `timeout` is not set. */
 export const defaultReadTimeout = 20;
 
-/** Another user gets a pipe of its own: a process of theirs that kept ours could write into the answers of later objects. */
+/**
+ * Returns a separate pipe for a script that runs as another user. Otherwise that user could keep the shared pipe open
+ * and forge the results of later scripts.
+ */
 const isolateOutput = ({ user }: ScriptSubject): Script => raw(typeof user === "string" ? " | cat" : "");
 
+/** Defines a fact query that runs one script for each object and interprets its exit status and output. */
 export const defineScriptQuery = <F, Q extends ScriptSubject & Plain, O>(
   reader: ScriptReader<F, Q, O>,
 ): FactQuery<F, Q | null, O> => ({
@@ -75,7 +81,10 @@ function parseResults(output: Buffer, count: number): readonly ScriptResult[] {
   }
 }
 
-/** The result of a read that failed, with the last lines of its errors and without the secrets of `settings`. */
+/**
+ * Returns the result for a failed read script. The message includes the last three lines of standard error, with
+ * secrets masked.
+ */
 export function toReadFailure(
   scriptName: string,
   { status, stderr }: ScriptResult,

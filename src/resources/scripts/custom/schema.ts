@@ -8,7 +8,7 @@ import { defaultReadTimeout } from "./read-scripts.ts";
 
 const { environment, secret_environment, cwd, user, timeout } = commandSettings();
 
-/** How the user's scripts are run: as a command is. */
+/** The settings that control how the user's scripts run. They have the same meaning as in a command step. */
 export const scriptSettings = {
   environment,
   secret_environment,
@@ -23,7 +23,10 @@ export const scriptSettings = {
 /** The names of {@link scriptSettings}. */
 export const scriptSettingNames = ["environment", "secret_environment", "cwd", "user", "timeout"] as const;
 
-/** Editing how a state is reached changes nothing on a host that is in it. */
+/**
+ * Declares a create, update or delete script. Editing such a script does not change a host that is already in the
+ * desired state.
+ */
 const changeScript = (description: string) =>
   string({ optional: true, hostEffect: false, description, check: checkNotEmpty });
 

@@ -1,8 +1,9 @@
 /**
- * @module `conn3x_custom_facts`: facts of the user's own, from a script that prints JSON.
+ * @module Defines `conn3x_custom_facts`, which gathers user-defined facts from a script that prints JSON.
  *
- * Faults of `facts.d` and external facts that it avoids: the script has to be copied to the host, and is only seen by the next
- * run; one that fails or prints something else yields an empty fact, on which conditions then act.
+ * It avoids these problems of `facts.d` and external facts:
+ * - The script has to be copied to the host first, and its facts are not available until the next run.
+ * - A script that fails or prints invalid output produces an empty fact, which conditions then use.
  *
  * Reported in ansible/ansible#41609.
  */
@@ -105,7 +106,7 @@ function interpretReadResult(result: ScriptResult, settings: FactsSubject): Read
     : { state: "present", facts: toMaskedPlain(json, createOutputMasker(settings)) };
 }
 
-/** A secret may be anywhere: in a string, a key or a number. */
+/** Converts JSON to a plain value and masks secrets in all strings, keys and numbers. */
 function toMaskedPlain(json: Json, mask: (text: string) => string): Plain {
   if (json instanceof BigFloat) {
     const digits = jsonText(json);
@@ -116,7 +117,7 @@ function toMaskedPlain(json: Json, mask: (text: string) => string): Plain {
   const members = new Map<string, Plain>();
   for (const [key, member] of Object.entries(json)) {
     const name = mask(key);
-    // Masked keys may be equal.
+    // Two keys can become identical after masking, so the later one gets a numeric suffix.
     members.set(members.has(name) ? `${name} ${members.size + 1}` : name, toMaskedPlain(member, mask));
   }
   return Object.fromEntries(members);

@@ -1,5 +1,6 @@
 /**
- * @module Requests by the host's curl(1). URL, headers and body reach it through pipes: none is an argument or in a file.
+ * @module Builds scripts that send HTTP requests with curl(1) on the host. The URL, headers and body are passed through
+ * pipes, so they never appear in process arguments or temporary files.
  */
 
 import {
@@ -22,7 +23,7 @@ export interface Request {
   readonly body?: string;
 }
 
-/** The settings that {@link buildCurlScript} uses. */
+/** The names of the settings that {@link buildCurlScript} uses. */
 export const curlSettings = [
   "compare",
   "headers",
@@ -35,7 +36,7 @@ export const curlSettings = [
 
 type CurlSettings = Pick<Stored<HttpRequestSettings>, (typeof curlSettings)[number]>;
 
-/** Prints the body of the response, a line feed, and its status. */
+/** Returns a script that sends a request and prints the response body, a newline and the HTTP status code. */
 export const buildCurlScript = (settings: CurlSettings, request: Request): Script =>
   script`command -v curl >/dev/null 2>&1 || { echo 'curl is not installed: install it in an earlier step' >&2; exit 127; }
 ${requireTrustedPaths(settings)}
@@ -44,7 +45,10 @@ ${withHeadersFile(
   script`printf %s ${request.body ?? ""} | { printf %s ${formatCurlConfig(settings, request)} | curl -q -g -sS -K - -w '\n%{http_code}'; } 3<&0`,
 )}`;
 
-/** Whoever controls the socket or the trusted certificates receives the request with its secrets, and chooses the response. */
+/**
+ * Returns a script that exits if an untrusted user controls the Unix socket or the CA file. That user could read the
+ * secrets in the request and forge the response.
+ */
 const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecure }: CurlSettings): Script =>
   lines([
     ...(typeof socket === "string" ? [script`${checkOwnedPath(socket)} || exit`] : []),
@@ -53,13 +57,19 @@ const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecu
       : []),
   ]);
 
-/** A user who creates the file first in a directory such as `/tmp` could choose the token, or send the request to another `Host`. */
+/**
+ * Exits if another user created the headers file in a shared directory such as `/tmp`. That user could choose the token
+ * or override the `Host` header.
+ */
 const requireTrustedOwner = script`${squattedTest}
 [ -z "$c3x_squatted_dir" ] && ! c3x_is_squatted . "./$c3x_name" || exit`;
 
 /**
- * Runs the request with the file's content on descriptor 4. By name, curl would follow a user's link and send the lines of
- * `/etc/shadow`; and without the file some versions only warn and go on, which many servers answer with 404: "absent".
+ * Wraps a request script so that the content of the headers file is available on file descriptor 4.
+ *
+ * The file name is not passed to curl for two reasons. First, curl would follow a user's symbolic link and could send
+ * the lines of `/etc/shadow`. Second, some versions only warn about a missing file and send the request without the
+ * headers. Many servers then return 404, which would be misread as an absent object.
  */
 const withHeadersFile = (file: string | null, request: Script): Script =>
   typeof file === "string"
@@ -68,7 +78,10 @@ const withHeadersFile = (file: string | null, request: Script): Script =>
 printf '%s\n' "$c3x_headers" | { ${request}; } 4<&0`
     : request;
 
-/** Fails with the response unless its status is 2xx. */
+/**
+ * Returns a script that sends a request. Unless the status is 2xx, the script prints the response to standard error and
+ * fails.
+ */
 export const buildCheckedCurlScript = (
   settings: CurlSettings,
   request: Request,
@@ -101,6 +114,6 @@ function formatCurlConfig(settings: CurlSettings, { method, url, body }: Request
   ].join("");
 }
 
-/** A line as `--config` reads it; none for a setting that is not set. */
+/** Formats one line for curl's `--config` input. Returns an empty string if the value is null. */
 const formatOption = (name: string, value: string | null): string =>
   typeof value === "string" ? `${name} = "${value.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n")}"\n` : "";

@@ -28,7 +28,7 @@ test("selects the object inside a wrapper", () => {
   expect(read('{"data":{"on":true}}', 200, { select: "data" })).toEqual(present('{"on":true}'));
 });
 
-test("does not report members that the server adds as drift", () => {
+test("does not report keys that the server adds as drift", () => {
   expect(kind.observe('{"id":7,"on":true}', object())).toEqual(object());
 });
 

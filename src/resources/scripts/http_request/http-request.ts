@@ -1,9 +1,11 @@
 /**
- * @module `conn3x_http_request`: an object in an HTTP API, read, compared and written from the host.
+ * @module Defines `conn3x_http_request`, which manages an object in an HTTP API by sending requests from the host.
  *
- * Faults of `uri`, `http.query` and `http_request` that it avoids: the request is sent on every run, and skipped in a dry run;
- * members that the server adds count as a change, or are wiped by a `PUT`; a 401 or 503 is taken for "absent"; a token follows
- * a redirection to another server, or shows in an error.
+ * It avoids these problems of `uri`, `http.query` and `http_request`:
+ * - The request is sent on every run, and is skipped in a dry run.
+ * - Keys that the server adds count as a change, or are erased by a `PUT`.
+ * - Status 401 or 503 is treated as an absent object.
+ * - A token is sent to another server after a redirect, or appears in an error message.
  *
  * Reported in ansible/ansible#18935, #84386.
  */
@@ -36,7 +38,7 @@ import {
 import { buildCheckedCurlScript, buildCurlScript, curlSettings, type Request } from "./curl.ts";
 import { type HttpRequestSettings, httpRequestSettings } from "./schema.ts";
 
-/** The object as the server returned it; null where it is absent. */
+/** The object as the server returned it, or null if it does not exist. */
 type HttpFacts = string | null;
 
 const readSettings = ["url", "select", "sensitive", ...curlSettings, "timeout"] as const;
@@ -80,7 +82,10 @@ export const httpRequestKind = defineStep({
   execution: { explainMismatch: ({ settings, after, show }) => explainMismatch(settings, after, show) },
 });
 
-/** The secrets as a command has them. Servers quote a token without its scheme. */
+/**
+ * Converts the secret headers to the format that the output masker expects. A scheme such as `Bearer` is removed,
+ * because servers echo tokens without it.
+ */
 const toSecretSettings = ({ sensitive, secret_headers: headers }: HttpSubject): SecretSettings => ({
   sensitive,
   secret_environment: Object.fromEntries(

@@ -25,13 +25,16 @@ const methods = ["PUT", "PATCH", "POST"];
 const checkUrl = (url: string, show: Show): string | undefined =>
   checkHttpUrl(url, show, "set an Authorization header in secret_headers instead");
 
-/** RFC 9110, section 5. */
+/** Checks the syntax of header names and values according to RFC 9110, section 5. */
 const checkHeaders = (headers: Readonly<Record<string, string>>): string | undefined =>
   Object.entries(headers).every(([name, value]) => /^[\w!#$%&'*+.^`|~-]+$/.test(name) && !hasLineBreak(value))
     ? undefined
     : "must have header names without spaces or colons, and values without line breaks";
 
-/** How the server is spoken to is no change of what it has. */
+/**
+ * The flags for settings that only affect how requests are sent. Changing such a setting does not change the object on
+ * the server.
+ */
 const transportFlags = { optional: true, hostEffect: false } as const;
 
 export type HttpRequestSettings = typeof httpRequestSettings;

@@ -1,11 +1,12 @@
 /**
- * @module `conn3x_cron`: a cron job.
+ * @module Defines `conn3x_cron`, which manages a cron job.
  *
- * Faults of its peers that it avoids:
- * - Cron silently ignores the file, for its name, mode, owner or last line (ansible/ansible-modules-core#2316).
- * - An edited job is added beside the old one, and the header of the crontab grows with every run (ansible/ansible#3482,
+ * It avoids these bugs of similar tools:
+ * - Cron silently ignores the file because of its name, mode, owner or missing final newline
+ *   (ansible/ansible-modules-core#2316).
+ * - An edited job is added next to the old one, and the crontab's header grows with every run (ansible/ansible#3482,
  *   saltstack/salt#39309).
- * - A `%` cuts the command short without a word.
+ * - A `%` truncates the command without any warning.
  */
 
 import {
@@ -126,7 +127,7 @@ function writeJob({
     const content = withEntry(table, matchesJob(name), formatCrontabLine(desired));
     return [installCrontab(crontab, content, enabled && literalHash.test(command))];
   }
-  // The file is replaced even if only its mode is wrong, because cron reads files again when their directory changes.
+  // The file is replaced even if only its mode is wrong, because cron rereads files when their directory changes.
   const file = { ...systemFile(cronFile(name)), mode: "0644", owner: "0" };
   return [
     ...requireUser(isSet("user") ? desired.user : undefined),
@@ -144,20 +145,25 @@ function removeJob({
     : [installCrontab(crontab, withEntry(table, matchesJob(name), undefined), false)];
 }
 
-/** Matches a `#` that does not start a comment for the shell. */
+/** Matches a `#` that the shell would not treat as the start of a comment. */
 const literalHash = /(\S|\\\s)#/;
 
-/** BusyBox's cron ends a line at any `#` (PARSE_EOL_COMMENTS in crond.c), so `rm -r /srv/#old` would run as `rm -r /srv/`. */
+/**
+ * Fails on hosts with BusyBox cron, which truncates a line at any `#` (PARSE_EOL_COMMENTS in crond.c). It would run
+ * `rm -r /srv/#old` as `rm -r /srv/`.
+ */
 const refuseBusyBox = script`case $(crontab --help 2>&1 </dev/null) in *BusyBox*)
   echo "BusyBox cron truncates a command at the first # and would run only the part before it. Move the command into a script." >&2
   exit 1
 esac`;
 
 /**
- * The table is sent as standard input, which no log shows. It has an end mark, because a lost connection looks like the end of
- * the input.
+ * Returns the operation that replaces a user's crontab.
  *
- * @param mayBeTruncated whether the new job contains a `#` at which BusyBox's cron would end it
+ * The content is sent on standard input to keep it out of logs. It is followed by an end marker, because a lost
+ * connection would otherwise be indistinguishable from the end of the input.
+ *
+ * @param mayBeTruncated whether the new job contains a `#` at which BusyBox cron would truncate it
  */
 function installCrontab(user: string, content: Buffer, mayBeTruncated: boolean): Operation {
   const newline = content.length === 0 || content.at(-1) === 0x0a ? "" : "\n";

@@ -1,6 +1,6 @@
 /**
- * @module Jobs in `/etc/cron.d` and in users' crontabs. Those are read with crontab(1), once for each user: where they are kept,
- * and under which header, differs between crons.
+ * @module Reads cron jobs from `/etc/cron.d` and from users' crontabs. Each crontab is read once with crontab(1),
+ * because its location and header depend on the cron implementation.
  */
 
 import {
@@ -19,19 +19,19 @@ import { type FoundJob, parseCronFile, parseCrontab, withoutHeader } from "./job
 import type { CronSettings } from "./schema.ts";
 
 export interface CronFacts {
-  /** The job's file, or the whole crontab. */
+  /** The job's file in `/etc/cron.d`, or the entire crontab that contains the job. */
   readonly table: TextFile;
   readonly job: FoundJob | undefined;
   readonly hasCron: boolean;
   readonly hasDirectory: boolean;
 }
 
-/** `crontab` is empty for a job in `/etc/cron.d`. */
+/** Identifies a job by its name and the owner of its crontab. The owner is empty for a job in `/etc/cron.d`. */
 export type CronSubject = readonly [name: string, crontab: string];
 
 export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
 
-/** Defines `c3x_crontab`. */
+/** Shell code that defines the function `c3x_crontab`. */
 export const crontabFunction = raw(crontabLibrary);
 
 export const cronFacts = defineSystemQuery<CronFacts, CronSubject, Planned<CronSettings>>({
@@ -59,7 +59,11 @@ done`,
   },
 });
 
-/** @throws ResponseError for any failure but "no crontab": what is taken for empty would be overwritten */
+/**
+ * Returns a user's crontab from the response. The content is empty if the user has no crontab.
+ *
+ * @throws ResponseError if the crontab could not be read, because treating it as empty would overwrite the user's jobs
+ */
 function readCrontab(sections: Sections, user: string): TextFile {
   const error = sections.get(`error ${user}`);
   if (error !== undefined && !/no crontab for|can't open .*No such file/.test(error))

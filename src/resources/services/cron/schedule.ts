@@ -1,6 +1,8 @@
 /**
- * @module Checks the time fields of a job: crontab(5). Cron ignores a whole file with one wrong line, and only says so in its log.
- * Libraries for this accept the syntax of Quartz and Jenkins, which cron does not.
+ * @module Validates the schedule of a cron job according to crontab(5).
+ *
+ * Cron ignores an entire file if one line is invalid, and reports that only in its log. Existing libraries are
+ * unsuitable because they accept Quartz and Jenkins syntax, which cron rejects.
  */
 import { type Show, splitWords } from "../../framework/index.ts";
 
@@ -10,7 +12,7 @@ interface Field {
   readonly name: string;
   readonly min: number;
   readonly max: number;
-  /** Names that stand for its values, starting at `least`: `jan`, `feb`, … */
+  /** The symbolic names of the field's values, such as `jan` and `feb`. The first name stands for `min`. */
   readonly names?: readonly string[];
 }
 
@@ -22,6 +24,7 @@ const fields: readonly Field[] = [
   { name: "day of the week", min: 0, max: 7, names: splitWords("sun mon tue wed thu fri sat") },
 ];
 
+/** Returns a validation message if the schedule is neither five valid cron fields nor a shortcut such as `@daily`. */
 export function checkSchedule(schedule: string, show: Show): string | undefined {
   if (nicknames.includes(schedule)) return undefined;
   const words = splitWords(schedule);

@@ -16,7 +16,7 @@ import {
 import { canQuote, normalizeSchedule } from "./job.ts";
 import { checkSchedule } from "./schedule.ts";
 
-/** Bytes: Debian's cron allows 998, which must have room for the job's name. */
+/** The maximum length of a command in bytes. Debian's cron allows 998 bytes, which must also hold the job's name. */
 const maxCommandBytes = 900;
 
 const checkCommand: Check<string> = (command, show) => {
@@ -32,7 +32,10 @@ const checkQuoting: Check<Readonly<Record<string, string>>> = (variables) =>
     ? undefined
     : "must not contain a value that cron cannot quote. A value that starts with a quote, or starts or ends with whitespace, cannot contain both single and double quotes. Set that variable in the command instead";
 
-/** Debian's cron silently truncates the line of a variable after 998 bytes. Three of them are for `=` and quotes. */
+/**
+ * The maximum combined length of a variable's name and value in bytes. Debian's cron silently truncates the line after
+ * 998 bytes, and the `=` and quotes need three.
+ */
 const maxVariableBytes = 995;
 
 const checkLengths: Check<Readonly<Record<string, string>>> = (variables) =>
@@ -42,7 +45,10 @@ const checkLengths: Check<Readonly<Record<string, string>>> = (variables) =>
 
 export type CronSettings = typeof cronSettings;
 
-/** A job is always written as a whole, so every externally managed setting inherits the host's value. */
+/**
+ * The settings of a cron job. A job is always written as a whole, so every externally managed setting inherits the
+ * host's value.
+ */
 export const cronSettings = {
   name: string({
     required: true,

@@ -1,6 +1,4 @@
-/**
- * @module Facts about services on a host, for every init system.
- */
+/** @module Reads the state of services from the host's init system. */
 import {
   type FactQuery,
   lines,
@@ -40,8 +38,10 @@ const findRealName = (unit: string, { id }: ServiceFacts): RealNames | undefined
   id === undefined || runningServiceKey(id) === runningServiceKey(unit) ? undefined : { [unit]: id };
 
 /**
- * A service that is not there is neither running nor enabled. One that has nothing to run any more is as it was made: it
- * was started then.
+ * Returns the observed `running`, `enabled` and `masked` values of a service.
+ *
+ * A service that does not exist is neither running nor enabled. An idle oneshot unit counts as running if the settings
+ * require that, because the step already started it and systemd may have no record of the run.
  */
 export const observeService = (
   { running, idle, enabled, masked }: ServiceFacts,

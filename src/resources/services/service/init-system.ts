@@ -1,74 +1,92 @@
-/**
- * @module The interface of init systems. Each has a file next to this one.
- */
+/** @module Defines the interface that each supported init system implements. The implementations are in this folder. */
 import type { Script } from "../../framework/index.ts";
 
 export type InitName = "systemd" | "openrc" | "sysv";
 
-/** What is known of a service. */
+/** The state of a service as reported by the host's init system. */
 export interface ServiceFacts {
   readonly init: InitName;
-  /** Its own name where it has others: systemd's `Id`. */
+  /**
+   * The canonical name of the unit (systemd's `Id` property). It differs from the configured name if that is an alias.
+   */
   readonly id?: string;
   readonly exists: boolean;
-  /** Of one that does not exist: the unit with the nearest name. */
+  /** The most similar unit name on the host. It is set only if the service does not exist. */
   readonly similar?: string;
   readonly running: boolean;
-  /** Whether it runs something once and nothing is left of that: it may have been started, or not. */
+  /** Whether the service is an inactive oneshot unit that has not failed. Such a unit may or may not have run. */
   readonly idle?: true;
-  /** Whether it counts as running and is not ready yet. */
+  /** Whether the service is still starting. It already counts as running, but is not ready yet. */
   readonly starting?: true;
   readonly enabled: boolean;
   readonly masked: boolean;
-  /** Whether it is masked until the host boots again. */
+  /** Whether the service is masked only until the next boot. */
   readonly maskedUntilBoot?: true;
-  /** Whether it can be enabled at all; false for a unit without an `[Install]` section. */
+  /** Whether the service can be enabled. It is false for a unit without an `[Install]` section. */
   readonly canEnable: boolean;
-  /** Whether it can read its configuration again; absent where that is not known. */
+  /** Whether the service supports reloading its configuration, or undefined if the init system does not report that. */
   readonly canReload?: boolean;
-  /** Whether it is known that no socket starts it, so that nothing of it is older than its last start. */
+  /**
+   * Whether the service is known to have no socket unit, which could still be running with an outdated configuration.
+   */
   readonly hasNoSocket?: true;
-  /** Units that its `[Install]` section names instead of its own, where it has nothing but `Also=`. */
+  /** The units listed in `Also=`, if the `[Install]` section contains no other setting. */
   readonly also?: readonly string[];
-  /** systemd's word for how its file is installed, `UnitFileState` in systemctl(1): `static`, `generated` … */
+  /** The `UnitFileState` property of the unit, such as `static` or `generated`. See systemctl(1). */
   readonly fileState?: string;
-  /** The output of {@link InitSystem.queryLastRun}. It is only read if a service is not running after it was started. */
+  /**
+   * The output of {@link InitSystem.queryLastRun}. It is read only if a service is not running after it was started.
+   */
   readonly lastRun?: string;
 }
 
-/** Scripts that do one thing with one service each; a status other than 0 is a failure. */
+/**
+ * Builds the scripts that query and control services with one init system. A non-zero exit status means that a script
+ * failed.
+ */
 export interface InitSystem {
   readonly name: InitName;
-  /** Prints what {@link parse} reads, about all of them at once. */
+  /** Returns a script that prints the state of all given services in the format that {@link parse} expects. */
   readonly query: (units: readonly string[]) => Script;
   /**
-   * @param output what `ask` printed
-   * @returns one for each unit, in their order
-   * @throws ResponseError
+   * Parses the output of {@link query}.
+   *
+   * @returns the facts of each service, in the order of `units`
+   * @throws ResponseError if the output is incomplete or malformed
    */
   readonly parse: (output: string, units: readonly string[]) => readonly ServiceFacts[];
-  /** Prints names of units that are to be enabled instead of one that cannot be. Absent where there is no such thing. */
+  /** Returns a script that prints the units listed in a unit's `Also=` setting. Only systemd provides it. */
   readonly queryAlso?: (unit: string) => Script;
-  /** Prints the properties of the service's last run, an empty line, and its last log lines. */
+  /** Returns a script that prints the properties of a service's last run, an empty line, and its last log lines. */
   readonly queryLastRun?: (unit: string) => Script;
   readonly start: (unit: string) => Script;
   readonly stop: (unit: string) => Script;
   readonly restart: (unit: string) => Script;
-  /** Does nothing for a service that is not running: it reads its configuration when it starts. */
+  /**
+   * Returns a script that reloads a service. It skips a stopped service, which will read its configuration when it
+   * starts.
+   */
   readonly reload: (unit: string) => Script;
   /**
-   * Instead of a restart or a reload of what has just been started from nothing: restarts it only where it would not
-   * be as after a restart, and fails where it does not stay up. Absent where it is not sure that a service which was
-   * started had not been running.
+   * Returns a script that replaces a restart or reload of a service that this run has just started.
+   *
+   * The script restarts the service only if a restart would still make a difference, and fails if the service does not
+   * stay up. It is undefined for init systems that cannot guarantee that the service was stopped before it was started.
    */
   readonly settle?: (unit: string) => Script;
-  /** What is left of {@link settle} for one that {@link ServiceFacts.hasNoSocket}: a look, which fails where it has died. */
+  /**
+   * Returns a script that fails if the service has died. It replaces {@link settle} if {@link ServiceFacts.hasNoSocket}
+   * is set.
+   */
   readonly checkRunning?: (unit: string) => Script;
-  /** {@link restart} and {@link settle} without watching that the service stays up, and that by itself. */
+  /**
+   * Variants of {@link restart} and {@link settle} that do not verify that the service stays up, and a separate `watch`
+   * script that does.
+   */
   readonly phases?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
   readonly enable: (unit: string) => Script;
   readonly disable: (unit: string) => Script;
-  /** Absent where services cannot be masked. */
+  /** Returns a script that masks a service. It is undefined if the init system does not support masking. */
   readonly mask?: (unit: string) => Script;
   readonly unmask?: (unit: string) => Script;
 }

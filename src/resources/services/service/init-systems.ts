@@ -1,6 +1,4 @@
-/**
- * @module All init systems, and the script that finds out which of them a host has.
- */
+/** @module Lists the supported init systems and selects the one that a host uses. */
 import { buildCaseStatement, detectInitSystem, raw, type Script, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { openrc } from "./openrc.ts";
@@ -9,7 +7,10 @@ import { sysv } from "./sysv.ts";
 
 export const initSystems: readonly InitSystem[] = [systemd, openrc, sysv];
 
-/** A script that does what its host's init system needs. */
+/**
+ * Returns a script that detects the host's init system and runs the matching entry of `scripts`, which is keyed by init
+ * system name.
+ */
 export function withInitSystem(scripts: Readonly<Record<string, Script>>): Script {
   return script`${detectInitSystem}
 c3x_init >/dev/null

@@ -5,14 +5,14 @@
 import { parseUnitProperties, quoted, type Show, splitNonEmptyLines } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 
-/** `CLD_EXITED` in waitid(2). Any other non-zero `ExecMainCode` means that a signal ended the process. */
+/** The value of `CLD_EXITED` in waitid(2). Any other non-zero `ExecMainCode` means that a signal ended the process. */
 const exitedNormally = 1;
 
 /** Returns whether the service is down although the settings require it to run. A finished oneshot unit is not down. */
 export const isDown = ({ running, idle }: ServiceFacts, settings: { readonly running: unknown }): boolean =>
   settings.running === true && !running && idle !== true;
 
-/** Returns the cause in complete sentences, followed by the last log lines if `show` permits them. */
+/** Explains in complete sentences why a service stopped. The last log lines are appended if `show` permits them. */
 export function explainStoppedService(name: string, { lastRun = "" }: ServiceFacts, show: Show): string {
   const [properties = "", ...rest] = lastRun.split("\n\n");
   const log = splitNonEmptyLines(rest.join("\n")).map((line) => `\n  ${line}`);

@@ -1,9 +1,11 @@
-/**
- * @module The name of a service, as a setting.
- */
+/** @module Declares the `name` setting that the service step and the service handler share. */
 import { runningServiceKey, string } from "../../framework/index.ts";
 
-/** Characters as in systemd.unit(5). */
+/**
+ * Declares a setting that names a service, using the characters that systemd.unit(5) allows.
+ *
+ * @param more a sentence to append to the setting's description
+ */
 export const serviceName = (more?: string) =>
   string({
     required: true,

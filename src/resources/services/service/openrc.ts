@@ -1,13 +1,18 @@
 /**
- * @module Services of OpenRC: openrc-run(8), rc-service(8), rc-update(8), rc-status(8). What is started and enabled is shown
- * by links in `/run/openrc/started` and `/etc/runlevels`; one process finds which of the started ones have died since.
+ * @module Manages OpenRC services. See openrc-run(8), rc-service(8), rc-update(8) and rc-status(8).
+ *
+ * Links in `/run/openrc/started` and `/etc/runlevels` show which services are started and enabled. A single `rc-status`
+ * call lists the started services that have crashed.
  */
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
 import { parseStatusLines } from "./status-lines.ts";
 import { requireStillRunning } from "./stays-up.ts";
 
-/** `inactive` (8) is one that waits for something: started, and nothing has died. */
+/**
+ * Returns a script that fails if the service dies right after an action. Status 8 (`inactive`) is accepted, because it
+ * means that the service has started and is waiting.
+ */
 const verifyStaysUp = (unit: string) =>
   requireStillRunning(unit, script`rc-service ${unit} status || [ $? = 8 ]`, raw("true"));
 
@@ -27,7 +32,7 @@ $u
   echo "$e $r $b"
 done`,
   parse: (output, units) => parseStatusLines("openrc", output, units),
-  // One that has died (32) counts as started there until its state is taken back.
+  // OpenRC considers a crashed service (status 32) to be started until `zap` resets its state.
   start: (unit) => script`rc-service ${unit} status >/dev/null 2>&1
 [ $? != 32 ] || rc-service ${unit} zap
 rc-service ${unit} start || exit

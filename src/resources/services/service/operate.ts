@@ -1,6 +1,4 @@
-/**
- * @module The operations on a service, and why they may be impossible.
- */
+/** @module Checks whether a service can reach its desired state, and builds the operations that change it. */
 
 import {
   at,
@@ -17,12 +15,12 @@ import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import type { ServiceSettings } from "./schema.ts";
 
-/** The state that a step declares for a service. Null leaves that part as it is. */
+/** The state that a step declares for a service. A null setting is not managed. */
 export type ServiceState = Pick<Planned<ServiceSettings>, "name" | "running" | "enabled" | "masked">;
 
 type PriorState = { readonly running: boolean | null } | undefined;
 
-/** Why what is wanted cannot be had: reported while planning, and again by an apply that finds it so. */
+/** The reason why a service cannot reach its desired state. Both the plan and the apply check for it. */
 interface PreconditionError {
   readonly attribute: string;
   readonly code: string;
@@ -30,6 +28,7 @@ interface PreconditionError {
   readonly detail: string;
 }
 
+/** Returns the error detail for a service that does not exist, including a similar name if the host has one. */
 export const describeMissingService = (name: string, { similar }: ServiceFacts): string =>
   `The service ${name} does not exist on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Check the name with \`systemctl list-unit-files\`, or install the service in an earlier step.`;
 
@@ -81,7 +80,7 @@ function findPreconditionError(desired: ServiceState, facts: ServiceFacts): Prec
   return undefined;
 }
 
-/** By systemd's word for how the unit's file is installed (systemctl(1), "is-enabled"). */
+/** Explains why a unit cannot be enabled, based on its `UnitFileState`. See "is-enabled" in systemctl(1). */
 function explainCannotEnable({ fileState, also = [] }: ServiceFacts): string {
   switch (fileState) {
     case "static":
@@ -101,7 +100,7 @@ function explainCannotEnable({ fileState, also = [] }: ServiceFacts): string {
   }
 }
 
-/** Returns an error if the service cannot be brought into the state. */
+/** Returns an error if the service cannot be brought into the desired state. */
 export function checkService(desired: ServiceState, facts: ServiceFacts): readonly Diagnostic[] {
   const problem = findPreconditionError(desired, facts);
   if (problem === undefined) return [];
@@ -131,7 +130,7 @@ export function changeService(
     if (desired.enabled === true) add("enable", system.enable);
     else add("disable", system.disable);
   }
-  // What is starting is waited for by starting it.
+  // A service that is still starting is started again, because the start command waits until it is ready.
   if (
     desired.running === true &&
     ((differs("running") && !isCompletedOneshot(facts, prior)) || facts.starting === true)
@@ -142,11 +141,15 @@ export function changeService(
   return operations;
 }
 
-/** What was started once has done its work. */
+/** Returns whether the service is a oneshot unit that an earlier apply started and that has since finished. */
 const isCompletedOneshot = (facts: ServiceFacts, prior: PriorState): boolean =>
   facts.idle === true && prior?.running === true;
 
-/** One that is starting may have read already what was changed meanwhile. */
+/**
+ * Returns a record of the start if the apply started a stopped service, so that a handler can skip a redundant restart.
+ *
+ * A service that was already starting does not count, because it may have read its configuration before the change.
+ */
 export function detectServiceStart(
   desired: ServiceState,
   before: ServiceFacts,
@@ -167,5 +170,5 @@ const serviceOperation = (verb: string, name: string, script: Script): Operation
   advice: `Check \`systemctl status ${name}\` and \`journalctl -u ${name}\` on the host. Without systemd, check the service's log file.`,
 });
 
-/** The state of a service whose step is removed with `on_remove = "delete"`. */
+/** The state that a service is left in when its step is removed with `on_remove = "delete"`. */
 export const stoppedState = { running: false, enabled: false, masked: null } as const;

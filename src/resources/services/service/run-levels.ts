@@ -1,16 +1,20 @@
 /**
- * @module Init scripts and the links that start them at boot (`/etc/rc?.d`), which systemd and SysV init share.
+ * @module Reads SysV init scripts and the links in `/etc/rc?.d` that start them at boot. systemd also supports these
+ * scripts.
  */
 import { type Script, script } from "../../framework/index.ts";
 
 export interface RunLevelLinks {
-  /** Services that have an init script. */
+  /** The names of the services that have an init script. */
   readonly scripts: ReadonlySet<string>;
-  /** Services that are started in one of the run levels 2 to 5. */
+  /** The names of the services that start in at least one of the run levels 2 to 5. */
   readonly started: ReadonlySet<string>;
 }
 
-/** Prints a paragraph for {@link parseRunLevelLinks}. No process is started. */
+/**
+ * Returns a script that prints the input for {@link parseRunLevelLinks}, followed by an empty line. It uses only shell
+ * builtins.
+ */
 export const printLinks = (units: readonly string[]): Script => script`echo links
 for u in ${units}; do
   u=\${u%.service}
@@ -21,7 +25,7 @@ for u in ${units}; do
 done
 echo`;
 
-/** @param text what {@link printLinks} printed */
+/** Parses the output of {@link printLinks}. */
 export function parseRunLevelLinks(text: string): RunLevelLinks {
   const names = (word: string) =>
     new Set(

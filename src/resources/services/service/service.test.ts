@@ -31,17 +31,17 @@ const want = (settings: PlainObject): PlainObject => ({
   ...settings,
 });
 
-describe("what systemd tells (captured on Debian 12)", () => {
+describe("parsing systemctl output captured on Debian 12", () => {
   const units = [
     ["lab-worker", { running: false, enabled: false, canEnable: true }],
     ["ssh", { running: true, enabled: true }],
     ["nosuch", { exists: false, running: false, enabled: false }],
     ["getty@tty1", { exists: true, masked: true, enabled: false }],
-    // Only an init script, which its links start at boot.
+    // This service has only an init script, with links that start it at boot.
     ["old", { exists: true, running: true, enabled: true }],
-    // An init script that systemd has not seen yet, without links.
+    // This init script has no links, and systemd has not loaded it yet.
     ["older", { exists: true, running: false, enabled: false }],
-    // A oneshot that has run and succeeded.
+    // This oneshot unit has completed successfully.
     ["systemd-tmpfiles-clean", { running: true, enabled: false, canEnable: false }],
     ["systemd-tmpfiles-clean.timer", { running: true, canEnable: false }],
   ] as const;
@@ -51,40 +51,43 @@ describe("what systemd tells (captured on Debian 12)", () => {
     units.map(([name]) => name),
   );
 
-  test.each(units.map(([name, expected], i) => [name, expected, i] as const))("%s", (_, expected, i) => {
-    expect(found[i]).toMatchObject({ state: "present", facts: expected });
-  });
+  test.each(units.map(([name, expected], i) => [name, expected, i] as const))(
+    "reads the state of %s",
+    (_, expected, i) => {
+      expect(found[i]).toMatchObject({ state: "present", facts: expected });
+    },
+  );
 
   test.each<[string, string]>([
-    ["nothing", ""],
-    ["another tool's words", "Failed to connect to bus\n"],
+    ["empty output", ""],
+    ["an error message instead of a response", "Failed to connect to bus\n"],
     ["too few units", "systemd\nlinks\n\nLoadState=loaded\n"],
     ["a unit without a state", "systemd\nlinks\n\nType=simple\n\nType=simple\n"],
-  ])("refuses %s", (_, text) => {
+  ])("rejects %s", (_, text) => {
     expect(() => parse(Buffer.from(text), ["a", "b"])).toThrow(ResponseError);
   });
 });
 
-describe("a oneshot of which systemd has forgotten that it ran", () => {
+describe("a oneshot unit whose last run systemd no longer records", () => {
   const show = (more = "") =>
     `systemd\nlinks\n\nType=oneshot\nRemainAfterExit=no\nResult=success\nLoadState=loaded\nActiveState=inactive\nSubState=dead\nUnitFileState=static\nInactiveEnterTimestampMonotonic=0\n${more}`;
   const [found] = parse(Buffer.from(show()), ["web"]);
   const running = want({ running: true });
 
-  test("is as it was made", () => {
+  test("is reported in the state that was last applied", () => {
     if (found?.state !== "present") throw new Error("not there");
     expect(serviceKind.observe(found.facts, running)).toMatchObject({ running: true });
     expect(serviceKind.observe(found.facts, want({ running: false }))).toMatchObject({ running: false });
   });
 
-  test("is started when it is made, and not again", () => {
+  test("is started when running is first set to true, but not in later applies", () => {
     expect(serviceKind.operate(running, found!)).toMatchObject([{ purpose: "start the service web" }]);
     expect(serviceKind.operate(running, found!, running)).toEqual([]);
     expect(serviceKind.operate(running, found!, want({ running: false }))).toHaveLength(1);
   });
 
   test.each(["RemainAfterExit=yes", "Result=exit-code", "ActiveState=failed"])(
-    "is drift with %s",
+    "is reported as stopped if it has %s",
     (property) => {
       const [name] = property.split("=");
       const text = show().replace(new RegExp(`^${name}=.*`, "m"), property);
@@ -95,14 +98,14 @@ describe("a oneshot of which systemd has forgotten that it ran", () => {
   );
 });
 
-test("what is still starting is waited for", () => {
+test("waits for a service that is still starting", () => {
   const found = present({ running: true, starting: true });
   expect(serviceKind.operate(want({ running: true }), found)).toMatchObject([
     { purpose: "start the service web" },
   ]);
 });
 
-test.each(["openrc", "sysv"])("what %s tells", (init) => {
+test.each(["openrc", "sysv"])("parses the service status lines for %s", (init) => {
   const output = Buffer.from(`${init}\nexists running enabled\nmissing stopped disabled\n`);
   expect(parse(output, ["a", "b"])).toMatchObject([
     { facts: { init, exists: true, running: true, enabled: true, masked: false } },
@@ -111,7 +114,7 @@ test.each(["openrc", "sysv"])("what %s tells", (init) => {
   expect(() => parse(Buffer.from(`${init}\nwhat\n`), ["a"])).toThrow(ResponseError);
 });
 
-test("a unit's other names are told", () => {
+test("reports the canonical name of a unit that is configured by an alias", () => {
   const shown = (id: string) => `Id=${id}\nLoadState=loaded\nActiveState=active\nUnitFileState=enabled\n`;
   const units = ["dbus", "messagebus", "messagebus.service", "dbus.service", "syslog", "a.timer"];
   const ids = ["dbus.service", "dbus.service", "dbus.service", "dbus.service", "rsyslog.service", "a.timer"];
@@ -133,18 +136,18 @@ describe("starts", () => {
       ...after,
     });
 
-  test("what does not run and is to run", () => {
+  test("reports a start if a stopped service must be running", () => {
     const web = { what: "service web", isComplete: false };
     expect(starts({}, { running: false })).toEqual(web);
     expect(starts({ name: "web" }, { running: false })).toEqual(web);
   });
 
-  test("completely, where it has no socket once systemd has read its files", () => {
+  test("marks the start as complete if the service has no socket after the apply", () => {
     expect(starts({}, { running: false }, { hasNoSocket: true })?.isComplete).toBe(true);
     expect(starts({}, { running: false, hasNoSocket: true })?.isComplete).toBe(false);
   });
 
-  test("a oneshot only the first time", () => {
+  test("reports the start of a oneshot unit only the first time", () => {
     const idle = { running: false, idle: true } as const;
     expect(starts({}, idle)).toBeDefined();
     expect(
@@ -158,33 +161,58 @@ describe("starts", () => {
     ["Id=web.service\nTriggeredBy=web.timer web.socket", undefined],
     ["Id=web.service", undefined],
     ["Id=web.socket\nTriggeredBy=", undefined],
-  ])("that it has no socket, by %j: %s", (shown, expected) => {
+  ])("derives hasNoSocket from %j as %s", (shown, expected) => {
     const [found] = parse(Buffer.from(`systemd\nlinks\n\nLoadState=loaded\n${shown}\n`), ["web"]);
     expect(found?.state === "present" && found.facts.hasNoSocket).toBe(expected);
   });
 
   test.each<[string, PlainObject, Partial<ServiceFacts>]>([
-    ["runs already", {}, { running: true }],
-    ["is starting: it may have read what was there before", {}, { running: true, starting: true }],
-    ["need not run", { running: null }, { running: false }],
-    ["is to stop", { running: false }, { running: true }],
-  ])("nothing that %s", (_, want, changes) => {
+    ["is already running", {}, { running: true }],
+    ["is already starting and may have read the old configuration", {}, { running: true, starting: true }],
+    ["has no running setting", { running: null }, { running: false }],
+    ["must be stopped", { running: false }, { running: true }],
+  ])("reports no start for a service that %s", (_, want, changes) => {
     expect(starts(want, changes)).toBeUndefined();
   });
 });
 
 describe("operate", () => {
   test.each<[string, PlainObject, Partial<ServiceFacts>, readonly string[]]>([
-    ["nothing is wished", {}, {}, []],
-    ["all is as wanted", { running: true, enabled: true }, { running: true, enabled: true }, []],
-    ["it is to run", { running: true }, {}, ["start"]],
-    ["it is to stop", { running: false }, { running: true }, ["stop"]],
-    ["it is to start with the host, and now", { running: true, enabled: true }, {}, ["enable", "start"]],
-    ["it is to start no more", { enabled: false }, { enabled: true }, ["disable"]],
-    ["it is masked for good", { masked: true, running: false }, { running: true }, ["stop", "mask"]],
-    ["it was masked already", { masked: true, running: false, enabled: false }, { masked: true }, []],
-    ["it is unmasked first", { masked: false, running: true }, { masked: true }, ["unmask", "start"]],
-    ["what is not wanted is not there", { running: false, enabled: false }, { exists: false }, []],
+    ["does nothing if no state is configured", {}, {}, []],
+    [
+      "does nothing if the service is up to date",
+      { running: true, enabled: true },
+      { running: true, enabled: true },
+      [],
+    ],
+    ["starts a stopped service", { running: true }, {}, ["start"]],
+    ["stops a running service", { running: false }, { running: true }, ["stop"]],
+    ["enables a service before starting it", { running: true, enabled: true }, {}, ["enable", "start"]],
+    ["disables an enabled service", { enabled: false }, { enabled: true }, ["disable"]],
+    [
+      "stops a service before masking it",
+      { masked: true, running: false },
+      { running: true },
+      ["stop", "mask"],
+    ],
+    [
+      "does nothing if the service is already masked",
+      { masked: true, running: false, enabled: false },
+      { masked: true },
+      [],
+    ],
+    [
+      "unmasks a service before starting it",
+      { masked: false, running: true },
+      { masked: true },
+      ["unmask", "start"],
+    ],
+    [
+      "does nothing if a missing service must be stopped and disabled",
+      { running: false, enabled: false },
+      { exists: false },
+      [],
+    ],
   ])("%s", (_, settings, found, verbs) => {
     const operations = serviceKind.operate(want(settings), present(found));
     expect(operations.map((operation) => (operation as ScriptOperation).purpose)).toEqual(
@@ -200,7 +228,7 @@ describe("operate", () => {
     ["Service is masked until the next boot", { running: true }, { maskedUntilBoot: true }],
     ["Service is masked until the next boot", { enabled: true }, { maskedUntilBoot: true }],
     ["Service masking is not supported", { masked: true }, { init: "sysv" }],
-  ])("%s: found at plan, and refused", (summary, settings, found) => {
+  ])("reports '%s' in both the plan and the apply", (summary, settings, found) => {
     expect(serviceKind.planCheck?.(want(settings), present(found))).toMatchObject([
       { severity: "error", summary },
     ]);
@@ -213,7 +241,7 @@ describe("operate", () => {
     ["generated", "it is a generated unit"],
     ["transient", "it is a transient unit"],
     ["alias", "an alias of another unit"],
-  ])("a unit that is %s is said to be that", (fileState, words) => {
+  ])("explains why a unit in the state %s cannot be enabled", (fileState, words) => {
     const [problem] = serviceKind.planCheck!(
       want({ enabled: true }),
       present({ canEnable: false, fileState }),
@@ -221,18 +249,18 @@ describe("operate", () => {
     expect(problem).toMatchObject({ detail: expect.stringContaining(words) });
   });
 
-  test("one that is masked until the next boot and runs stays as it is", () => {
+  test("accepts a running, enabled service that is masked until the next boot", () => {
     const found = present({ maskedUntilBoot: true, running: true, enabled: true });
     expect(serviceKind.planCheck?.(want({ running: true, enabled: true }), found)).toEqual([]);
   });
 
-  test("nothing is done about what cannot be seen", () => {
+  test("refuses to change a service whose state cannot be read", () => {
     expect(serviceKind.operate(want({ running: true }), { state: "unreadable", why: "hides" })).toMatchObject(
       [{ do: "refuse" }],
     );
   });
 
-  test("each init system by its own tools", () => {
+  test("starts a service with the commands of the host's init system", () => {
     const started = (init: ServiceFacts["init"]) => {
       const [operation] = serviceKind.operate(want({ running: true }), present({ init }));
       return (operation as ScriptOperation).script.text;
@@ -243,7 +271,7 @@ describe("operate", () => {
   });
 });
 
-test("removal stops and disables", () => {
+test("stops and disables the service on removal", () => {
   const removed = serviceKind.remove(want({ running: true }), present({ running: true, enabled: true }));
   expect(removed).toMatchObject([
     { purpose: "disable the service web" },
@@ -252,7 +280,7 @@ test("removal stops and disables", () => {
   expect(serviceKind.remove(want({}), present({ exists: false }))).toEqual([]);
 });
 
-test("check", () => {
+test("warns if no state is set, and rejects a service that is both masked and running", () => {
   expect(serviceKind.check?.(want({}))).toMatchObject([{ severity: "warning" }]);
   expect(serviceKind.check?.(want({ masked: true, running: true }))).toMatchObject([{ severity: "error" }]);
   expect(serviceKind.check?.(want({ masked: true, running: false }))).toEqual([]);
@@ -262,7 +290,7 @@ test.each([
   ["foo@", "foo@NAME"],
   ["foo@.service", "foo@NAME.service"],
   ["foo@.timer", "foo@NAME.timer"],
-])("%s is a template, and no unit", (name, instance) => {
+])("rejects the template name %s and suggests an instance name", (name, instance) => {
   for (const { schema } of [serviceKind, serviceActionKind]) {
     const check = schema.attributes.name!.check as (
       value: string,

@@ -1,8 +1,10 @@
 /**
- * @module `conn3x_service`: whether a service runs and starts with its host.
+ * @module Defines `conn3x_service`, which manages whether a service is running and whether it starts at boot.
  *
- * Faults of its peers that it avoids: masking is a change on every run (ansible/ansible#42384), and so is a oneshot that has
- * finished; a unit starts from its old file (systemd/systemd#5478); one that dies at once counts as started.
+ * It avoids these bugs of similar tools:
+ * - A masked service (ansible/ansible#42384) or a finished oneshot unit is reported as changed on every run.
+ * - A unit is started with its outdated unit file (systemd/systemd#5478).
+ * - A service that dies immediately counts as started.
  */
 
 import {
@@ -26,8 +28,8 @@ import { changeService, checkService, detectServiceStart, stoppedState } from ".
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
 
 /**
- * Reads details for an error message: the last run of a service that is down after an apply, or the units to enable instead of one
- * that cannot be enabled.
+ * The follow-up query that reads details for an error message. It reads the last run of a service that is down after an
+ * apply, or the `Also=` units of a unit that cannot be enabled.
  */
 const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
   buildProbe({ facts, settings, purpose }) {
@@ -44,7 +46,7 @@ const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
   },
   parse({ response, facts }) {
     const text = response.stdout.toString("utf8");
-    // Only the response about the last run has properties. The other one is a list of unit names.
+    // The last-run query returns properties, whereas the `Also=` query returns a list of unit names.
     if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
     return { ...facts, also: text.split(/\s+/).filter((name) => name !== "") };
   },

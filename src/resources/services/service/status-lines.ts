@@ -1,10 +1,12 @@
-/**
- * @module The answer about services without systemd: three words on a line.
- */
+/** @module Parses the service status lines that the OpenRC and SysV queries print. */
 import { ResponseError, splitNonEmptyLines } from "../../framework/index.ts";
 import type { InitName, ServiceFacts } from "./init-system.ts";
 
-/** @throws ResponseError */
+/**
+ * Parses one status line for each service, such as `exists running enabled`.
+ *
+ * @throws ResponseError if a line is malformed or the number of lines differs from the number of services
+ */
 export function parseStatusLines(
   init: InitName,
   output: string,

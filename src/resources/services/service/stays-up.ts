@@ -1,15 +1,17 @@
 /**
- * @module Whether a service that was just acted on is still there a moment later, where a status says so: 0 means that it
- * runs. (systemd reports more, and has a check of its own.)
+ * @module Verifies that an OpenRC or SysV service is still running shortly after a start, restart or reload. systemd
+ * reports more details and has a separate check.
  */
 import { type Script, script } from "../../framework/index.ts";
 
-/** Seconds for a service to die in that cannot read its configuration. */
+/** The number of seconds to wait, so that a service with an invalid configuration has time to exit. */
 const graceSeconds = 1;
 
 /**
- * @param status command whose status is that of the service
- * @param isReliable shell condition: whether `status` can be relied on
+ * Returns a script that waits briefly and then fails if the service is no longer running.
+ *
+ * @param status a command that exits with status 0 if the service is running
+ * @param isReliable a shell condition that is true if `status` is reliable. Otherwise the check is skipped.
  */
 export const requireStillRunning = (
   unit: string,

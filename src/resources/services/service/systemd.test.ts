@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { systemd } from "./systemd.ts";
 
-/** Answers of `find`. */
+/** The `case` branches of a fake `find` command, which reports either no changed files or always a changed file. */
 const noneNewer = "*) ;;";
 const allNewer = "*) echo /etc/passwd ;;";
 
@@ -17,9 +17,9 @@ describe("restart", () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   /**
-   * What `systemctl` is told when a unit is restarted, `show` apart.
+   * Runs the restart script with a fake `systemctl`, and returns its calls except for `show` and `reset-failed`.
    *
-   * @param shown `UNIT PROPERTY=VALUE`, as `systemctl show` tells it
+   * @param shown the properties that `systemctl show` returns, each as `UNIT PROPERTY=VALUE`
    */
   function recordRestart(
     unit: string,
@@ -53,44 +53,44 @@ exit 0`;
   }
   const word = ["word TriggeredBy=word.socket", "word.socket Triggers=word.service"];
 
-  test("of a service that nothing else starts", () => {
+  test("restarts only the service if no other unit triggers it", () => {
     expect(recordRestart("word", ["word TriggeredBy="])).toEqual(["restart -- word"]);
   });
 
   test.each([
-    ["a file of a unit is newer than what was read", "word", [], "*-cnewer*) echo /etc/x.service.d ;;"],
-    ["it cannot be seen whether one is", "word", [], "*) exit 1 ;;"],
-    ["the manager says so", "word", ["word NeedDaemonReload=yes"], noneNewer],
-    ["the manager does not know the unit", "new", ["new LoadState=not-found"], noneNewer],
-  ])("reads the unit files first where %s", (_, unit, shown, found) => {
+    ["a unit file has changed since the last reload", "word", [], "*-cnewer*) echo /etc/x.service.d ;;"],
+    ["the search for changed unit files fails", "word", [], "*) exit 1 ;;"],
+    ["systemd reports NeedDaemonReload", "word", ["word NeedDaemonReload=yes"], noneNewer],
+    ["systemd has not loaded the unit", "new", ["new LoadState=not-found"], noneNewer],
+  ])("runs daemon-reload first if %s", (_, unit, shown, found) => {
     expect(recordRestart(unit, shown, { found })).toEqual(["daemon-reload", `restart -- ${unit}`]);
   });
 
   const loaded = "word.socket FragmentPath=/etc/passwd";
   test.each([
-    ["is as it was", noneNewer, "word.socket ActiveState=active"],
+    ["is unchanged", noneNewer, "word.socket ActiveState=active"],
     ["is not listening", allNewer, "word.socket ActiveState=inactive"],
-  ])("of a service alone where its socket %s", (_, found, socket) => {
+  ])("restarts only the service if its socket %s", (_, found, socket) => {
     expect(recordRestart("word", [...word, loaded, socket], { found })).not.toContainEqual(
       expect.stringContaining("socket"),
     );
   });
 
-  test("of a service and its changed socket: the socket is closed first and opened first", () => {
+  test("stops and starts a changed socket together with its service, and lists the socket first", () => {
     const shown = [...word, loaded, "word.socket ActiveState=active"];
     expect(recordRestart("word", shown, { found: allNewer })).toEqual([
       "daemon-reload",
       "stop -- word.socket word",
       "start -- word.socket word",
     ]);
-    // It goes on with its old files although the manager has read the new ones since.
+    // The socket still runs with its old files, although systemd has since loaded the new ones.
     expect(recordRestart("word", shown, { found: "*-newerct*) echo /etc/passwd ;;" })).toEqual([
       "stop -- word.socket word",
       "start -- word.socket word",
     ]);
   });
 
-  test("a timer that starts a service has nothing to do with it", () => {
+  test("does not restart a timer that triggers the service", () => {
     expect(
       recordRestart(
         "word",
@@ -109,7 +109,7 @@ exit 0`;
     ["activating", true],
     ["inactive", false],
     ["failed", false],
-  ])("of a socket whose service is %s", (state, together) => {
+  ])("restarts a socket together with its service only if that is running (state: %s)", (state, together) => {
     expect(recordRestart("word.socket", [...word, `word.service ActiveState=${state}`])).toEqual(
       together
         ? ["stop -- word.socket word.service", "start -- word.socket word.service"]
@@ -117,7 +117,7 @@ exit 0`;
     );
   });
 
-  test("names are taken as they are, and what could not be stopped is not started", () => {
+  test("preserves escapes in unit names, and does not start units that failed to stop", () => {
     const shown = ["a.socket Triggers=a\\x2db.service", "a\\\\x2db.service ActiveState=active"];
     expect(recordRestart("a.socket", shown, { failing: "stop" })).toEqual([
       "stop -- a.socket a\\x2db.service",

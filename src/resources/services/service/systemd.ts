@@ -1,6 +1,4 @@
-/**
- * @module Services of systemd: `systemctl show`, systemd.unit(5), org.freedesktop.systemd1(5).
- */
+/** @module Manages systemd services with `systemctl`. See systemd.unit(5) and org.freedesktop.systemd1(5). */
 import {
   findClosestName,
   lines,
@@ -17,7 +15,10 @@ import { oldFilesFunction, reloadUnitsIfChanged } from "./unit-files.ts";
 
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 
-/** Prints a line `unit PATH` for each unit file of the host, only if one of the units has none. No process is started. */
+/**
+ * Returns a script that prints `unit PATH` for every unit file on the host if any of the given units has no file. It
+ * uses only shell builtins.
+ */
 const printUnitFiles = (units: readonly string[]): Script => script`[ ! -d /run/systemd/system ] ||
 for name in ${units.filter((unit) => !unit.includes("@"))}; do
   for d in ${directories}; do
@@ -27,7 +28,7 @@ for name in ${units.filter((unit) => !unit.includes("@"))}; do
   break
 done`;
 
-/** @param text has what {@link printUnitFiles} printed */
+/** Returns the unit name that is most similar to `unit`, given the output of {@link printUnitFiles}. */
 function findSimilarUnit(unit: string, text: string): string | undefined {
   const short = (name: string) => name.replace(/\.service$/, "");
   const files = [...text.matchAll(/^unit .*\/([\w:.-]+)$/gm)].map(([, name = ""]) => name);
@@ -50,13 +51,16 @@ const properties = [
   "TriggeredBy",
 ];
 
-/** systemctl changes no links by another name of a unit. */
+/**
+ * Returns a script builder that runs `systemctl VERB` with a unit's canonical name, because systemctl does not change
+ * links for an alias.
+ */
 const withCanonicalName = (verb: string) => (unit: string) =>
   script`${reloadUnitsIfChanged(unit)}
 id=$(systemctl show -p Id -- ${unit})
 systemctl ${verb} -- "\${id#Id=}"`;
 
-/** How many of the last journal lines of a failed unit are reported. */
+/** The number of journal lines that are reported for a failed unit. */
 const journalLineCount = 10;
 
 const lastRunProperties = [
@@ -68,14 +72,19 @@ const lastRunProperties = [
   "ConditionTimestampMonotonic",
 ];
 
-/** What failed before, or too often, is no reason any more not to start when that is wanted. */
+/**
+ * Returns a script that resets the failed state of units, so that earlier failures and the start rate limit do not
+ * block a start.
+ */
 const resetFailed = (units: Script | string): Script =>
   script`systemctl reset-failed -- ${units} 2>/dev/null || true`;
 
 /**
- * A socket does not start beside the running service that listens on it, and once its changed file was read, a service
- * may get nothing from it any more (systemd.socket(5)): they go and come together then. The socket is named first, for
- * from then on whoever calls does not start the service.
+ * Returns a script that restarts a unit, together with its related sockets or services if necessary.
+ *
+ * A socket cannot start while its service is running, and a service may stop receiving connections once a changed
+ * socket file is loaded (systemd.socket(5)). In these cases both units are stopped and then started. The socket is
+ * listed first, so that an incoming connection cannot start the service again in between.
  */
 const restart = (unit: string): Script =>
   lines([
@@ -85,12 +94,15 @@ const restart = (unit: string): Script =>
     script`if [ $# = 1 ]; then systemctl restart -- ${selectedUnits}; else ${stopAndStart}; fi`,
   ]);
 
-/** Units that are the script's arguments. */
+/** The units to act on, which the script keeps in its positional parameters. */
 const selectedUnits = raw('"$@"');
 const hasSockets = raw("[ $# != 1 ]");
 const stopAndStart = script`systemctl stop -- ${selectedUnits} && systemctl start -- ${selectedUnits}`;
 
-/** It was started with its own file as it is now; a socket of it may still have an old one. */
+/**
+ * Returns a script that restarts a newly started service only if one of its sockets still runs with outdated unit
+ * files.
+ */
 const settle = (unit: string): Script =>
   lines([
     reloadUnitsIfChanged(unit),
@@ -100,14 +112,17 @@ const settle = (unit: string): Script =>
 fi`,
   ]);
 
-/** Makes the arguments a socket and, where they run, the services that it starts. */
+/** Returns a script that sets the positional parameters to a socket and the running services that it triggers. */
 const selectSocketAndServices = (socket: string): Script => script`set -- ${socket}
 triggers=$(systemctl show -p Triggers -- ${socket})
 for s in \${triggers#*=}; do
   case $(systemctl show -p ActiveState -- "$s") in *=inactive | *=failed) ;; *) set -- "$@" "$s" ;; esac
 done`;
 
-/** Makes the arguments the sockets of a service that listen by older files than there are now, and the service. */
+/**
+ * Returns a script that sets the positional parameters to the service's sockets that run with outdated unit files,
+ * followed by the service.
+ */
 const selectServiceAndSockets = (service: string): Script => script`set --
 triggers=$(systemctl show -p TriggeredBy -- ${service})
 for s in \${triggers#*=}; do
@@ -117,18 +132,24 @@ for s in \${triggers#*=}; do
 done
 set -- "$@" ${service}`;
 
-/** How often a service is looked at in the second after an action. systemd's default pause before a restart is as long as one interval. */
+/**
+ * The number of times that a service is polled in the second after an action. The interval equals systemd's default
+ * restart delay of 100 ms.
+ */
 const pollCount = 10;
 
 /**
- * Fails where a service that was just acted on has died: for most types `systemctl` answers before anything of them has
- * run. Looked at for a second, at once done with what is not running; systemd has waited for a oneshot and for a service
- * that reports when it is ready: by a notification, its name on the bus, or by forking a main process (systemd.service(5)).
- * Only a failure counts: what ended well has done what it was to do. One that is started
- * again may be up whenever it is looked at: where only a failure makes systemd do so, the count of restarts shows it.
- * While the main process lives systemd is not asked again, which costs it milliseconds each time.
+ * Returns a script that fails if a service dies within one second of a start, restart or reload.
  *
- * @param isWatched shell condition; where it is false the service is looked at once
+ * For most service types, `systemctl` returns before the program has run, so the script polls the service. It does not
+ * wait for an inactive service, a oneshot unit, or a service whose readiness systemd has already awaited through a
+ * notification, a D-Bus name or a forked main process (systemd.service(5)). A successful exit is not an error.
+ *
+ * A service that systemd restarts automatically may appear to be up at every poll. If it is only restarted on failure,
+ * a higher restart count reveals the crash. While the main process is alive, the script does not query systemd again,
+ * because each query takes milliseconds.
+ *
+ * @param isWatched a shell condition. If it is false, the service is checked only once.
  */
 const verifyStaysUp = (unit: string, isWatched = raw("true")): Script => script`n=0
 while :; do
@@ -174,7 +195,7 @@ export const systemd: InitSystem = {
       script`systemctl show ${properties.map((name) => `--property=${name}`)} -- ${units}`,
     ]),
   parse: parseSystemd,
-  // Also where a drop-in is; systemd takes nothing for the installation from those (systemd.unit(5)).
+  // Drop-ins are not searched, because systemd ignores their [Install] sections (systemd.unit(5)).
   queryAlso: (unit) => script`f=$(systemctl show -p FragmentPath -- ${unit})
 sed -n 's/^[[:space:]]*Also[[:space:]]*=//p' "\${f#*=}"`,
   queryLastRun: (
@@ -190,12 +211,13 @@ ${verifyStaysUp(unit)}`,
   stop: (unit) => script`systemctl stop -- ${unit}`,
   restart: (unit) => script`${restart(unit)} || exit
 ${verifyStaysUp(unit)}`,
-  // The step that started it has watched it already.
+  // The step that started the service has already polled it, so it is polled again only if it was restarted with its
+  // sockets.
   settle: (unit) => script`${settle(unit)} || exit
 ${verifyStaysUp(unit, hasSockets)}`,
   checkRunning: (unit) => verifyStaysUp(unit, raw("false")),
   phases: { restart, settle, watch: verifyStaysUp },
-  // One that there is not is not running either: systemctl itself says so, rather than nothing being done.
+  // A stopped service is skipped, but a missing one is not, so that systemctl reports the error.
   reload: (unit) => script`${reloadUnitsIfChanged(unit)}
 systemctl is-active -- ${unit} >/dev/null ||
   case $(systemctl show -p LoadState -- ${unit}) in *=not-found*) ;; *) exit 0 ;; esac
@@ -235,7 +257,7 @@ function toServiceFacts(
   const notFound = loadState === "not-found";
   const id = show.get("Id");
   const hasScript = linked.scripts.has(name);
-  // Made from an init script (or about to be, once systemd has looked again): its links say when it starts.
+  // A unit that is generated from an init script, now or at the next reload, is enabled through its run level links.
   const generated = fileState === "generated" || (notFound && hasScript);
   return {
     init: "systemd",
@@ -245,7 +267,7 @@ function toServiceFacts(
     ...(isIdle(show) ? { idle: true as const } : {}),
     ...(isStarting(show) ? { starting: true as const } : {}),
     enabled: generated ? linked.started.has(name) : fileState === "enabled",
-    // What is masked until the next boot starts again after that: it is not masked for good.
+    // A runtime mask does not count as masked, because it disappears at the next boot.
     masked: fileState === "masked" || (loadState === "masked" && fileState !== "masked-runtime"),
     ...(fileState === "masked-runtime" ? { maskedUntilBoot: true as const } : {}),
     ...(fileState === "" ? {} : { fileState }),
@@ -255,13 +277,16 @@ function toServiceFacts(
       : {}),
     canEnable:
       !["static", "transient", "alias"].includes(fileState) &&
-      // By a link to it under another name it counts as indirect, too.
+      // systemd also reports a unit as indirect if it has an alias, and such a unit can be enabled.
       (fileState !== "indirect" || (show.get("Names") ?? "").includes(" ")) &&
       (fileState !== "generated" || hasScript),
   };
 }
 
-/** A oneshot that has run and succeeded counts as running: starting it again would be what nobody asked for. */
+/**
+ * Returns whether a unit is running. A oneshot unit that has completed successfully counts as running, so that it is
+ * not started again.
+ */
 function isRunning(show: UnitProperties): boolean {
   const active = show.get("ActiveState");
   if (active === "active" || active === "reloading") return true;
@@ -270,8 +295,10 @@ function isRunning(show: UnitProperties): boolean {
 }
 
 /**
- * A oneshot that leaves nothing running and did not fail. Whether it has ever run is not always known: of a unit that
- * nothing else refers to systemd forgets that as soon as it is done.
+ * Returns whether a unit is an inactive oneshot unit that has not failed.
+ *
+ * Such a unit may or may not have run. If no other unit refers to it, systemd discards the record of its run as soon as
+ * it finishes.
  */
 const isIdle = (show: UnitProperties): boolean =>
   show.get("Type") === "oneshot" &&

@@ -1,6 +1,8 @@
 /**
- * @module Services of SysV init: scripts in `/etc/init.d` by the LSB's rules, where status 0 of `status` means running.
- * Each is asked by a process of its own: there is no tool that reports several.
+ * @module Manages SysV init services through their LSB scripts in `/etc/init.d`, whose `status` action exits with 0 if
+ * the service is running.
+ *
+ * Each service is queried in a separate process, because no tool reports the status of several services.
  */
 import { raw, script } from "../../framework/index.ts";
 import type { InitSystem } from "./init-system.ts";
@@ -10,7 +12,10 @@ import sysvLibrary from "./sysv.sh";
 
 const startAtBootFunction = raw(sysvLibrary);
 
-/** The failure of a script that does not know `status` says nothing of the service. */
+/**
+ * Returns a script that fails if the service dies right after an action. The check is skipped if the init script has no
+ * `status` action.
+ */
 const verifyStaysUp = (unit: string) =>
   requireStillRunning(
     unit,

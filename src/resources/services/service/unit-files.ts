@@ -1,13 +1,14 @@
 /**
- * @module Whether systemd's manager has read the unit files as they are now: systemd.unit(5), systemd.generator(7).
+ * @module Detects whether systemd has loaded the current version of the unit files. See systemd.unit(5) and
+ * systemd.generator(7).
  *
- * Its own answer, `NeedDaemonReload`, is not enough: before version 257 it overlooks a drop-in in a directory that is new,
- * and a file that goes before the one that was read.
+ * The `NeedDaemonReload` property is not sufficient. Before version 257, it misses a drop-in in a new directory, and a
+ * new file that takes precedence over the loaded one.
  */
 import { raw, type Script, script } from "../../framework/index.ts";
 import unitFilesLibrary from "./unit-files.sh";
 
-/** Where unit files and what generators make units of are written, without what the manager writes there itself. */
+/** The locations of unit files and of generator input. Directories that systemd itself writes to are excluded. */
 const unitSources = [
   "/etc/systemd/system",
   "/etc/systemd/system.attached",
@@ -22,8 +23,8 @@ const unitSources = [
 ];
 
 /**
- * Written whenever the manager has read all units: the first one since version 250, the directories of its generators
- * are made anew before that.
+ * The paths whose timestamps show when systemd last loaded all units. The first path exists since version 250. Older
+ * versions recreate the generator directories on every reload.
  */
 const reloadStamps = [
   "/run/systemd/systemd-units-load",
@@ -33,9 +34,10 @@ const reloadStamps = [
 ];
 
 /**
- * Makes the manager read all unit files if any may have changed since it did so last, whoever changed them: systemctl
- * would act by the old ones and only warn. The time of a change counts, not that of a content, which may be an old one
- * that was put there. Where neither is known the files are read.
+ * Returns a script that runs `systemctl daemon-reload` if any unit file may have changed since the last reload.
+ *
+ * Without a reload, systemctl would use the old files and only print a warning. The script compares the change time
+ * (ctime), because a copied file can have an old modification time. It also reloads if the comparison fails.
  */
 export const reloadUnitsIfChanged = (unit: string): Script => script`set --
 for f in ${unitSources}; do if [ -e "$f" ]; then set -- "$@" "$f"; fi; done
@@ -46,5 +48,5 @@ else changed='=yes'
 fi
 case $changed in *=yes* | *=not-found*) systemctl daemon-reload ;; esac`;
 
-/** Defines `c3x_runs_with_old_files`. */
+/** Shell code that defines the function `c3x_runs_with_old_files`. */
 export const oldFilesFunction: Script = raw(unitFilesLibrary);

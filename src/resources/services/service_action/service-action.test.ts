@@ -11,7 +11,7 @@ import { serviceActionKind } from "./service-action.ts";
 const started: ServiceStart = { what: "service web", isComplete: false };
 
 describe("run", () => {
-  test("reloads only what runs", () => {
+  test("reloads a service only if it is running", () => {
     expect(serviceActionKind.run({ name: "getty@tty1", action: "reload" })[0]).toMatchObject({
       script: {
         text: expect.stringMatching(
@@ -29,7 +29,9 @@ describe("on a host with systemd", () => {
   });
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-  /** Runs an action where `systemctl show` tells one of `states` after another, the last one for ever. */
+  /**
+   * Runs an action with a fake `systemctl show` that returns each of `states` in turn, and then repeats the last one.
+   */
   function runAction(
     action: string,
     states: readonly string[],
@@ -49,7 +51,7 @@ case $1 in
   *) echo "$1" >>${root}/done; ${more} ;;
 esac`;
     writeFileSync(join(root, "systemctl"), systemctl, { mode: 0o755 });
-    // No unit file is newer than what the manager has read.
+    // The fake `find` reports that no unit file has changed since the last reload.
     writeFileSync(join(root, "find"), "#!/bin/sh\n", { mode: 0o755 });
     const [operation] = serviceActionKind.run({ name: "web", action }, fresh);
     if (operation?.do !== "script") throw new Error("not a script");
@@ -72,17 +74,20 @@ esac`;
     runAction(action, [state], more, "loaded", started);
   const up = "Type=simple Result=success ActiveState=active SubState=running Restart=on-failure NRestarts=0";
 
-  test.each(["restart", "reload"])("a %s after a complete start is one look", (action) => {
-    const runAfterStart = (state: string) =>
+  test.each(["restart", "reload"])(
+    "replaces a %s after a complete start with a single status check",
+    (action) => {
+      const runAfterStart = (state: string) =>
       runAction(action, [state], "", "loaded", { ...started, isComplete: true });
-    expect(runAfterStart(up)).toMatchObject({ status: 0, asked: 1, done: [] });
-    expect(runAfterStart("Type=simple Result=exit-code ActiveState=failed")).toMatchObject({
+      expect(runAfterStart(up)).toMatchObject({ status: 0, asked: 1, done: [] });
+      expect(runAfterStart("Type=simple Result=exit-code ActiveState=failed")).toMatchObject({
       status: 1,
       done: [],
     });
-  });
+    },
+  );
 
-  test("systemd is asked once while the main process lives, and again when it is gone", () => {
+  test("queries systemd once while the main process is alive, and again after it exits", () => {
     expect(runAction("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, asked: 1 });
     const gone = `${up} MainPID=${spawnSync("true").pid}`;
     expect(runAction("restart", [gone, "Type=simple ActiveState=failed"])).toMatchObject({
@@ -92,14 +97,17 @@ esac`;
   });
 
   test.each([
-    ["failed", "Type=simple Result=exit-code ActiveState=failed SubState=failed"],
-    ["is started again and again", "Type=exec Result=signal ActiveState=activating SubState=auto-restart"],
+    ["fails", "Type=simple Result=exit-code ActiveState=failed SubState=failed"],
+    ["enters a restart loop", "Type=exec Result=signal ActiveState=activating SubState=auto-restart"],
     [
-      "was started again",
+      "is restarted automatically",
       "Type=exec Result=success ActiveState=active SubState=running Restart=on-failure NRestarts=1",
     ],
-    ["is queued to be", "Type=exec Result=exit-code ActiveState=activating SubState=auto-restart-queued"],
-  ])("a service that soon %s is a failure of the action", (_, state) => {
+    [
+      "is queued for an automatic restart",
+      "Type=exec Result=exit-code ActiveState=activating SubState=auto-restart-queued",
+    ],
+  ])("reports an error if the service %s shortly after the action", (_, state) => {
     for (const action of ["restart", "reload"]) {
       rmSync(join(root, "asked"), { force: true });
       const { status, stderr, asked } = runAction(action, [up, up, state]);
@@ -108,41 +116,53 @@ esac`;
     }
   });
 
-  test("one that stays up is looked at for a second", () => {
+  test("polls a healthy service for one second", () => {
     expect(runAction("restart", [up])).toEqual({ status: 0, stderr: "", asked: 11, done: ["restart"] });
   });
 
   test.each([
-    ["a oneshot that succeeded", "Type=oneshot Result=success ActiveState=inactive SubState=dead"],
-    ["a oneshot that remains", "Type=oneshot Result=success ActiveState=active SubState=exited"],
-    ["what says itself when it is ready", "Type=notify Result=success ActiveState=active SubState=running"],
-    ["what has its name on the bus", "Type=dbus Result=success ActiveState=active SubState=running"],
-    ["what has forked its main process", "MainPID=70 Type=forking Result=success ActiveState=active"],
-    ["what ended well at once", "Type=simple Result=success ActiveState=inactive SubState=dead"],
+    ["a oneshot unit that succeeded", "Type=oneshot Result=success ActiveState=inactive SubState=dead"],
+    ["a oneshot unit that remains active", "Type=oneshot Result=success ActiveState=active SubState=exited"],
+    [
+      "a service that notifies systemd when it is ready",
+      "Type=notify Result=success ActiveState=active SubState=running",
+    ],
+    [
+      "a service that has acquired its D-Bus name",
+      "Type=dbus Result=success ActiveState=active SubState=running",
+    ],
+    [
+      "a service that has forked its main process",
+      "MainPID=70 Type=forking Result=success ActiveState=active",
+    ],
+    [
+      "a service that exited successfully at once",
+      "Type=simple Result=success ActiveState=inactive SubState=dead",
+    ],
     ["a target, which has no type", "ActiveState=active SubState=active"],
-  ])("%s is fine, without waiting", (_, state) => {
+  ])("succeeds without polling for %s", (_, state) => {
     expect(runAction("restart", [state])).toMatchObject({ status: 0, asked: 1 });
   });
 
-  test("one that has forked and has no main process is watched", () => {
+  test("polls a forking service that has no main process", () => {
     const forked = "MainPID=0 Type=forking Result=success ActiveState=active";
     expect(runAction("restart", [forked, "Type=forking ActiveState=failed"]).status).toBe(1);
   });
 
-  test("one that is started again although it ended well is fine", () => {
+  test("accepts a service that systemd restarts after a successful exit", () => {
     const often = up.replace("on-failure", "always");
     expect(runAction("restart", [often, often.replace("NRestarts=0", "NRestarts=1")]).status).toBe(0);
   });
 
-  test("a restart that was refused is not looked at any more", () => {
+  test("does not poll the service if the restart fails", () => {
     expect(runAction("restart", [up], "exit 5")).toMatchObject({ status: 5, asked: 0 });
   });
 
-  test("nothing is reloaded where nothing runs", () => {
+  test("skips the reload of a stopped service", () => {
     expect(runAction("reload", [up], "exit 3")).toMatchObject({ status: 0, asked: 0, done: ["is-active"] });
   });
 
-  test("a service that there is not cannot be reloaded", () => {
+  test("fails to reload a service that does not exist", () => {
     const missing = `if [ "$1" = reload ]; then echo 'Unit web.service not found.' >&2; exit 5; fi; exit 3`;
     expect(runAction("reload", [up], missing, "not-found")).toMatchObject({
       status: 5,
@@ -152,7 +172,7 @@ esac`;
   });
 
   test.each(["restart", "reload"])(
-    "%s of what the run has just started does nothing, and looks once whether it is still up",
+    "skips the %s of a service that the run has just started, and checks once that it is still up",
     (action) => {
       expect(fresh(action, up)).toEqual({ status: 0, stderr: "", asked: 1, done: [] });
       const failed = "Type=simple Result=exit-code ActiveState=failed SubState=failed";
@@ -162,7 +182,7 @@ esac`;
 });
 
 describe("a service that the run has just started", () => {
-  test("is left alone where systemd knows that it had not been running, and restarted elsewhere", () => {
+  test("is not restarted under systemd, but is restarted under other init systems", () => {
     const [restart] = serviceActionKind.run({ name: "web", action: "restart" });
     const [settle] = serviceActionKind.run({ name: "web", action: "restart" }, started);
     const text = (operation: typeof restart) => (operation?.do === "script" ? operation.script.text : "");
@@ -178,17 +198,17 @@ describe("a service that the run has just started", () => {
 describe("on a host with another init system", () => {
   test.each(
     initSystems.filter(({ name }) => name !== "systemd").map(({ name, reload }) => [name, reload] as const),
-  )("%s: an unknown service cannot be reloaded", (_, reload) => {
+  )("fails to reload an unknown service under %s", (_, reload) => {
     const { status } = spawnSync("/bin/sh", [], { input: reload("conn3x-no-such-service").text });
     expect(status).not.toBe(0);
   });
 });
 
 describe("name", () => {
-  test.each(["nginx", "getty@tty1.service", "dev-disk-by\\x2dlabel.swap"])("may be %s", (name) => {
+  test.each(["nginx", "getty@tty1.service", "dev-disk-by\\x2dlabel.swap"])("accepts %s", (name) => {
     expect(serviceActionKind.schema.attributes.name?.check?.(name, showValues)).toBeUndefined();
   });
-  test.each(["-rf", "a b", "", "nginx; reboot"])("cannot be %j", (name) => {
+  test.each(["-rf", "a b", "", "nginx; reboot"])("rejects %j", (name) => {
     expect(serviceActionKind.schema.attributes.name?.check?.(name, showValues)).toEqual(expect.any(String));
   });
 });

@@ -1,8 +1,9 @@
 /**
- * @module `conn3x_service_action`: what a handler with a `service` block runs (C6–C10).
+ * @module Defines `conn3x_service_action`, the resource that implements a handler with a `service` block (C6–C10).
  *
- * Faults of its peers that it avoids: a notification is lost when a later step fails (geerlingguy/ansible-role-postgresql#173);
- * a service that was just started is restarted (blueboxgroup/ursula#595).
+ * It avoids these bugs of similar tools:
+ * - A notification is lost when a later step fails (geerlingguy/ansible-role-postgresql#173).
+ * - A service is restarted although it was just started (blueboxgroup/ursula#595).
  */
 
 import {
@@ -79,7 +80,10 @@ handler "reload" {
   },
 });
 
-/** A restart is possible of whatever there is. What is not running is not reloaded, and is no trouble. */
+/**
+ * Returns a plan check that the service exists and, if it is running, supports reloading. A restart is not checked,
+ * because every service supports it.
+ */
 function checkReload({ config: { name, action } }: ValidateRequest<ActionSettings>): HostCheck | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
   const about = "conn3x_service";
@@ -116,7 +120,10 @@ function runAction(settings: Action, fresh?: ServiceStart): readonly Operation[]
   return [actionOperation(settings, (init) => selectActionScript(init, settings, fresh))];
 }
 
-/** Not a reload: whether there is anything to watch after that is only known on the host. */
+/**
+ * Splits a restart into the action and a separate check that the service stays up. A reload is not split, because it is
+ * skipped on the host if the service is stopped.
+ */
 function runInParts(settings: Action, fresh: ServiceStart | undefined) {
   if (settings.action === "reload" || fresh?.isComplete) return undefined;
   const verb = fresh ? "settle" : "restart";
@@ -128,7 +135,10 @@ function runInParts(settings: Action, fresh: ServiceStart | undefined) {
   };
 }
 
-/** The init system is found out by the script itself: an action asks nothing before it acts. */
+/**
+ * Returns the operation for an action. Its script detects the init system itself, because a handler reads no facts
+ * before it runs.
+ */
 function actionOperation(
   settings: Action,
   selectScript: (init: InitSystem) => (unit: string) => Script,

@@ -1,9 +1,12 @@
 /**
- * @module The user that a scheduled job runs as. Neither cron nor systemd complains of a missing one before the job is due.
+ * @module Checks that the user of a scheduled job exists. Neither cron nor systemd reports a missing user until the job
+ * is due to run.
  */
 import { type Operation, quickScript, script } from "../../framework/index.ts";
 
-/** Fails the apply where no earlier step has created the user after all. */
+/**
+ * Returns an operation that fails the apply if the user does not exist. No check is needed for root or an unset user.
+ */
 export const requireUser = (name: string | undefined): readonly Operation[] =>
   name === undefined || name === "root"
     ? []

@@ -1,5 +1,5 @@
 /**
- * @module Unit files in `/etc/systemd/system`, and the state of their units from one `systemctl show`.
+ * @module Reads unit files in `/etc/systemd/system`, and the state of their units with a single `systemctl show` call.
  */
 import { defineTextQuery, type FactQuery, script, type TextFile, tidy } from "../../framework/index.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
@@ -8,18 +8,21 @@ import { systemd } from "../service/systemd.ts";
 export const unitDirectory = "/etc/systemd/system";
 
 export interface UnitFacts {
-  /** In the order of the subject's. */
+  /** The unit files, in the order in which the {@link UnitSubject} lists them. */
   readonly files: readonly TextFile[];
-  /** Undefined where systemd does not run. */
+  /** The state of the unit, or undefined if the host does not run systemd. */
   readonly unit: ServiceFacts | undefined;
 }
 
-/** The unit, and names of files relative to {@link unitDirectory}. */
+/** The name of a unit, followed by the paths of the files to read, relative to {@link unitDirectory}. */
 export type UnitSubject = readonly [unit: string, ...files: string[]];
 
 export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
 
-/** systemd only loads instances of a template. */
+/**
+ * Returns a unit name that systemd can load. A template gets a placeholder instance name, because systemd loads only
+ * instances.
+ */
 export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/, "@instance");
 
 const loadableNames = (subjects: readonly UnitSubject[]) => subjects.map(([unit]) => loadableName(unit));

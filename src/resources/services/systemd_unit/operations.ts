@@ -17,7 +17,10 @@ import {
 import { reloadUnitsIfChanged } from "../service/unit-files.ts";
 import { loadableName, type UnitFacts, unitDirectory } from "./facts.ts";
 
-/** What keeps unit files from being written. */
+/**
+ * Returns an error if the unit files cannot be written, because systemd is not running or one of the files is a
+ * symbolic link.
+ */
 export function checkUnitFiles(name: string, { unit, files }: UnitFacts): Diagnostic | undefined {
   if (unit === undefined)
     return errorAt(
@@ -35,10 +38,12 @@ export const writeUnitFile = (name: string, old: TextFile, text: string): readon
   writeText(old, text, systemFile(`${unitDirectory}/${name}`));
 
 /**
- * Lets systemd parse new files before they are installed. A unit that it would refuse is an error. Lines that it would ignore are
- * a warning, since a fleet has several versions of it; a program that a later step installs is neither.
+ * Returns an operation that checks new unit files with `systemd-analyze verify` before they are installed.
  *
- * @param files texts by name, relative to the unit directory
+ * A unit that systemd would reject is an error. Lines that systemd would ignore cause only a warning, because hosts may
+ * run different versions. A missing executable is not reported, because a later step may install it.
+ *
+ * @param files the content of each file, keyed by its path relative to the unit directory
  * @param strict whether ignored lines are errors too
  */
 export function verifyUnit(unit: string, files: Readonly<Record<string, string>>, strict = false): Operation {
@@ -64,13 +69,16 @@ esac`,
 
 export const reloadUnits = slowScript("reload the systemd configuration", script`systemctl daemon-reload`);
 
-/** For files that are as wanted: an interrupted run may have written them, and not reloaded. */
+/**
+ * Returns an operation that reloads systemd if it has outdated unit files, for example because an interrupted run wrote
+ * them but did not reload.
+ */
 export const reloadIfStale = (unit: string): Operation =>
   slowScript("reload the systemd configuration", reloadUnitsIfChanged(loadableName(unit)));
 
 /**
- * Stops and disables units while they still have their files, and removes those. A unit that a package also provides goes on
- * with the package's file.
+ * Returns an operation that stops and disables units, and then removes their files. A unit that a package also provides
+ * keeps running and falls back to the package's file.
  */
 export const removeUnits = (units: readonly string[]): Operation =>
   slowScript(

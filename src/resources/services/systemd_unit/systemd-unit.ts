@@ -1,10 +1,10 @@
 /**
- * @module `conn3x_systemd_unit`: a unit file or drop-in, and the state of its unit.
+ * @module Defines `conn3x_systemd_unit`, which manages a unit file or drop-in and the state of its unit.
  *
- * Faults of writing unit files with a file step that it avoids:
- * - systemd goes on with the old file, and does not notice a first drop-in (systemd/systemd#5478).
- * - A broken file replaces one that works, and shows at the next start.
- * - The links of an old `[Install]` section stay; a unit still runs after its file is gone.
+ * It avoids these problems of writing unit files with a file step:
+ * - systemd keeps using the old file, and does not detect a unit's first drop-in (systemd/systemd#5478).
+ * - A broken file replaces a working one, and the error appears only at the next start.
+ * - The links from an old `[Install]` section remain, and a unit keeps running after its file is removed.
  */
 
 import {
@@ -45,7 +45,7 @@ import {
 } from "./operations.ts";
 import { type UnitSettings, unitSettings } from "./schema.ts";
 
-/** Relative to the unit directory. */
+/** Returns the path of the unit file or drop-in, relative to the unit directory. */
 const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_in">): string =>
   typeof drop_in === "string" ? `${name}.d/${drop_in}.conf` : name;
 
@@ -125,7 +125,7 @@ handler "restart" {
   },
 });
 
-/** The settings of the `[Install]` section, which decide what enabling does. */
+/** Returns the lines of the `[Install]` section that determine which links `systemctl enable` creates. */
 const extractInstallSettings = (content: string): string =>
   (content.match(/^[ \t]*(?:WantedBy|RequiredBy|UpheldBy|Alias)[ \t]*=.*/gm) ?? []).join("\n");
 
@@ -173,7 +173,7 @@ function warnOfUnknownUnit(
   context?: PlanContext,
 ): readonly Diagnostic[] {
   if (drop_in === null || unit?.similar === undefined) return [];
-  // No typing error if the run installs a package of that name.
+  // The name is probably not misspelt if this run installs a package with the same name.
   if (context?.provided?.("conn3x_package").has(name.replace(/\.\w+$/, ""))) return [];
   return [
     warningAt(

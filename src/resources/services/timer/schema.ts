@@ -15,7 +15,7 @@ import {
   stringMap,
 } from "../../framework/index.ts";
 
-/** systemd.time(7), "Parsing Time Spans". */
+/** Declares an optional setting for a time span. See "Parsing Time Spans" in systemd.time(7). */
 const timeSpan = (description: string) =>
   string({
     optional: true,

@@ -37,7 +37,7 @@ test.each([
   [null, true, []],
   [null, false, [expect.stringMatching(/systemctl enable .* systemctl restart -- backup.timer/)]],
   [false, true, [expect.stringMatching(/systemctl disable .* systemctl stop -- backup.timer/)]],
-])("applies enabled = %j to a timer whose activity is %j", (enabled, isActive, expected) => {
+])("applies enabled = %j to an installed timer (active: %j)", (enabled, isActive, expected) => {
   expect(describeOperations(kind.operate(timer({ enabled }), installed(isActive)))).toEqual(expected);
 });
 

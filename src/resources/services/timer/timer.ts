@@ -1,11 +1,11 @@
 /**
- * @module `conn3x_timer`: a command that systemd runs on a schedule.
+ * @module Defines `conn3x_timer`, which runs a command on a schedule with a systemd timer.
  *
- * Faults of timers written by hand that it avoids:
- * - The timer is enabled and not started, or has only `OnUnitActiveSec`: it never fires.
- * - systemd expands the `%` and `$` of the command.
+ * It avoids these problems of hand-written timers:
+ * - The timer never fires, because it is enabled but not started, or sets only `OnUnitActiveSec`.
+ * - systemd expands `%` and `$` in the command.
  * - A calendar event that systemd cannot parse is ignored.
- * - The service's file hides a service of the same name.
+ * - The timer's service file overrides an existing service with the same name.
  *
  * Reported in voxpupuli/puppet-systemd#391.
  */
@@ -145,7 +145,10 @@ function installTimer({
   ];
 }
 
-/** In a directory such as `/tmp`, the working directory must exist, and belong to root or to the timer's user. */
+/**
+ * Returns an operation that checks the working directory. Inside a shared directory such as `/tmp`, it must exist and
+ * belong to root or to the timer's user.
+ */
 function checkCwd(desired: Desired<TimerSettings>): readonly Operation[] {
   const { cwd } = desired;
   if (cwd === null) return [];
@@ -160,7 +163,10 @@ function checkCwd(desired: Desired<TimerSettings>): readonly Operation[] {
   ];
 }
 
-/** A timer named `nginx` would replace the web server's unit. */
+/**
+ * Returns an operation that fails if another service already has the name. Otherwise a timer named `nginx` would
+ * replace the web server's unit.
+ */
 const requireFreeName = (service: string): Operation =>
   quickScript(
     `create ${service}`,

@@ -1,5 +1,6 @@
 /**
- * @module The two unit files of a timer, as one text: systemd.timer(5), systemd.service(5).
+ * @module Renders the timer and service unit files of a timer step as a single string. See systemd.timer(5) and
+ * systemd.service(5).
  */
 
 import { knownEntries, type Settings } from "../../framework/index.ts";
@@ -16,10 +17,12 @@ export const joinUnits = (timer: string, service: string): string => `${timer}${
 
 export const splitUnits = (rendered: string): readonly string[] => rendered.split(boundary);
 
-/** One word of systemd.syntax(7), "Quoting", whose escapes include JSON's. */
+/** Quotes a string as one word in a unit file. JSON escapes are valid there (see "Quoting" in systemd.syntax(7)). */
 const quoted = (text: string): string => JSON.stringify(text);
 
-/** Settings that are null are left out. A `%` would begin a specifier. */
+/**
+ * Formats a section of a unit file. Null settings are omitted, and `%` is escaped because it would start a specifier.
+ */
 const section = (name: string, settings: readonly (readonly [string, string | boolean | null])[]): string =>
   [
     `[${name}]\n`,
@@ -28,16 +31,16 @@ const section = (name: string, settings: readonly (readonly [string, string | bo
     ),
   ].join("");
 
-/** Returns the text of both unit files. */
+/** Returns the content of both unit files as one string, which {@link splitUnits} can separate. */
 export function renderUnits(timer: Pick<Settings<TimerSettings>, (typeof renderedSettings)[number]>): string {
   const head = `${timerHeader}\n${section("Unit", [["Description", timer.description ?? timer.name]])}`;
   const times = section("Timer", [
     ["OnCalendar", timer.on_calendar],
     ["OnBootSec", timer.on_boot],
-    // OnUnitActiveSec counts from the last run: alone, it would never bring the first.
+    // OnUnitActiveSec counts from the previous run, so OnActiveSec is needed to trigger the first run.
     ["OnActiveSec", timer.interval],
     ["OnUnitActiveSec", timer.interval],
-    // The default of one minute would swallow short intervals.
+    // The default accuracy of one minute is too coarse for short intervals.
     ["AccuracySec", "1s"],
     ["RandomizedDelaySec", timer.randomized_delay],
     ["Persistent", timer.persistent || null],

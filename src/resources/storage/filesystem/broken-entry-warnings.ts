@@ -1,6 +1,4 @@
-/**
- * @module Warns about entries of fstab that a new label or a new file system makes unmountable.
- */
+/** @module Warns about fstab entries that can no longer be mounted after a device is relabelled or reformatted. */
 
 import {
   type Diagnostic,
@@ -20,7 +18,10 @@ const sourcesWithTag = (tag: "UUID" | "LABEL", value: string): readonly string[]
   `/dev/disk/by-${tag.toLowerCase()}/${value}`,
 ];
 
-/** Returns a warning for each such entry that the boot depends on. It is no error, because a later step may update the entry. */
+/**
+ * Returns a warning for each fstab entry that is required at boot and that the planned change would break. This is not
+ * an error, because a later step may update the entry.
+ */
 export function brokenEntryWarnings(
   planned: Settings<FilesystemSettings>,
   { device, fstab }: FilesystemFacts,

@@ -1,6 +1,4 @@
-/**
- * @module What devices hold, and whether their file systems fill them.
- */
+/** @module Reads the contents of devices, and whether their file systems use the full device size. */
 
 import {
   buildSectionsScript,
@@ -22,18 +20,24 @@ import type { FilesystemSettings } from "./schema.ts";
 
 export interface FilesystemFacts extends DeviceFacts {
   readonly device: Exclude<Device, { state: "unknown" }>;
-  /** The types whose mkfs is installed. */
+  /** The file system types whose mkfs program is installed on the host. */
   readonly available: readonly string[];
-  /** Whether the device is larger than its file system; only measured for `grow`. */
+  /** Whether the device is larger than its file system. The sizes are measured only if `grow` is set. */
   readonly hasRoom: boolean;
   /** All entries of the host's fstab. */
   readonly fstab: readonly FstabEntry[];
 }
 
-/** The device, and the type of its file system where that is to be measured. */
+/**
+ * The path of a device, and the type of the file system whose size must be measured. The type is empty if no size is
+ * needed.
+ */
 export type FilesystemSubject = readonly [device: string, measured: string];
 
-/** File systems leave a remainder unused that is too small for another block group. Bytes. */
+/**
+ * The number of unused bytes above which a file system is grown. File systems cannot use a remainder that is too small
+ * for a block group.
+ */
 const growthThreshold = 64 * mebibyte;
 
 export const filesystemFacts: FactQuery<FilesystemFacts, FilesystemSubject, Planned<FilesystemSettings>> = {
@@ -77,7 +81,10 @@ fi`,
   ];
 }
 
-/** Bytes of the device beyond its file system; NaN when a tool gave no answer. */
+/**
+ * Returns the number of bytes on the device that its file system does not cover, or NaN if either size could not be
+ * read.
+ */
 function getUnusedBytes(sections: Sections, device: string, type: string): number {
   const output = sections.get(`size ${device}`) ?? "";
   const factors = formats[type]?.growth?.factors.map((pattern) => Number(pattern.exec(output)?.[1]));

@@ -1,11 +1,11 @@
 /**
- * @module `conn3x_filesystem`: a file system on a device.
+ * @module Defines `conn3x_filesystem`, which manages a file system on a device.
  *
- * Faults that it avoids:
- * - A disk with a partition table has no file system type, and is formatted as if it were blank.
- * - A failed probe counts as "no file system".
- * - A `force` that stays in the configuration formats on every run: `overwrite` names the one thing that may go, and a file
- *   system of the wanted type is never formatted.
+ * It avoids these bugs of similar tools:
+ * - A disk with a partition table is formatted as if it were blank, because it has no file system type.
+ * - A failed probe is treated as "no file system".
+ * - A `force` option that stays in the configuration reformats the device on every run. In contrast, `overwrite` names
+ *   the only type of data that may be destroyed, and a file system of the desired type is never reformatted.
  *
  * Reported in ansible/ansible#29256, ansible-collections/community.general#12500.
  */
@@ -59,7 +59,8 @@ export const filesystemKind = defineStorageStep(
     occupies: {
       id: { from: ["device"], format: ({ settings }) => settings.device, alias: uuidAlias },
       lock: ({ settings }) => settings.device,
-      // An adoption overwrites the label, so a saved plan must find the same file system in that case too.
+      // Adopting a file system can overwrite its label, so a saved plan must find the same file system in that case
+      // too.
       displaces: ({ facts: { device } }) => (device.state === "used" ? [device.uuid] : []),
     },
     read: {
@@ -151,7 +152,7 @@ function findPreconditionError({
     const detail = `${path} already contains data (${device.type}). To destroy all data on the device and format it, set overwrite = "${device.type}".`;
     return errorAt("device", "device-in-use", "Device is not blank", detail);
   }
-  // A stored file system is identified by its uuid.
+  // A file system that is already in the state is protected by its recorded UUID instead.
   const mismatch = prior === undefined ? findOverwriteMismatch(desired, device) : undefined;
   if (mismatch !== undefined) return mismatch;
   if (available.includes(type)) return undefined;
@@ -184,10 +185,13 @@ function applyFilesystem({
   return operations;
 }
 
-/** Without `--force`, wipefs(8) refuses a device in use. */
+/** Erases all signatures from the device. Without `--force`, wipefs(8) refuses to erase a device that is in use. */
 const erase = script`wipefs -a "$device" || exit`;
 
-/** Most files have no signature, so that a mistyped path would pass for a blank image. */
+/**
+ * Fails unless an image file starts with zeros. Most ordinary files have no signature, so a mistyped path would
+ * otherwise be treated as a blank image.
+ */
 const requireZeros = script`if [ -f "$device" ] && [ "$(head -c 512 "$device" | tr -d '\000' | wc -c)" -gt 0 ]; then
   printf '%s contains data and is not a blank image file\n' "$device" >&2
   exit 1

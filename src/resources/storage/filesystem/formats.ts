@@ -1,19 +1,24 @@
 /**
- * @module The tools of each type of file system. In their scripts `$device` is the device, and `$point` its mount point or empty.
+ * @module Lists the commands that label, measure and grow each file system type. In these scripts, `$device` is the
+ * device and `$point` is its mount point, which is empty if the device is not mounted.
  */
 import { type Script, script } from "../../framework/index.ts";
 
+/** The commands and limits of one file system type. */
 export interface Format {
-  /** The package with its tools. */
+  /** The name of the package that provides the file system's tools. */
   readonly package: string;
   /** The option of mkfs that sets the label. */
   readonly labelOption: string;
-  /** Bytes. */
+  /** The maximum length of a label in bytes. */
   readonly maxLabelLength: number;
   readonly relabel: (label: string) => Script;
-  /** Unset: it cannot grow. */
+  /** The commands that measure and grow the file system, or undefined if it cannot be grown. */
   readonly growth?: {
-    /** Prints a text in which each of `factors` finds a number; their product is the size in bytes. */
+    /**
+     * A script that prints the size information. Each pattern in `factors` extracts a number from it, and their product
+     * is the size in bytes.
+     */
     readonly measure: Script;
     readonly factors: readonly RegExp[];
     readonly grow: Script;
@@ -30,7 +35,8 @@ const ext: Format = {
   growth: {
     measure: script`dumpe2fs -h "$device"`,
     factors: [/^Block count: +(\d+)/m, /^Block size: +(\d+)/m],
-    // resize2fs(8) wants a checked file system unless it is mounted; status 1 of e2fsck(8) means "corrected".
+    // resize2fs(8) requires an unmounted file system to be checked first. e2fsck(8) exits with status 1 if it corrected
+    // errors.
     grow: script`[ -n "$point" ] || e2fsck -f -p "$device" || [ $? = 1 ] || exit
 resize2fs "$device"`,
   },

@@ -1,8 +1,9 @@
 /**
- * @module Limits `overwrite` in a step's first apply to the contents that its plan read. The state has no UUID at that time.
+ * @module Ensures that a step's first apply overwrites only the data that its plan found on the device. The state has
+ * no UUID yet at that point.
  *
- * External engines plan again during the apply, and do not pass the first plan's private data to it. They reject a change of a
- * known planned value, however, so the attribute `overwrite_target` carries the UUID.
+ * External engines plan again during the apply and discard the first plan's private data. However, they reject any
+ * change to a known planned value, so the UUID is kept in the attribute `overwrite_target`.
  */
 
 import {
@@ -40,7 +41,7 @@ export function predictOverwriteTarget({
   return { overwrite_target: describeTarget(planned, facts.device) };
 }
 
-/** Returns an error if the apply would destroy other contents than the planned ones. */
+/** Returns an error if the apply would destroy data that the plan did not select for overwriting. */
 export function findOverwriteMismatch(
   desired: Desired<FilesystemSettings>,
   device: Device,

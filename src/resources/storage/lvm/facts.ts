@@ -1,6 +1,4 @@
-/**
- * @module Volume groups, from one `pvs` and one `lvs`: lvmreport(7).
- */
+/** @module Reads all volume groups with one `pvs` call and one `lvs` call. See lvmreport(7). */
 
 import {
   buildSectionsScript,
@@ -15,20 +13,20 @@ import {
 import { type Device, parseDevice, probeFunction } from "../shared/block-devices.ts";
 import type { LvmSettings } from "./schema.ts";
 
-/** Sizes are bytes. */
+/** An LVM volume group on the host. All sizes are in bytes. */
 export interface VolumeGroup {
   readonly uuid: string;
   readonly size: number;
   readonly free: number;
   readonly extent: number;
   readonly volumes: ReadonlyMap<string, LogicalVolume>;
-  /** Device names by UUID. LVM reports a missing device as `[unknown]`. */
+  /** The device names of the physical volumes, keyed by UUID. LVM reports a missing device as `[unknown]`. */
   readonly physicalVolumes: ReadonlyMap<string, string>;
 }
 
 interface LogicalVolume {
   readonly uuid: string;
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number;
 }
 
@@ -41,13 +39,15 @@ interface PhysicalVolume {
 export interface LvmFacts {
   readonly installed: boolean;
   readonly groups: ReadonlyMap<string, VolumeGroup>;
-  /** By configured path. The `group` of an unused physical volume is empty. */
+  /** The configured devices, keyed by path. The `group` of an unused physical volume is empty. */
   readonly devices: ReadonlyMap<string, Device | PhysicalVolume>;
 }
 
 const reportOptions = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
 
-/** The subject is the list of devices: all groups are read anyway. */
+/**
+ * The query for LVM facts. Its subject contains only the devices to probe, because all volume groups are always read.
+ */
 export const lvmFacts: FactQuery<LvmFacts, readonly string[], Planned<LvmSettings>> = {
   subject: ({ devices }) => knownStrings(devices),
   buildScript: (subjects) =>

@@ -1,5 +1,5 @@
 /**
- * @module The UUIDs of a volume group and of its physical and logical volumes: recording them, and comparing them with the host.
+ * @module Records the UUIDs of a volume group and its physical and logical volumes, and compares them with the host.
  */
 
 import {
@@ -13,7 +13,10 @@ import {
 import type { LvmFacts, VolumeGroup } from "./facts.ts";
 import type { LvmSettings } from "./schema.ts";
 
-/** Returns the UUID attributes of the object. Recorded values are kept while their volumes exist, and others are read from the host. */
+/**
+ * Returns the UUID attributes of a volume group. A recorded UUID is kept as long as its volume exists, and missing ones
+ * are taken from the host.
+ */
 export function recordUuids(
   stored: Stored<LvmSettings>,
   group: VolumeGroup,
@@ -36,7 +39,10 @@ export function recordUuids(
   };
 }
 
-/** Describes how the host differs from the recorded UUIDs; undefined if it does not. A deleted volume is ordinary drift. */
+/**
+ * Describes how the host differs from the recorded UUIDs, or returns undefined if they match. A deleted volume is
+ * ordinary drift and not a mismatch.
+ */
 export function describeLvmMismatch(
   facts: LvmFacts,
   recorded: Planned<LvmSettings>,
@@ -53,7 +59,7 @@ export function describeLvmMismatch(
     return `The volume group ${name} has UUID ${group.uuid}. The state has UUID ${uuid}.`;
   const devices = knownEntries(recorded.device_uuids).flatMap(([path, expected]) => {
     const [device, location] = [facts.devices.get(path), group.physicalVolumes.get(expected)];
-    // It is harmless if two members of the group exchange their names.
+    // It is harmless if two physical volumes of the same group swap their device names.
     const isMember = device?.state === "member" && device.group === name;
     return device === undefined || isMember || location === undefined
       ? []
@@ -72,9 +78,10 @@ export function describeLvmMismatch(
 }
 
 /**
- * Returns a script that exits unless the object still has the UUID that was read. It precedes the command that changes it.
+ * Returns a script that fails if a volume group or logical volume no longer has the given UUID. Run it immediately
+ * before changing the object.
  *
- * @param name `GROUP` for a volume group, `GROUP/VOLUME` for a logical volume
+ * @param name `GROUP` for a volume group, or `GROUP/VOLUME` for a logical volume
  */
 export function requireLvmUuid(name: string, { uuid }: { readonly uuid: string }): Script {
   const type = name.includes("/") ? "lv" : "vg";

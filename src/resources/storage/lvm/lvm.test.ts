@@ -7,7 +7,7 @@ import { lvmKind } from "./lvm.ts";
 const gibibyte = 1024 ** 3;
 const group = (values = {}) => testObject(lvmKind, { name: "data", devices: ["/dev/sdb"], ...values });
 
-// A group of 10 GiB with extents of 4 MiB and one volume of 2 GiB, as lvmreport(7) describes the output.
+// The output describes a 10 GiB group with 4 MiB extents and one 2 GiB volume, in the format of lvmreport(7).
 const member = `/dev/sdb|data|${10 * gibibyte}|${8 * gibibyte}|4194304|vg-1|pv-1`;
 const output = encodeResponse({
   pvs: `  ${member}`,
@@ -43,7 +43,7 @@ test.each([
     ["create the logical volume data/b", "create the logical volume data/a"],
   ],
   ["adds a blank device", { devices: ["/dev/sdb", "/dev/sdc"] }, ["extend the volume group data"]],
-  ["leaves externally managed volumes", { drift: { ignore: ["volumes"] } }, []],
+  ["does not change externally managed volumes", { drift: { ignore: ["volumes"] } }, []],
   ["refuses a device with a file system", { devices: ["/dev/sdd"] }, ["unusable-physical-volume"]],
   ["refuses volumes that do not fit", { volumes: { db: "11G" } }, ["insufficient-space"]],
 ])("%s", (_, values, expected) => {
@@ -60,12 +60,12 @@ test.each([
   ],
   ["keeps a group whose devices it does not manage", { devices: null, volumes: { db: "2G" } }, removesVolume],
   ["keeps a group with other volumes", {}, ["keep the volume group"]],
-  ["refuses another group of the name", { uuid: "vg-2" }, ["device-identity-mismatch"]],
+  ["refuses a group with the same name but a different UUID", { uuid: "vg-2" }, ["device-identity-mismatch"]],
   [
-    "refuses another volume of the name",
+    "refuses a volume with the same name but a different UUID",
     { uuid: "vg-1", volumes: { db: "2G" }, volume_uuids: { db: "lv-2" } },
     ["device-identity-mismatch"],
   ],
-])("a removal %s", (_, values, expected) => {
+])("on removal, %s", (_, values, expected) => {
   expect(summarize(lvmKind.remove(group(values), found))).toEqual(expected);
 });

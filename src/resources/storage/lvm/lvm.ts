@@ -1,11 +1,11 @@
 /**
- * @module `conn3x_lvm`: a volume group and its logical volumes.
+ * @module Defines `conn3x_lvm`, which manages a volume group and its logical volumes.
  *
- * Faults of its peers that it avoids:
- * - A size that LVM rounded up is to be shrunk on the second run (ansible/ansible#29201).
- * - `100%FREE` means "shrink to nothing" on the second run (ansible/ansible-modules-extras#3527).
- * - `50%VG` is added again on every run (ansible-collections/community.general#290).
- * - A volume is shrunk under its file system (ansible/ansible#29194).
+ * It avoids these bugs of similar tools:
+ * - The second run tries to shrink a volume whose size LVM rounded up (ansible/ansible#29201).
+ * - The second run interprets `100%FREE` as a size of zero (ansible/ansible-modules-extras#3527).
+ * - A volume with `50%VG` is extended again on every run (ansible-collections/community.general#290).
+ * - A volume is shrunk below the size of its file system (ansible/ansible#29194).
  */
 
 import {
@@ -85,7 +85,10 @@ export const lvmKind = defineStorageStep(
   },
 );
 
-/** A missing group only counts as deleted if all its configured devices are present and unused. */
+/**
+ * Returns whether a missing volume group may be on detached disks. It counts as deleted only if all its configured
+ * devices are present and unused.
+ */
 function isDetached(facts: LvmFacts, { name, devices }: Planned<LvmSettings>): boolean {
   const paths = knownStrings(devices);
   const isDeleted =
@@ -93,7 +96,7 @@ function isDetached(facts: LvmFacts, { name, devices }: Planned<LvmSettings>): b
   return !facts.groups.has(name) && !isDeleted;
 }
 
-/** The configured devices that are not in the group. */
+/** Returns the configured devices that are not in the volume group. */
 const newDevices = ({ name, devices }: Planned<LvmSettings>, facts: LvmFacts): readonly string[] =>
   knownStrings(devices).filter((path) => {
     const device = facts.devices.get(path);
@@ -180,7 +183,7 @@ function applyGroup({ desired, facts }: ApplyRequest<LvmSettings, LvmFacts>): re
   const group = facts.groups.get(name);
   const added = newDevices(desired, facts);
   const verb = group === undefined ? "create" : "extend";
-  // Without --yes, LVM itself refuses a device that has got a signature since it was probed.
+  // Without --yes, LVM refuses a device on which a signature has appeared since it was probed.
   const addDevices = lvmScript(
     `${verb} the volume group ${name}`,
     script`${group === undefined ? [] : requireLvmUuid(name, group)}
@@ -213,7 +216,10 @@ vgremove ${name} </dev/null && pvremove ${devices}`,
   ];
 }
 
-/** `lvremove --yes` would take the volume's snapshots and thin volumes along, which nobody named. */
+/**
+ * Returns an operation that removes a logical volume. It fails if snapshots or thin volumes depend on the volume,
+ * because `lvremove --yes` would remove them too.
+ */
 const removeVolume = (group: string, volume: string, { volumes }: VolumeGroup): Operation =>
   lvmScript(
     `remove the logical volume ${group}/${volume}`,

@@ -15,7 +15,7 @@ import {
 } from "../../framework/index.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
 
-/** lvm(8), "VALID NAMES". */
+/** Matches a valid group or volume name. See "VALID NAMES" in lvm(8). */
 const validName = /^[\w+][\w+.-]{0,126}$/;
 
 const devicePaths = each(matching(/^\/dev\/[^\s|]+$/, "a path under /dev"));

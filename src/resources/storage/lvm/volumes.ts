@@ -1,5 +1,6 @@
 /**
- * @module The sizes of logical volumes, and the operations that create and extend them: lvcreate(8), lvextend(8).
+ * @module Computes the sizes of logical volumes, and builds the operations that create and extend them. See lvcreate(8)
+ * and lvextend(8).
  */
 
 import {
@@ -15,7 +16,10 @@ import type { VolumeGroup } from "./facts.ts";
 import { requireLvmUuid } from "./identity.ts";
 import type { LvmSettings } from "./schema.ts";
 
-/** Bytes that a volume must have. LVM rounds sizes up to whole extents, and shares down; `%FREE` asks for none. */
+/**
+ * Returns the minimum number of bytes for a configured size. Like LVM, it rounds an absolute size up to whole extents
+ * and a `%VG` size down. A `%FREE` size has no minimum.
+ */
 export function minimumSize(size: string, { extent, size: total }: VolumeGroup): number {
   if (size.endsWith("%VG")) return Math.floor(((total / extent) * Number.parseInt(size, 10)) / 100) * extent;
   return Math.ceil((parseSize(size) ?? 0) / extent) * extent;
@@ -25,8 +29,10 @@ export const lvmScript = (purpose: string, body: Script): Operation =>
   slowScript(purpose, script`export LVM_SUPPRESS_FD_WARNINGS=1; ${body}`, { work: "lvm" });
 
 /**
- * @param group undefined when it is created first
- * @param groupGrows whether devices are added first, so that shares of the group grow too
+ * Returns the operations that create missing logical volumes and extend those that are too small.
+ *
+ * @param group the volume group, or undefined if the same apply creates it
+ * @param groupGrows whether the apply adds devices first, which increases all `%VG` sizes
  */
 export function volumeOperations(
   desired: Desired<LvmSettings>,

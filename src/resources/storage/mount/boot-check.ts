@@ -1,8 +1,8 @@
 /**
- * @module Detects entries of fstab that cannot be mounted at the next boot.
+ * @module Detects fstab entries that cannot be mounted at the next boot.
  *
- * systemd starts emergency mode, without sshd, if a local file system fails to mount and its entry has neither `nofail` nor
- * `noauto`: systemd.mount(5), systemd.special(7) "local-fs.target".
+ * If a local file system fails to mount and its entry has neither `nofail` nor `noauto`, systemd enters emergency mode,
+ * in which sshd does not run. See systemd.mount(5) and "local-fs.target" in systemd.special(7).
  */
 import {
   type Diagnostic,
@@ -21,12 +21,14 @@ import type { LiveMount } from "./fstab.ts";
 import { isBind } from "./options.ts";
 import { mountScript } from "./scripts.ts";
 
-/** Types that the kernel lists only once their module is loaded, or never. */
+/**
+ * Common file system types that `/proc/filesystems` may not list, for example because their module is not loaded yet.
+ */
 export const commonTypes = splitWords(
   "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf",
 );
 
-/** Each pattern matches the names that fstab, blkid and the kernel have for one format. */
+/** Patterns that each match all the names that fstab, blkid and the kernel use for one file system format. */
 const typeAliases = [
   /ntfs/,
   /^(?:vfat|msdos)$/,
@@ -36,37 +38,42 @@ const typeAliases = [
   /^zfs/,
 ];
 
+/** Returns whether an fstab entry with the given `type` can mount a file system of the type `actual`. */
 export const canMount = (type: string, actual: string): boolean =>
   type === "auto" ||
   type === actual ||
   (type === "ext4" && /^ext[23]$/.test(actual)) ||
   typeAliases.some((names) => names.test(type) && names.test(actual));
 
-/** Returns the type that the source has, if the entry's type cannot mount it. */
+/** Returns the actual file system type of the source if the entry's type cannot mount it. */
 function findConflictingType({ type, options }: FstabEntry, facts: MountFacts): string | undefined {
   const { device, live } = facts;
   const isFuse = live?.type.startsWith("fuse") === true;
   const actual = device?.state === "used" ? device.type : isFuse ? undefined : live?.type;
   if (actual === undefined || isBind(options)) return undefined;
-  // A helper such as mount.fuse2fs or mount.crypt decides by itself which formats it accepts.
+  // A mount helper such as mount.fuse2fs or mount.crypt may accept any format.
   if (facts.hasMountHelper && !commonTypes.includes(type)) return undefined;
   return type.split(",").some((one) => one === live?.type || canMount(one, actual)) ? undefined : actual;
 }
 
-/** The facts describe the configured source and type, which differ from the entry's if those are externally managed. */
+/**
+ * Returns whether the facts apply to an entry. They describe the configured source and type, which can differ from the
+ * entry's if those are externally managed.
+ */
 const isDescribedBy = ({ source, type }: FstabEntry, facts: MountFacts): boolean =>
   source === facts.source && type === facts.type;
 
 const namesDevice = (source: string): boolean => /^(?:\/dev\/|[A-Z]+=)/.test(source);
 
-/** Returns an error if the entry's source does not exist, or has another type of file system. */
+/** Returns an error if the entry's source does not exist or contains a different type of file system. */
 export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic | undefined {
   if (!isDescribedBy(entry, facts)) return undefined;
   const { source, type } = entry;
   const { live } = facts;
   const isRequired = isRequiredAtBoot(entry);
   const consequence = isRequired ? " With this entry in /etc/fstab, the next boot would fail." : "";
-  // The source of a mounted file system without a device may be any name, but systemd waits for one that names a device.
+  // A file system without a device can be mounted with any source name. However, if the name refers to a device,
+  // systemd waits for it at boot.
   if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
     const advice = isRequired
       ? ' If the source is optional, set mounted = false and add the option "nofail".'
@@ -78,17 +85,19 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   if (actual === undefined) return undefined;
   const detail = `${source} contains ${actual}, but the configured type is ${type}.${consequence} Correct "type" or "source". A mount step never formats its source.`;
   const error = errorAt("type", "filesystem-type-mismatch", "File system type does not match", detail);
-  // An earlier step cannot format a device that is mounted.
+  // The error is final for a mounted device, because an earlier step cannot reformat it.
   return live === undefined ? error : markPersistent(error);
 }
 
-/** Returns why an entry that is in fstab already cannot be mounted at the next boot; undefined if no reason is known. */
+/**
+ * Returns the reason why an existing fstab entry would fail at the next boot, or undefined if no problem is detected.
+ */
 export function findBootError(entry: FstabEntry, facts: MountFacts): string | undefined {
   const isRequired = isRequiredAtBoot(entry);
   if (!isDescribedBy(entry, facts) || (!isRequired && facts.live === undefined)) return undefined;
   const error = findEntryError(entry, facts);
-  // These strings are a stored format: they are the values of `boot_error` in states.
-  if (error?.code === "mount-source-not-found") return "No such source";
+  // Plans show these strings as the value of `boot_error`.
+  if (error?.code === "mount-source-not-found") return "Source does not exist";
   if (error !== undefined) return "File system type does not match";
   if (facts.live !== undefined) return undefined;
   if (facts.device?.state === "blank") return "Source has no file system";
@@ -99,15 +108,18 @@ const advice =
   '/etc/fstab was not changed. Correct "source", "type" or "options", or add the option "nofail" if the host can boot without this mount.';
 
 /**
- * Returns an operation that mounts the entry in a private mount namespace, read-only if possible. The kernel then validates the
- * source, type and options without changing the host's mounts. A missing mount point is created and stays.
+ * Returns an operation that mounts the entry in a private mount namespace, read-only if possible.
  *
- * @param live the mount of the entry's device, if it stays mounted. A remount is no proof, because it ignores `subvol=` and others
+ * This lets the kernel validate the source, type and options without changing the host's mounts. A missing mount point
+ * is created and is not removed afterwards.
+ *
+ * @param live the current mount of the entry's device, if it stays mounted. A remount would not be a valid test,
+ *   because it ignores options such as `subvol=`.
  */
 export function testMount(entry: FstabEntry, live?: LiveMount): Operation {
   const tested = live === undefined ? entry : asSecondMount(entry, live);
   const attempt = (options: readonly string[]) => {
-    // The namespace ends with its last process, and the daemon of a FUSE file system only exits when that is unmounted.
+    // The explicit unmount stops the daemon of a FUSE file system, which would otherwise keep the namespace alive.
     const { text } = script`( ${mountScript({ ...tested, options })} ) && { umount ${tested.path} || :; }`;
     return script`unshare -m sh -c ${text}`;
   };
@@ -137,8 +149,10 @@ export function testOverlay({ path, options }: FstabEntry): Operation {
 }
 
 /**
- * Returns the entry for a second mount of the same block device. Another loop device for the same data could corrupt it. The kernel
- * refuses to mount a file system on top of itself, so the target is /sys, which exists everywhere and is never on a device.
+ * Returns an entry that mounts the block device of an existing mount a second time.
+ *
+ * Loop options are removed, because a second loop device for the same data could corrupt it. The kernel refuses to
+ * mount a file system on top of itself, so the target is /sys, which always exists and is never on a device.
  */
 const asSecondMount = (entry: FstabEntry, { source, type }: LiveMount): FstabEntry => ({
   ...entry,

@@ -1,6 +1,6 @@
 # Prints the section "mountinfo", and defines the functions that read mount points and sources. Needs c3x_section.
 
-# Collect the mount points and the mounted devices, in lists that are separated by spaces.
+# Collect the mount points and the mounted devices in space-separated lists.
 points=' ' devices=' '
 c3x_section mountinfo
 while IFS= read -r row; do
@@ -19,7 +19,8 @@ listed=' ' resolved=
 done </etc/fstab
 
 # c3x_resolve_listed
-# Prints a section "real PATH" with the physical path of each mount point in fstab on which nothing is mounted. Sets resolved.
+# Prints a section "real PATH" with the physical path of each unused mount point in fstab. Sets the variable
+# "resolved".
 c3x_resolve_listed() {
   resolved=yes rest=${listed# }
   while [ -n "$rest" ]; do
@@ -30,9 +31,9 @@ c3x_resolve_listed() {
 }
 
 # c3x_read_mount_point PATH ESCAPED_PATH
-# Prints the sections "absent PATH", "real PATH" and "content PATH" where they apply. A path on which something is mounted
-# is not accessed, because a dead network share would block the read. The mount points in fstab are only resolved if the path
-# has no entry under its own spelling.
+# Prints the sections "absent PATH", "real PATH" and "content PATH" if they apply. An active mount point is not
+# accessed, because an unreachable network share would block the read. The mount points in fstab are resolved only if
+# no entry matches the path literally.
 c3x_read_mount_point() {
   case $listed in *" $2 "* | *" $2/ "*) ;; *) [ -n "$resolved" ] || c3x_resolve_listed ;; esac
   case $points in *" $2 "*) return ;; esac
@@ -46,9 +47,10 @@ c3x_read_mount_point() {
 }
 
 # c3x_resolve_source SOURCE NODE
-# Sets node to the device or file of SOURCE, which is expected at NODE. findfs runs only if udev has created no link for a tag.
-# Prints the section "missing SOURCE", or "resolved SOURCE" and "names SOURCE" with the mounted devices that are the same
-# file. Devices are compared by identity because one device has many names.
+# Sets the variable "node" to the device or file of SOURCE, which is expected at NODE. findfs runs only if udev has
+# created no link for a tag. Prints the section "missing SOURCE", or the sections "resolved SOURCE" and "names SOURCE".
+# The latter lists the mounted devices that refer to the same file. Devices are compared by inode, because one device
+# can have many names.
 c3x_resolve_source() {
   node=$2
   if [ "$1" != "$2" ] && ! [ -e "$2" ]; then node=$(findfs "$1" 2>/dev/null); fi

@@ -1,6 +1,4 @@
-/**
- * @module What is mounted on a path, and what fstab says about it.
- */
+/** @module Reads the active mounts on a path and the fstab entries for that path. */
 
 import {
   defineSystemQuery,
@@ -30,26 +28,29 @@ import type { MountSettings } from "./schema.ts";
 
 export interface MountFacts extends DeviceFacts, ResolvedDirectory {
   readonly fstab: TextFile;
-  /** The source that was asked about. */
+  /** The configured source that these facts describe. */
   readonly source: string;
-  /** The configured type. */
+  /** The configured file system type. */
   readonly type: string;
   /** Whether the host has a program `mount.TYPE`. */
   readonly hasMountHelper: boolean;
   readonly mountPointMissing: boolean;
-  /** Those for the path, or else those for another spelling of it. More than one is a mistake. */
+  /**
+   * The fstab entries for the path. If none matches literally, these are the entries that resolve to the same
+   * directory. Normally there is at most one.
+   */
   readonly entries: readonly FstabEntry[];
-  /** The mount of the configured source on the path. */
+  /** The active mount of the configured source on the path, or undefined if it is not mounted. */
   readonly live: LiveMount | undefined;
-  /** Other mounts on the path, on top of it or instead of it. */
+  /** The mounts of other sources on the path, which either cover or replace the configured mount. */
   readonly foreign: readonly LiveMount[];
-  /** Other paths where the same device is mounted. */
+  /** The other paths on which the same device is mounted. */
   readonly elsewhere: readonly string[];
   readonly sourceMissing: boolean;
   /** Whether the path is a directory with content that a mount would hide. */
   readonly hasContent: boolean;
   readonly mounts: readonly LiveMount[];
-  /** The types of file system that the kernel has loaded. */
+  /** The file system types that the kernel has loaded. */
   readonly types: readonly string[];
 }
 
@@ -61,7 +62,9 @@ export type MountSubject = readonly [
   hasOffset: boolean,
 ];
 
-/** The path of a source that is on the host; undefined for shares and for names such as `tmpfs`. */
+/**
+ * Returns the device node or local path of a mount source, or undefined for a network share or a name such as `tmpfs`.
+ */
 function getSourceNode(source: string): string | undefined {
   const [, tag, value] = /^(UUID|LABEL|PARTUUID|PARTLABEL|ID)=(.*)/.exec(source) ?? [];
   if (tag !== undefined) return `/dev/disk/by-${tag.toLowerCase()}/${value}`;
@@ -140,7 +143,7 @@ export const mountFacts = defineSystemQuery<MountFacts, MountSubject, Planned<Mo
   },
 });
 
-/** Returns the probed source; undefined for a source that is neither a device nor an image file. */
+/** Returns the probe result for the source, or undefined if the source is neither a device nor an image file. */
 function findDevice([, source, , bind, hasOffset]: MountSubject, sections: Sections): MountFacts["device"] {
   if (bind || hasOffset) return undefined;
   if (sections.has(`missing ${source}`)) return { state: "missing" };
@@ -151,11 +154,12 @@ function findDevice([, source, , bind, hasOffset]: MountSubject, sections: Secti
 function matchesSource(mount: LiveMount, subject: MountSubject, sections: Sections): boolean {
   const [path, source, wantedType, bind] = subject;
   const type = wantedType || mount.type;
-  // An import knows no source yet, and the kernel may call the root device /dev/root, which does not exist.
+  // An imported mount has no source yet, and the kernel may report the root device as /dev/root, which does not exist.
   if (source === "" || (path === "/" && mount.source === "/dev/root")) return true;
   if (sections.has(`bound ${source} ${path}`)) return true;
   if (bind) return false;
-  // File systems without a device ignore their source, and those of FUSE and Ceph report one of their own making.
+  // File systems without a device ignore their source, and FUSE and Ceph report a source that differs from the
+  // configured one.
   if (/^(?:tmpfs|ramfs|proc|sysfs|devtmpfs|devpts|hugetlbfs|mqueue|bpf|cgroup2|overlay|ceph)$/.test(type))
     return mount.type === type;
   if (/^(?:fuse|glusterfs)/.test(type) && type !== "fuseblk") return mount.type.startsWith("fuse");

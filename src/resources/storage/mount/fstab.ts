@@ -1,6 +1,4 @@
-/**
- * @module The entries of `/etc/fstab` and of the kernel's mount table. See fstab(5) and proc_pid_mountinfo(5).
- */
+/** @module Edits `/etc/fstab` and parses the kernel's mount table. See fstab(5) and proc_pid_mountinfo(5). */
 
 import {
   type FstabEntry,
@@ -22,7 +20,7 @@ import {
   writeText,
 } from "../../framework/index.ts";
 
-/** A field of fstab or of the kernel's tables: a space is `\040`. */
+/** Escapes a field for fstab or the kernel's mount table. For example, a space becomes `\040`. */
 export const escapeField = (text: string): string =>
   text.replace(/[ \t\n\\]|^#/g, (one) => `\\${one.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
@@ -32,9 +30,11 @@ const formatEntry = ({ source, path, type, options, dump, pass }: FstabEntry): s
   [...[source, path, type, options.join(",") || "defaults"].map(escapeField), dump, pass].join(" ");
 
 /**
- * Replaces the selected entries by one. A new entry goes before those below its mount point, which it would hide.
+ * Returns the operations that replace the selected fstab entries with a single entry.
  *
- * @param entry undefined removes them
+ * A new entry is inserted before any entries below its mount point, because it would otherwise hide their mounts.
+ *
+ * @param entry the new entry, or undefined to remove the selected entries
  */
 export function writeFstab(
   fstab: TextFile,
@@ -60,21 +60,28 @@ printf '%s is the source of %s. Remove the entry, or the next boot will fail unl
     { warns: "Erased device is still in /etc/fstab" },
   );
 
-/** With units of the old fstab, systemd would mount and unmount by the old entries: systemd-fstab-generator(8). */
+/**
+ * Reloads systemd, which would otherwise keep using the mount units generated from the old fstab. See
+ * systemd-fstab-generator(8).
+ */
 const regenerateUnits = slowScript(
   "reload the systemd configuration after changing /etc/fstab",
   script`if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
 );
 
+/** An active mount from the kernel's mount table. */
 export interface LiveMount {
   readonly path: string;
   readonly source: string;
   readonly type: string;
-  /** Those of the mount point, then those of its file system. */
+  /** The options of the mount point, followed by the options of its file system. */
   readonly options: readonly string[];
 }
 
-/** In the kernel's order: of two mounts on one path, the later one hides the earlier. */
+/**
+ * Parses `/proc/self/mountinfo`, keeping the kernel's order. If two mounts have the same path, the later one hides the
+ * earlier one.
+ */
 export const parseMountinfo = (text: string): readonly LiveMount[] =>
   splitNonEmptyLines(text).map((row) => {
     const fields = row.split(" ").map(unescapeField);

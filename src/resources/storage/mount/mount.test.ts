@@ -7,7 +7,7 @@ const list = (text: string) => (text === "" ? [] : text.split(","));
 const live = (type: string, options: string) => ({ path: "/a", source: "a", type, options: list(options) });
 
 describe("fstab", () => {
-  test("comments, escapes, quotes and missing fields", () => {
+  test("parses comments, escapes, quotes and missing fields", () => {
     const text = ' # a /b ext4\nUUID="1-2"\t/my\\040disk/ xfs ro,context="a:c1,c2"\r\n\nhalf /line';
     expect(fstabEntries(textFile(text))).toEqual([
       {
@@ -23,17 +23,25 @@ describe("fstab", () => {
 
   const line = "\\043x /srv xfs defaults 0 2\n";
   test.each([
-    ["after a last line without an end", "a  /srvx ext4", `a  /srvx ext4\n${line}`],
-    ["before what it would hide", "a / ext4\nb /srv/b ext4\n", `a / ext4\n${line}b /srv/b ext4\n`],
-    ["in place of all for its path", "a /srv ext4\n#b /srv ext4\nc /srv/ ext4\n", `${line}#b /srv ext4\n`],
-  ])("an entry goes %s", (_, before, after) => {
+    ["after a last line that has no newline", "a  /srvx ext4", `a  /srvx ext4\n${line}`],
+    [
+      "before the entries that it would hide",
+      "a / ext4\nb /srv/b ext4\n",
+      `a / ext4\n${line}b /srv/b ext4\n`,
+    ],
+    [
+      "in place of all entries for its path",
+      "a /srv ext4\n#b /srv ext4\nc /srv/ ext4\n",
+      `${line}#b /srv ext4\n`,
+    ],
+  ])("writes an entry %s", (_, before, after) => {
     const entry = { source: "#x", path: "/srv", type: "xfs", options: [], dump: 0, pass: 2 };
     const [put] = writeFstab(textFile(before), ({ path }) => path === "/srv", entry);
     expect(put).toMatchObject({ content: Buffer.from(after) });
   });
 });
 
-test("mountinfo has any number of optional fields", () => {
+test("parses mountinfo lines with any number of optional fields", () => {
   const text =
     "36 35 98:0 /x /a\\040b rw,noatime shared:2 master:1 - ext3 /dev/root ro\n37 35 0:9 / /c rw - tmpfs  rw\n";
   expect(parseMountinfo(text)).toEqual([
@@ -49,7 +57,9 @@ test.each([
   ["ro,rw", "rw,ro", false],
   ["atime", "strictatime", false],
   ["nofail", "", false],
-])("%j means %j: %s", (a, b, same) => expect(areSameOptions(list(a), list(b))).toBe(same));
+])("treats the options %j and %j as equivalent: %s", (a, b, same) =>
+  expect(areSameOptions(list(a), list(b))).toBe(same),
+);
 
 test.each([
   ["", "ext4", "rw,relatime,ro", "ro"],
@@ -66,13 +76,13 @@ test.each([
   expect(observeLiveOptions(list(wanted), live(type, has))).toEqual(list(observed));
 });
 
-test("a remount of a bind mount drops the flag that was configured, and keeps the one that it inherited", () => {
+test("clears a previously configured flag and keeps an inherited flag when remounting a bind mount", () => {
   expect(remountOptions(["bind"], ["bind", "ro"], live("ext4", "ro,nosuid")).join()).toBe(
     "remount,bind,rw,nosuid,dev,exec,atime,diratime,relatime",
   );
 });
 
-test("only near misses count as misspelled", () => {
+test("reports an option as misspelled only if it closely resembles a known option", () => {
   const options = list(
     "default,netdev,inode46,nouuid,nolock,intr,tcp,sec=krb5,ssd,data=ordered,nfsvers=4,x-mine,noac,port=1,ip=a,bg",
   );

@@ -1,11 +1,11 @@
 /**
- * @module `conn3x_mount`: a mounted file system and its entry in fstab.
+ * @module Defines `conn3x_mount`, which manages a mounted file system and its entry in fstab.
  *
- * Faults of its peers that it avoids:
- * - A bind mount is mounted once more on every run (ansible-collections/ansible.posix#459).
+ * It avoids these bugs of similar tools:
+ * - A bind mount is mounted again on every run (ansible-collections/ansible.posix#459).
  * - Removing a mount deletes its mount point (ansible/ansible#23590).
  * - A recursive bind mount cannot be unmounted (ansible-collections/ansible.posix#644).
- * - A remount by hand goes unseen, and an entry that cannot be mounted stays in fstab.
+ * - A manual remount is not detected, and an entry that cannot be mounted stays in fstab.
  */
 
 import {
@@ -112,8 +112,8 @@ export const mountKind = defineStorageStep(
 );
 
 /**
- * Returns whether the apply has to read the UUID again, because an earlier step may format the source. A recorded UUID of the same
- * source is kept: the apply could not read it from an absent disk.
+ * Returns whether the apply has to read the UUID again, because an earlier step may format the source. A UUID that is
+ * recorded for the same source is kept, because the apply could not read it if the disk is detached.
  */
 function mayChangeUuid(diff: SettingsDiff<MountSettings>): boolean {
   if (diff.hasChange("source") || diff.hasChange("type")) return true;
@@ -145,7 +145,10 @@ function validateMount({
   ];
 }
 
-/** Drift in fstab takes precedence over drift of the live options. */
+/**
+ * Returns the observed settings of a mount. If both fstab and the active mount have drifted, the values from fstab are
+ * reported.
+ */
 function readValues({
   settings,
   facts,
@@ -177,7 +180,9 @@ function readValues({
   };
 }
 
-/** Another mount on the path is drift even where it has the configured source and type, as one on top of ours may. */
+/**
+ * Returns values that make another mount on the path appear as drift, even if it has the configured source and type.
+ */
 function foreignMountValues(
   { source, type }: LiveMount,
   settings: Stored<MountSettings>,

@@ -33,7 +33,10 @@ import { mountScript, refuseReplaceablePaths, remountScript, unmountScript } fro
 /** The settings of a mount in a plan or an apply, and the facts about it. */
 export type MountRequest = Pick<ApplyRequest<MountSettings, MountFacts>, "desired" | "facts" | "isIgnored">;
 
-/** Returns whether the file system is to be mounted, or undefined if it is mounted on demand and either state is right. */
+/**
+ * Returns whether the file system must be mounted, or undefined if it is mounted on demand and either state is
+ * acceptable.
+ */
 export function desiredMountState({
   mounted,
   options,
@@ -44,7 +47,7 @@ export function desiredMountState({
     : true;
 }
 
-/** Returns the settings that an entry holds. `pass` is left out unless the step manages it. */
+/** Converts an fstab entry to setting values. `pass` is omitted unless the step manages it. */
 export const entryValues = (
   { source, type, options, pass }: FstabEntry,
   settings: Pick<Stored<MountSettings>, "pass">,
@@ -56,8 +59,8 @@ export const entryValues = (
 });
 
 /**
- * Returns the entry that fstab has after the apply. Externally managed settings keep their values from fstab. If the entry was
- * deleted since the plan, the source and type are those that the plan saw.
+ * Returns the entry that fstab will contain after the apply. Externally managed settings keep their values from fstab.
+ * If the entry was deleted after planning, the source and type from the plan are used.
  */
 export function plannedEntry({ desired, facts, isIgnored }: MountRequest): FstabEntry {
   const [old] = facts.entries;
@@ -71,7 +74,10 @@ export function plannedEntry({ desired, facts, isIgnored }: MountRequest): Fstab
   };
 }
 
-/** Returns whether options change that a remount rejects, or silently ignores. */
+/**
+ * Returns whether the file system must be unmounted and mounted again, because a remount would reject or ignore a
+ * changed option.
+ */
 export function needsFreshMount(
   { options }: Desired<MountSettings>,
   { live, entries: [old] }: MountFacts,
@@ -83,7 +89,10 @@ export function needsFreshMount(
   return !areSameOptions(fixed(definiteValue(options) ?? []), fixed(old.options));
 }
 
-/** The live mount comes first: an entry that cannot be mounted would stop the next boot. */
+/**
+ * Returns the operations that apply a mount. The file system is mounted before fstab is written, because an unmountable
+ * entry would break the next boot.
+ */
 export function applyMount(request: MountRequest): readonly Operation[] {
   const { desired, facts, isIgnored } = request;
   const [old] = facts.entries;
@@ -105,7 +114,9 @@ export function applyMount(request: MountRequest): readonly Operation[] {
   ];
 }
 
-/** @param entry replaces the entries for the mount point; undefined removes them */
+/**
+ * Returns the operations that replace the mount point's fstab entries with `entry`, or remove them if it is undefined.
+ */
 const writeEntry = ({ fstab, entries }: MountFacts, entry: FstabEntry | undefined): readonly Operation[] =>
   writeFstab(fstab, ({ path }) => entries.some((old) => old.path === path), entry);
 
@@ -119,14 +130,14 @@ function willBeMounted(
     : (desiredMountState({ mounted: desired.mounted, options }) ?? isMounted);
 }
 
-/** Tests an entry that the boot depends on, unless the apply mounts it anyway. */
+/** Returns an operation that tests an entry that is required at boot, unless the apply mounts it anyway. */
 function bootTest(request: MountRequest, entry: FstabEntry): readonly Operation[] {
   const { desired, facts } = request;
   if (!isRequiredAtBoot(entry)) return [];
   if (!willBeMounted(request, entry)) return [testMount(entry)];
   const { live, device } = facts;
   if (live?.type === "overlay" && entry.type === "overlay") return [testOverlay(entry)];
-  // No remount checks the options if only "nofail" or "noauto" is removed.
+  // Removing only "nofail" or "noauto" does not cause a remount, so the options would otherwise remain untested.
   if (live?.type === "tmpfs" && entry.type === "tmpfs") return [testMount(entry, live)];
   const isMountedDevice = device?.state === "used" && live?.source.startsWith("/dev/") === true;
   if (!isMountedDevice || live.source === "/dev/root" || live.type.startsWith("fuse")) return [];
@@ -163,7 +174,11 @@ function liveOperations(request: MountRequest, entry: FstabEntry): readonly Oper
 
 const advice = "/etc/fstab was not changed. Check `dmesg` on the host for related kernel messages.";
 
-/** @param fallback what was unmounted for it, and is mounted again if it fails */
+/**
+ * Returns the operation that mounts an entry.
+ *
+ * @param fallback the entry that was unmounted to make room. It is mounted again if the new mount fails.
+ */
 const mount = (entry: FstabEntry, fallback: FstabEntry | undefined): Operation =>
   slowScript(
     `mount ${entry.path}`,
@@ -181,13 +196,16 @@ const unmount = ({ path, options }: Pick<FstabEntry, "path" | "options">): Opera
     work: `mount ${path}`,
   });
 
-/** Removes the entry. A file system that was mounted before it had an entry, as `/dev/shm` is, stays mounted by default. */
+/**
+ * Returns the operations that remove a mount. By default, a file system that was already mounted before the step
+ * existed, such as `/dev/shm`, stays mounted.
+ */
 export function removeMount({
   prior,
   facts,
   createdContainer: createdMount,
 }: DeleteRequest<MountSettings, MountFacts>): readonly Operation[] {
-  // After drift, the facts describe the source that was mounted there externally.
+  // After drift, the facts describe an externally mounted source, which must not be unmounted.
   const isOnTop = facts.source === prior.source && facts.live !== undefined && facts.foreign.length === 0;
   const unmounts = isOnTop && (createdMount || prior.on_remove === "delete");
   return [

@@ -1,13 +1,11 @@
-/**
- * @module Mount options: what they mean, and which of them the kernel reports back. See mount(8).
- */
+/** @module Interprets mount options and compares them with the options that the kernel reports. See mount(8). */
 import { findClosestName, splitWords } from "../../framework/index.ts";
 import { parseSize } from "../shared/block-devices.ts";
 import type { LiveMount } from "./fstab.ts";
 
 type Options = readonly string[];
 
-/** Flags that the kernel reports for every mount, each with the options that clear it. */
+/** The flags that the kernel reports for every mount, each mapped to the options that clear it. */
 const flags: Readonly<Record<string, Options>> = {
   ro: ["rw"],
   nosuid: ["suid"],
@@ -26,7 +24,10 @@ const impliedFlags = new Map([
   ["group", ["nosuid", "nodev"]],
 ]);
 
-/** Whether the options set a flag or clear it: the last one counts. Undefined if they do not mention it. */
+/**
+ * Returns whether the options set or clear a flag, or undefined if they do not mention it. The last matching option
+ * wins.
+ */
 export function getFlag(options: Options, flag: string): boolean | undefined {
   const last = options
     .flatMap((one) => impliedFlags.get(one) ?? one)
@@ -36,11 +37,14 @@ export function getFlag(options: Options, flag: string): boolean | undefined {
 
 export const isBind = (options: Options): boolean => options.includes("bind") || options.includes("rbind");
 
-/** Without those for the boot. With `nofail`, mount(8) would report success for a missing device. */
+/**
+ * Removes the options that matter only at boot. In particular, `nofail` would make mount(8) report success for a
+ * missing device.
+ */
 export const effectiveOptions = (options: Options): Options =>
   options.filter((one) => !/^(?:defaults|auto|noauto|nofail|x-systemd\..*|comment=.*)$/.test(one));
 
-/** Whether both mean the same: order only matters among options that contradict each other. */
+/** Returns whether two option lists are equivalent. Order matters only between options that contradict each other. */
 export function areSameOptions(a: Options, b: Options): boolean {
   const meaning = (options: Options) => [
     ...Object.keys(flags).map((flag) => getFlag(options, flag)),
@@ -51,22 +55,27 @@ export function areSameOptions(a: Options, b: Options): boolean {
   return meaning(a).join() === meaning(b).join();
 }
 
-/** The options of the file system itself. */
+/** Returns the options that are specific to the file system, without generic flags and boot options. */
 export const filesystemOptions = (options: Options): Options =>
   effectiveOptions(options).filter((one) => !flagOptions.has(one) && one !== "_netdev");
 
-/** Whether a mount may have the flag unasked: a bind mount inherits it, FUSE adds it, the format cannot be written. */
+/**
+ * Returns whether a mount can have a flag that is not configured. Bind mounts inherit flags, FUSE adds some, and some
+ * formats are always read-only.
+ */
 const isImplicitFlag = (flag: string, options: Options, { type }: LiveMount): boolean =>
   isBind(options) ||
   type.startsWith("fuse") ||
   (flag === "ro" && /^(?:squashfs|iso9660|erofs|udf|cramfs|overlay)$/.test(type));
 
-/** The kernel rounds the size of a tmpfs up to pages, which have up to this many bytes. */
+/** The largest page size in bytes. The kernel rounds the size of a tmpfs up to whole pages. */
 const maxPageBytes = 64 * 1024;
 
 /**
- * The wanted options, changed where the live mount contradicts them. Only the flags and the size of a tmpfs are compared: file
- * systems rename, add and omit their own options.
+ * Returns the desired options, with any that the active mount contradicts replaced by their actual values.
+ *
+ * Only the generic flags and the size of a tmpfs are compared, because file systems rename, add and omit their specific
+ * options.
  */
 export function observeLiveOptions(wanted: Options, live: LiveMount): Options {
   let options = wanted;
@@ -88,9 +97,10 @@ export function observeLiveOptions(wanted: Options, live: LiveMount): Options {
 }
 
 /**
- * Options of a remount. Every flag is named, since versions of mount(8) differ in what becomes of the others.
+ * Returns the options for a remount. Every flag is listed explicitly, because versions of mount(8) treat omitted flags
+ * differently.
  *
- * @param previous the options in fstab so far
+ * @param previous the options that fstab contained before the change
  */
 export function remountOptions(wanted: Options, previous: Options, live: LiveMount): Options {
   const stays = (flag: string) =>
@@ -98,7 +108,7 @@ export function remountOptions(wanted: Options, previous: Options, live: LiveMou
   const named = Object.entries(flags).map(([flag, [opposite]]) =>
     (getFlag(wanted, flag) ?? stays(flag)) ? flag : opposite!,
   );
-  // Without a word about access times the kernel keeps `noatime`.
+  // The kernel keeps `noatime` unless another access time mode is given explicitly.
   const atime = wanted.includes("strictatime")
     ? ["strictatime"]
     : named.includes("atime")
@@ -110,18 +120,21 @@ export function remountOptions(wanted: Options, previous: Options, live: LiveMou
   return ["remount", ...own, ...named, ...atime];
 }
 
-/** Common options that no mount of a host may happen to show. */
+/** Common mount options, which count as valid even if no mount on the host uses them. */
 const commonOptions =
   splitWords(`defaults auto noauto nofail _netdev bind rbind loop user users nouser owner group relatime norelatime
   lazytime nolazytime sync async dirsync nosymfollow shared rshared slave rslave private rprivate discard nodiscard acl noacl
   errors commit size mode uid gid umask dmask fmask nr_inodes subvol subvolid compress credentials username vers hard soft
   rsize wsize timeo retrans hidepid usrquota grpquota prjquota x-systemd.automount x-systemd.requires x-systemd.device-timeout`);
 
-/** Options of some file system that are spelled nearly like a common one. */
+/** Matches valid file system options that would otherwise be mistaken for misspellings of common options. */
 const lookalikes =
   /^(?:cruid|nouuid|grpid|noac|nocto|noload|nolock|ac|ver|wsync|guest|.*quota|.size|.*context)$/;
 
-/** Pairs of an unknown option and the known one that it nearly spells, by the common options and those in use on the host. */
+/**
+ * Returns each unknown option that resembles a known one, paired with that suggestion. An option is known if it is
+ * common or is in use on the host.
+ */
 export function findMisspelledOptions(
   options: Options,
   mounts: readonly LiveMount[],

@@ -1,6 +1,6 @@
 /**
- * @module Mounts and unmounts. Where another user could swap a directory for a link meanwhile, mount(8) gets the open directory
- * and not its name.
+ * @module Builds the scripts that mount and unmount file systems. If another user could replace a directory with a
+ * symbolic link, mount(8) receives an open file descriptor instead of the path.
  */
 import { posix } from "node:path";
 import {
@@ -18,7 +18,10 @@ import {
 } from "../../framework/index.ts";
 import { effectiveOptions, getFlag, isBind } from "./options.ts";
 
-/** Sets the variable to a name of the path that nobody else can redirect, and `$exact` where mount(8) must take it as it is. */
+/**
+ * Returns a script that sets `variable` to a form of the path that other users cannot redirect. It also sets `$exact`
+ * if mount(8) must not canonicalise that path.
+ */
 const pinPath = (path: string, variable: "source" | "target", descriptor: number): Script =>
   path === "/"
     ? raw(`${variable}=/`)
@@ -41,14 +44,20 @@ const fuseSources = ({ source, type }: FstabEntry): readonly string[] =>
     ? source.split(":").filter((path) => path.startsWith("/"))
     : [];
 
-/** Respells a source such as `//srv/a.img` or `/dev/../srv/a.img`, which would otherwise pass for a share or a device. */
+/**
+ * Normalises a source such as `//srv/a.img` or `/dev/../srv/a.img`, which would otherwise be mistaken for a network
+ * share or a device.
+ */
 function withPlainSource(entry: FstabEntry): FstabEntry {
   const { source, type } = entry;
   const isDisguised = !hasLocalSource(entry) && source.startsWith("/") && !/^(?:cifs|smb)/.test(type);
   return isDisguised ? { ...entry, source: posix.normalize(source) } : entry;
 }
 
-/** Fails if a user can replace a path of the entry by a link: at boot nothing pins them. */
+/**
+ * Returns a script that fails if another user could replace one of the entry's paths with a symbolic link, which the
+ * mount at boot would follow.
+ */
 export function refuseReplaceablePaths(configured: FstabEntry): Script {
   const entry = withPlainSource(configured);
   const paths = [
@@ -65,7 +74,10 @@ export function refuseReplaceablePaths(configured: FstabEntry): Script {
   ]);
 }
 
-/** Fails if a user can modify an image file, and so add set-id programs or devices that the options do not disable. */
+/**
+ * Returns a script that fails if another user can modify the image file and the options lack `nosuid` or `nodev`. That
+ * user could add setuid programs or device nodes.
+ */
 function refuseUntrustedImage(entry: FstabEntry): Script {
   const { source, options } = entry;
   const isHarmless = ["nosuid", "nodev"].every((flag) => getFlag(options, flag));
@@ -74,13 +86,14 @@ function refuseUntrustedImage(entry: FstabEntry): Script {
   { echo 'To mount an image that another user can modify, add the options "nosuid" and "nodev".' >&2; exit 1; }`;
 }
 
-/** A mount point that was created for a mount that fails is removed again. */
+/** Returns a script that mounts an entry. A missing mount point is created, and is removed again if the mount fails. */
 export function mountScript(entry: FstabEntry): Script {
   const { source, path, type } = entry;
   const options = effectiveOptions(entry.options);
   const bind = options.filter((one) => isBind([one]));
   const rest = options.filter((one) => !bind.includes(one));
-  // A bind mount gets its flags by a second call, and by then the open directory is the one that it hides.
+  // mount(8) sets the flags of a bind mount in a second system call, when the open descriptor refers to the hidden
+  // directory. A pinned path therefore needs a separate remount.
   const isSplit = bind.length > 0 && rest.length > 0;
   const isTag = /^[A-Z]+=/.test(source);
   return lines([
@@ -107,7 +120,10 @@ mount $exact -t ${type} -o "$options" "$source" "$target" || {
   ]);
 }
 
-/** With both source and target, mount(8) does not merge the old options of fstab in. */
+/**
+ * Returns a script that remounts an entry. It passes both source and target, so that mount(8) does not merge in the old
+ * options from fstab.
+ */
 export const remountScript = (
   { path, source }: FstabEntry,
   options: readonly string[],
@@ -118,10 +134,13 @@ ${pinPath(path, "target", 7)}
 mount $exact -o ${options.join(",")} ${source} "$target"`;
 
 /**
- * Never lazily and never by force: a busy file system is an error. An open directory would keep it busy, so it goes by its name
- * in the directory above; a mount point cannot be renamed.
+ * Returns a script that unmounts a path. The unmount is never lazy or forced, so a busy file system is an error.
  *
- * @param recursive for `rbind`. The copies become slaves first, or their originals would be unmounted with them.
+ * An open descriptor would keep the file system busy, so the script uses the name of the mount point in its parent
+ * directory. This is safe because a mount point cannot be renamed.
+ *
+ * @param recursive whether the mount is an `rbind` mount. Its submounts become slaves first, so that the original
+ *   mounts are not unmounted too.
  */
 export const unmountScript = (path: string, recursive: boolean): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}

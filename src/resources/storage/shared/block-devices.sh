@@ -1,9 +1,9 @@
 # Reads the signatures on block devices and image files. Needs c3x_section.
 
 # c3x_probe_devices PATH...
-# Prints a section "node PATH" with the type of each path, and the tags that blkid finds in the section "probed".
-# One process suffices if all devices are formatted. blkid -p stops at the first blank device, and each one is then probed
-# separately, into a section "probed PATH" that ends with STATUS=N if blkid failed.
+# Prints a section "node PATH" with the type of each path, and a section "probed" with the tags that blkid finds. One
+# blkid process is enough if all devices are formatted. However, blkid -p stops at the first blank device. In that case
+# each device is probed separately into a section "probed PATH", which ends with STATUS=N if blkid failed.
 c3x_probe_devices() {
   for c3x_device do
     shift

@@ -4,7 +4,7 @@ import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { parseSections } from "../../framework/sections.ts";
 import { parseDevice, requireBlank } from "./block-devices.ts";
 
-// After blkid(8), "EXIT STATUS" and "--output export".
+// The cases follow "EXIT STATUS" and "--output export" in blkid(8).
 test.each([
   ["STATUS=2\n", { state: "blank" }],
   ["DEVNAME=/dev/a\nPART_ENTRY_SCHEME=gpt\nPART_ENTRY_TYPE=0fc6\n", { state: "blank" }],
@@ -14,18 +14,18 @@ test.each([
   ["blkid: /dev/a: ambivalent result\nSTATUS=8\n", { state: "unknown" }],
   ['/dev/a: TYPE="ext4"\n', { state: "unknown" }],
   ["", { state: "unknown" }],
-])("%j", (output, device) => {
+])("interprets the blkid output %j", (output, device) => {
   const sections = parseSections(encodeResponse({ "node /dev/a": "block", "probed /dev/a": output }));
   expect(parseDevice(sections, "/dev/a")).toMatchObject(device);
 });
 
 test.each([
-  ["nothing found", "/dev/zero", "return 2", true],
-  ["an empty partition", "/dev/zero", "echo PART_ENTRY_TYPE=0fc6", true],
-  ["a signature", "/dev/zero", "echo TYPE=xfs", false],
-  ["conflicting signatures", "/dev/zero", "return 8", false],
-  ["a read error", "/", "return 2", false],
-])("the last check before formatting: %s", (_, path, blkid, passes) => {
+  ["accepts a device without signatures", "/dev/zero", "return 2", true],
+  ["accepts an empty partition", "/dev/zero", "echo PART_ENTRY_TYPE=0fc6", true],
+  ["rejects a device with a signature", "/dev/zero", "echo TYPE=xfs", false],
+  ["rejects conflicting signatures", "/dev/zero", "return 8", false],
+  ["rejects a device that cannot be read", "/", "return 2", false],
+])("the final check before formatting %s", (_, path, blkid, passes) => {
   const { status } = spawnSync("sh", ["-c", `blkid() { ${blkid}; }\n${requireBlank(path).text}`]);
   expect(status === 0).toBe(passes);
 });

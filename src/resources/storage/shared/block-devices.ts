@@ -1,8 +1,9 @@
 /**
- * @module The sizes and contents of block devices and image files. blkid(8) identifies the contents by their signatures.
+ * @module Probes block devices and image files with blkid(8), and parses and formats their sizes.
  *
- * A device counts as blank only on positive evidence. A missing blkid, BusyBox's (which cannot probe), a device that cannot be
- * opened and conflicting signatures all count as unknown, and nothing is formatted then.
+ * A device counts as blank only if blkid confirms it. The state is unknown, and the device is never formatted, if blkid
+ * is missing or is the BusyBox version (which cannot probe), if the device cannot be opened, or if it has conflicting
+ * signatures.
  */
 
 import {
@@ -17,28 +18,35 @@ import {
 } from "../../framework/index.ts";
 import probeLibrary from "./block-devices.sh";
 
+/** The result of probing a block device or image file. */
 export type Device =
   | { readonly state: "missing" }
   | {
       readonly state: "unknown";
       readonly why: string;
-      /** The UUID that BusyBox's blkid reports for a block device. It identifies the disk, but does not show all its contents. */
+      /**
+       * The UUID that BusyBox's blkid reports for a block device. It identifies the disk, but other contents may go
+       * undetected.
+       */
       readonly uuid?: string | undefined;
     }
   | { readonly state: "blank"; readonly isFile: boolean }
   | {
       readonly state: "used";
       readonly isFile: boolean;
-      /** `ext4`, `swap`, `LVM2_member`, `gpt partition table` */
+      /** The type of the contents, such as `ext4`, `swap`, `LVM2_member` or `gpt partition table`. */
       readonly type: string;
       readonly label: string;
-      /** The UUID of the contents or of the partition table; empty if there is none. */
+      /** The UUID of the contents or of the partition table, or an empty string if neither has one. */
       readonly uuid: string;
     };
 
-/** Defines `c3x_probe_devices PATH…`, which prints the sections for {@link parseDevice}. */
+/**
+ * Shell code that defines the function `c3x_probe_devices PATH…`, which prints the sections for {@link parseDevice}.
+ */
 export const probeFunction: Script = raw(probeLibrary);
 
+/** Returns the state of one device from the output of `c3x_probe_devices`. */
 export function parseDevice(sections: Sections, path: string): Device {
   const node = sections.get(`node ${path}`);
   if (node === "missing") return { state: "missing" };
@@ -59,22 +67,26 @@ export function parseDevice(sections: Sections, path: string): Device {
     return { state: "unknown", why: `cannot be probed: ${reason}`, uuid };
   }
   const type = tags.get("TYPE") ?? (tags.has("PTTYPE") ? `${tags.get("PTTYPE")} partition table` : undefined);
-  // An empty partition has tags too: those of its entry in the disk's table.
+  // blkid also prints tags for an empty partition, which describe its entry in the partition table.
   if (type === undefined) return { state: "blank", isFile };
   const uuid = tags.get("UUID") ?? tags.get("PTUUID") ?? "";
   return { state: "used", isFile, type, label: tags.get("LABEL") ?? "", uuid };
 }
 
-/** BusyBox's blkid ignores options, and prints `PATH: LABEL="…" UUID="…" TYPE="…"` without escaping the label. */
+/**
+ * Returns a device's UUID from the output of BusyBox's blkid, which ignores options and prints
+ * `PATH: LABEL="…" UUID="…" TYPE="…"` without escaping the label.
+ */
 function findBusyBoxUuid(sections: Sections, path: string): string | undefined {
   const row = sections.lines("probed").find((line) => line.startsWith(`${path}: `));
   return / UUID="([\w-]+)"(?: TYPE="[^"]*")?$/.exec(row ?? "")?.[1];
 }
 
 /**
- * Ends the script if another user could make the path lead elsewhere: tools that format open it by name.
+ * Returns a script that fails if another user could redirect the path. This check is needed because formatting tools
+ * open a device by name.
  *
- * @param parents whether missing directories are created
+ * @param parents whether to create missing parent directories
  */
 export const requireTrustedPath = (path: string, parents = false): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
@@ -82,8 +94,11 @@ ${enterParent(path, true, parents)}
 [ -z "$c3x_shared" ] || c3x_refuse 'is in a directory that other users can change. Use a directory that only root can write to'`;
 
 /**
- * Ends the script unless blkid finds no signature and no partition table: the last check before a device is formatted. Its status
- * 2, "nothing found", is also what a read error gives, so the device has to prove readable first.
+ * Returns a script that fails if blkid finds a signature or a partition table. It is the final check before a device is
+ * formatted.
+ *
+ * The script first verifies that the device is readable, because blkid exits with status 2 both for a blank device and
+ * for a read error.
  */
 export const requireBlank = (path: string): Script => script`head -c 1048576 ${path} >/dev/null || exit
 c3x_tags=$(blkid -p -o export ${path}) || [ $? = 2 ] || exit
@@ -97,9 +112,10 @@ const units = ["", "K", "M", "G", "T", "P"];
 export const mebibyte = 1024 ** 2;
 
 /**
- * Parses a size as mount(8), fallocate(1) and lvm(8) write it: `512M`, `1.5G`, `2GiB`. Units are powers of 1024.
+ * Parses a size in the notation of mount(8), fallocate(1) and lvm(8), such as `512M`, `1.5G` or `2GiB`. Units are
+ * powers of 1024.
  *
- * @returns bytes, or undefined if the string is not a size
+ * @returns the size in bytes, or undefined if the string is not a valid size
  */
 export function parseSize(text: string): number | undefined {
   const [, amount, unit = ""] = /^(\d+(?:\.\d+)?)(?:([KMGTP])(?:iB)?)?$/i.exec(text) ?? [];
@@ -107,7 +123,7 @@ export function parseSize(text: string): number | undefined {
   return Math.round(Number(amount) * 1024 ** units.indexOf(unit.toUpperCase()));
 }
 
-/** Returns the exact size in the largest unit that divides it. */
+/** Formats a number of bytes with the largest unit that divides it exactly. */
 export function formatSize(bytes: number): string {
   const power = bytes === 0 ? 0 : units.findLastIndex((_, i) => bytes % 1024 ** i === 0);
   return `${bytes / 1024 ** power}${units[power]}`;

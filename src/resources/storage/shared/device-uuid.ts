@@ -14,9 +14,9 @@ import {
 import type { Device } from "./block-devices.ts";
 
 export interface DeviceFacts {
-  /** Undefined if the object has no device. */
+  /** The probe result for the configured device, or undefined if the object has no device. */
   readonly device: Device | undefined;
-  /** The device that has the UUID in the state now, if that is not the configured device. */
+  /** The path of the device that now has the recorded UUID, if it is not the configured device. */
   readonly movedTo?: string | undefined;
 }
 
@@ -34,12 +34,18 @@ const lacksUuid = (device: Device | undefined, uuid: RecordedUuid): uuid is stri
 const readUuid = (device: Device | undefined): string | undefined =>
   device?.state === "used" || device?.state === "unknown" ? device.uuid : undefined;
 
-/** BusyBox's blkid cannot search: it succeeds without output. */
+/**
+ * Returns a script that prints the device with a tag. It falls back to findfs, because BusyBox's blkid cannot search
+ * and succeeds without output.
+ */
 const findDeviceWithTag = (tag: string): Script =>
   script`# shellcheck disable=SC2015 # findfs is only a fallback, and every failure is ignored.
 found=$(blkid -c /dev/null -o device -t ${tag}) && { [ -n "$found" ] && echo "$found" || findfs ${tag} 2>/dev/null; } || :`;
 
-/** Returns a follow-up query that searches all devices for the object's `uuid`. It is sent only if the configured one lacks it. */
+/**
+ * Returns a follow-up query that searches all devices for the recorded UUID. It is sent only if the configured device
+ * does not have that UUID.
+ */
 export const searchForUuid = <F extends DeviceFacts>() => ({
   buildProbe: ({
     facts,
@@ -76,8 +82,10 @@ export function describeUuidMismatch(
 }
 
 /**
- * Returns the UUID to record for a swap area or the source of a mount. It is null for files and for names that do not depend on
- * the order of detection. Some of those devices get a new UUID at every boot, such as zram and swap encrypted with a random key.
+ * Returns the UUID to record for a swap area or the source of a mount.
+ *
+ * The result is null for files and for device names that do not depend on the order of detection. Some of those devices
+ * get a new UUID at every boot, such as zram and swap that is encrypted with a random key.
  */
 export function uuidToRecord(path: string, device: Device | undefined): string | null {
   const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(path);
@@ -85,12 +93,18 @@ export function uuidToRecord(path: string, device: Device | undefined): string |
   return mayBeRenamed && !isFile ? readUuid(device) || null : null;
 }
 
-/** Recognises one device or file under several paths, such as `/dev/sdb` and a link in `/dev/disk/by-id`. */
+/**
+ * Returns `UUID=…` as an alias that identifies a device under any of its paths, such as `/dev/sdb` and a link in
+ * `/dev/disk/by-id`.
+ */
 export function uuidAlias({ facts: { device } }: { readonly facts: DeviceFacts }): string | undefined {
   return device?.state === "used" && device.uuid !== "" ? `UUID=${device.uuid}` : undefined;
 }
 
-/** Returns a script that exits unless the device still has the UUID that was probed. It precedes the command that changes it. */
+/**
+ * Returns a script that fails if the device no longer has the UUID that was probed. Run it immediately before changing
+ * the device.
+ */
 export const requireSameUuid = (path: string, device: Device): Script =>
   device.state !== "used" || device.uuid === ""
     ? raw("")

@@ -1,11 +1,12 @@
 /**
- * @module Stops a storage kind from acting on another disk that has taken the configured name.
+ * @module Prevents storage kinds from modifying the wrong disk when a device name now refers to a different disk.
  *
- * A refresh cannot report the error, because that would also block the edit of the configuration that resolves it. Instead it
- * keeps the stored object and sets `identity_error`, and the plan fails. An apply compares the identity again.
+ * A refresh cannot report a mismatch as an error, because that would also block the configuration change that resolves
+ * it. Instead, the refresh keeps the stored object and sets `identity_error`, which makes the plan fail. The apply
+ * checks the identity again.
  *
- * A refresh also keeps the object while its disk is absent, and sets `device_missing`. That is drift and not an error, because an
- * earlier step may attach the disk.
+ * If the disk is detached, a refresh also keeps the object and sets `device_missing`. This is drift and not an error,
+ * because an earlier step may attach the disk.
  */
 import {
   type ApplyRequest,
@@ -60,25 +61,28 @@ export type DevicePreconditionRequest<S, F> = Pick<
 export interface DeviceChecks<S, F> {
   /** The setting that names the device. */
   readonly setting: SettingName<S>;
-  /** Further settings whose edit may resolve a mismatch. */
+  /** Additional settings that the user may change to resolve a mismatch. */
   readonly resolvedBy?: readonly SettingName<S>[];
   /**
-   * Compares the host with the identity in the state.
+   * Compares the device on the host with the identity that is recorded in the state.
    *
    * @param recorded the stored object
-   * @param target the planned or desired object; the stored one in a refresh or removal
-   * @returns complete sentences that describe the mismatch; undefined if there is none
+   * @param target the planned or desired object, or the stored object during a refresh or removal
+   * @returns complete sentences that describe the mismatch, or undefined if the device matches
    */
   readonly mismatch: (
     facts: F,
     recorded: Planned<S> | Stored<S>,
     target: Planned<S> | Stored<S> | Desired<S>,
   ) => string | undefined;
-  /** Whether the disk with the recorded identity may only be detached. Unset: the object does not depend on the disk's presence. */
+  /**
+   * Returns whether the recorded disk may be detached rather than erased. Omit it if the object does not depend on the
+   * disk being attached.
+   */
   readonly isDetached?: (facts: F, recorded: Planned<S> | Stored<S>) => boolean;
   /**
-   * Returns the reason why the object cannot be applied. It takes the place of `preconditions`, which would run before the identity
-   * check: advice such as "erase it" must not be given about the wrong disk.
+   * Returns an error if the object cannot be applied. Storage kinds use it instead of `preconditions`, which would run
+   * before the identity check and could advise the user to erase the wrong disk.
    */
   readonly findPreconditionError: (request: DevicePreconditionRequest<S, F>) => Diagnostic | undefined;
 }
@@ -162,7 +166,8 @@ export function defineStorageStep<
         const { facts, settings: recorded } = request;
         const problem = mismatch(facts, recorded, recorded) ?? null;
         const isAbsent = problem === null && isMissing(facts, recorded);
-        // Every value is optional, but TypeScript cannot see that while `N` is a type parameter.
+        // The cast is safe because every value is optional, but TypeScript cannot infer that while `N` is a type
+        // parameter.
         const values =
           problem === null && !isAbsent ? read.values(request) : ({} as ReturnType<typeof read.values>);
         return {
@@ -203,7 +208,8 @@ export function defineStorageStep<
         prior.identity_error === null
           ? undefined
           : defineHostCheck(kind, {
-              // The casts restore types that the core does not keep: these are this kind's own object and facts.
+              // The casts are safe because the object and the facts belong to this kind. The framework erases their
+              // types.
               object: prior as Stored<IdentitySettings>,
               about: kind.type,
               evaluate(found) {
@@ -214,7 +220,7 @@ export function defineStorageStep<
             }),
     },
   });
-  // The reference and plans list attributes in the order of the schema, where these two come last.
+  // These two attributes are moved to the end, because plans and the reference list attributes in schema order.
   const { identity_error, device_missing, ...others } = kind.schema.attributes;
   const attributes = {
     ...others,

@@ -1,6 +1,4 @@
-/**
- * @module Swap areas: their signatures, `/proc/swaps` and fstab.
- */
+/** @module Reads the signature, `/proc/swaps` status and fstab entries of swap areas. */
 
 import {
   defineSystemQuery,
@@ -21,12 +19,15 @@ import type { SwapSettings } from "./schema.ts";
 
 export interface SwapFacts extends DeviceFacts {
   readonly fstab: TextFile;
-  /** Those that name it, by any of its paths, its UUID or its label. */
+  /** The fstab entries that refer to the swap area by any of its paths, its UUID or its label. */
   readonly entries: readonly FstabEntry[];
   readonly device: Device;
-  /** Bytes of a file. */
+  /** The size of the swap file in bytes, or undefined if the path is not a regular file. */
   readonly size: number | undefined;
-  /** -1 where the kernel chose it; undefined when the area is not in use. */
+  /**
+   * The current priority of the swap area. It is -1 if the kernel chose the priority, and undefined if the area is
+   * inactive.
+   */
   readonly livePriority: number | undefined;
 }
 

@@ -1,6 +1,4 @@
-/**
- * @module Creates, activates and removes swap areas: mkswap(8), swapon(8).
- */
+/** @module Builds the operations that create, activate and remove swap areas. See mkswap(8) and swapon(8). */
 
 import {
   type ApplyRequest,
@@ -27,10 +25,10 @@ import { requireSameUuid } from "../shared/device-uuid.ts";
 import type { SwapFacts } from "./facts.ts";
 import type { SwapSettings } from "./schema.ts";
 
-/** The settings that the options of an entry in fstab hold. */
+/** The swap settings that are stored in the options of an fstab entry. */
 type SwapOptions = Pick<Settings<SwapSettings>, "active" | "priority">;
 
-/** Returns the settings that an entry gives the area at the next boot. */
+/** Returns the settings that an fstab entry applies to the swap area at the next boot. */
 export const parseSwapOptions = ({ options }: FstabEntry): SwapOptions => ({
   active: !options.includes("noauto"),
   priority: Number(/(?:^|,)pri=(\d+)/.exec(options.join())?.[1] ?? -1),
@@ -38,7 +36,10 @@ export const parseSwapOptions = ({ options }: FstabEntry): SwapOptions => ({
 
 export const isSwap = ({ device }: SwapFacts): boolean => device.state === "used" && device.type === "swap";
 
-/** An externally managed setting keeps its value in fstab and its live value, even if the two differ. */
+/**
+ * Returns the operations that apply a swap area. An externally managed setting keeps both its fstab value and its live
+ * value, even if they differ.
+ */
 export function applySwap({
   desired,
   facts,
@@ -68,9 +69,10 @@ export function applySwap({
 }
 
 /**
- * An existing entry keeps the name that it has for the area, and its other options.
+ * Returns the operations that update the swap area's fstab entry. An existing entry keeps its source and its unrelated
+ * options.
  *
- * @param isNewFile whether the file is created again, so that its previous UUID and label no longer exist
+ * @param isNewFile whether the file is recreated, in which case its previous UUID and label no longer exist
  */
 function updateFstab(
   { active, priority }: SwapOptions,
@@ -101,7 +103,10 @@ const writeEntry = ({ fstab, entries }: SwapFacts, entry: FstabEntry | undefined
     entry,
   );
 
-/** The file must have no holes, and on Btrfs no copy-on-write (`chattr +C`, only possible while it is empty). */
+/**
+ * Returns a script that creates a swap file. The file must not be sparse, and on Btrfs copy-on-write must be disabled
+ * (`chattr +C`) while it is still empty.
+ */
 const createFile = (path: string, bytes: number, isInUse: boolean): Script => script`${sweepFunction}
 ${sweep([path])}
 new=./${temporaryName(path)}
@@ -115,14 +120,20 @@ set -- $(stat -f -c '%f %S' .)
 fallocate -l ${bytes} "$new" 2>/dev/null || dd if=/dev/zero of="$new" bs=${mebibyte} count=${bytes / mebibyte} || exit
 mkswap "$new" ${isInUse ? script`&& swapoff ${path}` : []} && mv -f -- "$new" "./$c3x_name"`;
 
-/** Whoever can read a swap file can read the memory of every process. */
+/**
+ * Returns a script that activates a swap area. A swap file is restricted to root first, because it exposes the memory
+ * of every process.
+ */
 const activate = (
   path: string,
   priority: number,
 ): Script => script`if [ -f ${path} ]; then chown 0:0 ${path} && chmod 600 ${path} || exit; fi
 swapon ${priority < 0 ? [] : ["-p", String(priority)]} ${path}`;
 
-/** A swap file is not checked, because it gets a new UUID with each new size. */
+/**
+ * Returns a script that verifies the UUID of a swap device. A swap file is not checked, because resizing it changes its
+ * UUID.
+ */
 const requireSameDevice = (path: string, { device, size }: SwapFacts): Script =>
   size === undefined ? requireSameUuid(path, device) : raw("");
 

@@ -10,7 +10,7 @@ const path = "/dev/sdb";
 const entry = "UUID=aa none swap sw,pri=5 0 0\n";
 const swap = (values = {}) => testObject(swapKind, { path, ...values });
 
-/** The formats are those of `blkid -o export` and of /proc/swaps in proc(5). */
+/** Returns the facts of a simulated host, using the formats of `blkid -o export` and of /proc/swaps in proc(5). */
 function host({ tags = "UUID=aa\nTYPE=swap", fstab = entry, priority = "5" } = {}) {
   const inUse = priority === "" ? [] : [`${path}   partition\t1048572\t\t0\t\t${priority}`];
   const output = encodeResponse({
@@ -40,14 +40,14 @@ const summarize = (operations: readonly Operation[]) =>
 test.each([
   ["an area in use", {}, { priority: 5, active: null, uuid: "aa" }],
   ["an area that is not in use", { priority: "" }, { priority: 5, active: false }],
-  ["another live priority", { priority: "9" }, { priority: 9 }],
+  ["a live priority that differs from fstab", { priority: "9" }, { priority: 9 }],
   ["an entry with noauto", { fstab: "/dev/sdb none swap noauto,pri=5\n" }, { active: false }],
 ])("reads %s", (_, state, expected) => {
   expect(swapKind.observe(host(state).facts, swap({ priority: 5 }))).toMatchObject(expected);
 });
 
 test.each([
-  ["leaves an area that is up to date", {}, { priority: 5 }, []],
+  ["does not change an area that is up to date", {}, { priority: 5 }, []],
   [
     "formats a blank device",
     { tags: "", fstab: "", priority: "" },
@@ -55,13 +55,13 @@ test.each([
     ["format", "activate", "/dev/sdb none swap sw 0 0\n"],
   ],
   [
-    "reactivates for a new priority",
+    "reactivates the area when its priority changes",
     {},
     { priority: 7 },
     ["deactivate", "activate", "UUID=aa none swap sw,pri=7 0 0\n"],
   ],
   [
-    "deactivates",
+    "deactivates the area and adds noauto to its entry",
     {},
     { priority: 5, active: false },
     ["deactivate", "UUID=aa none swap sw,pri=5,noauto 0 0\n"],
@@ -78,7 +78,7 @@ test.each([
   expect(summarize(swapKind.operate(swap(values), host(state), swap()))).toEqual(expected);
 });
 
-test("reports another disk under the name, instead of advising to erase it", () => {
+test("reports an identity mismatch for a different disk with the same name, instead of advising to erase it", () => {
   const [found, prior] = [host({ tags: "UUID=bb\nTYPE=ext4" }), swap({ uuid: "aa" })];
   expect(swapKind.observe(found.facts, prior)).toMatchObject({
     uuid: "aa",
@@ -88,7 +88,7 @@ test("reports another disk under the name, instead of advising to erase it", () 
   expect(summarize(swapKind.remove(prior, found))).toEqual(["device-identity-mismatch"]);
 });
 
-test("a removal deactivates the area and removes its entry", () => {
+test("deactivates the area and removes its fstab entry on removal", () => {
   const found = host({ fstab: `/dev/sda / ext4 defaults 0 1\n${entry}` });
   expect(summarize(swapKind.remove(swap({ uuid: "aa" }), found))).toEqual([
     "deactivate",

@@ -1,10 +1,11 @@
 /**
- * @module `conn3x_swap`: swap space in a file or on a device.
+ * @module Defines `conn3x_swap`, which manages swap space in a file or on a device.
  *
- * Its peers leave this to a chain of commands, whose faults it avoids:
- * - An existing file is overwritten, or a device with data is formatted.
- * - A new size is ignored because the file exists; a file that does not fit fills the disk.
- * - All swap entries have the mount point `none` and replace each other; one written as `UUID=` is duplicated.
+ * Similar tools require a sequence of commands for this. The kind avoids the typical bugs of such sequences:
+ * - An existing file is overwritten, or a device that contains data is formatted.
+ * - A new size is ignored because the file exists, or a file that is too large fills the disk.
+ * - Swap entries replace each other because they all have the mount point `none`, or an entry that uses `UUID=` is
+ *   duplicated.
  *
  * Reported in ansible/ansible#26036, #30090.
  */

@@ -1,10 +1,10 @@
 /**
- * @module `conn3x_apparmor_profile`: a policy file of AppArmor, and the mode of its profiles.
+ * @module Defines `conn3x_apparmor_profile`, which manages an AppArmor policy file and the mode of its profiles.
  *
- * Faults of doing this with files and commands that it avoids:
- * - A policy that does not parse replaces one that does, and the program runs unconfined after the next boot.
- * - `aa-complain` edits the file, which then differs from its template or its package.
- * - A profile stays loaded after it was renamed or its file removed.
+ * It avoids these problems of managing profiles with files and commands:
+ * - An invalid policy replaces a valid one, and the program runs unconfined after the next boot.
+ * - `aa-complain` edits the file, which then differs from its template or package.
+ * - A profile stays loaded after it was renamed or its file was removed.
  *
  * Reported in roddhjav/apparmor.d#677, konstruktoid/ansible-collection-hardening#77.
  */
@@ -94,7 +94,10 @@ function readValues({
   return driftedValues(profileSettings, settings, { mode: facts.linked, content }, ...live);
 }
 
-/** Of each profile of the file. One that is loaded as `kill` or `unconfined` because it says so is in force. */
+/**
+ * Returns the current mode of each profile in the file. A profile that declares `kill` or `unconfined` and is loaded in
+ * that mode counts as enforced.
+ */
 const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
   parseDeclaredProfiles(getFileText(file)).map(({ name, mode }) => {
     const live = loaded?.get(name) ?? "disabled";
@@ -158,20 +161,27 @@ function configureProfile({
   ];
   if (!desired.live || (isIgnored("mode") && stored.length === 0)) return stored;
   if (mode === "disabled") return [...stored, ...unload(facts)];
-  // Every update loads: the kernel does not say which text it has, and an interrupted run may have written the file only.
+  // Every update reloads the policy. The kernel does not report which version it has, and an interrupted run may have
+  // written the file without loading it.
   if (prior === undefined && stored.length === 0 && liveModes(facts).every((live) => live === mode))
     return [];
   return [...stored, load(desired), ...(content === undefined ? [] : unload(facts, content))];
 }
 
-/** The parser follows the links of the mode by itself. */
+/**
+ * Returns the operation that loads a policy file. `apparmor_parser` determines the mode from the links in the policy
+ * directory.
+ */
 const load = (profile: NamedProfile): Operation =>
   slowScript(
     `load ${policyPath(profile)}`,
     script`apparmor_parser --replace --skip-read-cache --write-cache ${policyPath(profile)}`,
   );
 
-/** Unloads the profiles of the file as it was found, but for those that the policy `kept` declares. */
+/**
+ * Returns the operations that unload the profiles of the existing file, except for those that `newPolicy` still
+ * declares.
+ */
 function unload({ file, loaded }: ApparmorFacts, newPolicy = ""): readonly Operation[] {
   const staying = new Set(parseDeclaredProfiles(newPolicy).map(({ name }) => name));
   return parseDeclaredProfiles(getFileText(file))
@@ -192,7 +202,10 @@ function linkMode(profile: NamedProfile, mode: string): Operation {
   return quickScript(`set the mode of ${policyPath(profile)}`, lines(links));
 }
 
-/** The file of a package stays, and is enforced again. */
+/**
+ * Returns the operations that remove a profile. If the step does not manage the content, the file is kept and its mode
+ * is reset to enforce.
+ */
 function removeProfile(prior: Stored<ProfileSettings>, facts: ApparmorFacts): readonly Operation[] {
   const unlink = facts.linked === "enforce" ? [] : [linkMode(prior, "enforce")];
   const isLive = prior.live && facts.loaded !== undefined && facts.file.content !== undefined;

@@ -1,5 +1,6 @@
 /**
- * @module A policy file of AppArmor, the links that choose its mode at boot, and its profiles in the kernel: apparmor(7).
+ * @module Reads an AppArmor policy file, the links that select its mode at boot, and the profiles in the kernel. See
+ * apparmor(7).
  */
 
 import {
@@ -15,17 +16,17 @@ import { parseLoadedProfiles } from "./profiles.ts";
 export const policyDirectory = "/etc/apparmor.d";
 export const securityfs = "/sys/kernel/security/apparmor";
 
-/** By mode: the directory in which a link to the file chooses it. */
+/** Maps each mode to the directory in which a link to a policy file selects that mode. */
 export const linkDirectories = { disabled: "disable", complain: "force-complain" } as const;
 
 export interface ApparmorFacts {
   readonly file: TextFile;
-  /** The mode by the links. */
+  /** The mode that the links in {@link linkDirectories} select. */
   readonly linked: "enforce" | keyof typeof linkDirectories;
-  /** Modes of all loaded profiles; undefined where the kernel has no AppArmor. */
+  /** The modes of all loaded profiles by name, or undefined if AppArmor is not enabled in the kernel. */
   readonly loaded: ReadonlyMap<string, string> | undefined;
   readonly hasParser: boolean;
-  /** Names of all policy files, only where the configured one is missing. */
+  /** The names of all policy files. They are read only if a configured file is missing, to suggest a similar name. */
   readonly names: readonly string[];
 }
 

@@ -13,10 +13,10 @@ test.each([
   ['profile "a b" (kill){\n ^hat {\n }\n}', ["a b kill"]],
   ["profile a /bin/a flags=(unconfined) {\n userns,\n}", ["a unconfined"]],
   ["# profile a {\n", []],
-])("%j", (policy, expected) => {
+])("finds the top-level profiles in %j", (policy, expected) => {
   expect(parseDeclaredProfiles(policy).map(({ name, mode }) => `${name} ${mode}`)).toEqual(expected);
 });
 
-test("a loaded profile may have parentheses in its name", () => {
+test("parses a loaded profile whose name contains parentheses", () => {
   expect([...parseLoadedProfiles("a (b) (complain)\n")]).toEqual([["a (b)", "complain"]]);
 });

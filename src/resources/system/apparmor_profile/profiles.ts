@@ -1,15 +1,19 @@
 /**
- * @module The profiles that a policy file declares (apparmor.d(5)), and those that the kernel has loaded.
+ * @module Parses the profiles that a policy file declares (apparmor.d(5)) and the list of profiles that the kernel has
+ * loaded.
  */
 import { splitNonEmptyLines } from "../../framework/index.ts";
 
 export interface Profile {
   readonly name: string;
-  /** The mode that its flags ask for: `complain`, `kill`, `unconfined`; otherwise `enforce`. */
+  /** The mode that the profile's flags select: `complain`, `kill` or `unconfined`. The default is `enforce`. */
   readonly mode: string;
 }
 
-/** Top-level profiles only. A brace opens a block where it stands alone; inside a word it is a pattern or a variable. */
+/**
+ * Returns the top-level profiles of a policy. Braces inside a word belong to a pattern or a variable and do not open a
+ * block.
+ */
 export function parseDeclaredProfiles(policy: string): readonly Profile[] {
   const profiles: Profile[] = [];
   let depth = 0;
@@ -30,12 +34,12 @@ export function parseDeclaredProfiles(policy: string): readonly Profile[] {
 function parseProfileHeader(head: string): readonly Profile[] {
   const [, quoted, bare] = /^\s*(?:profile\s+|(?="?\/))(?:"([^"]+)"|(\S+))/.exec(head) ?? [];
   const name = quoted ?? bare;
-  // A name with a variable is known to the parser only.
+  // A name that contains a variable is skipped, because only apparmor_parser can expand it.
   if (name === undefined || name.includes("@{")) return [];
   return [{ name, mode: /\([^)]*\b(complain|kill|unconfined)\b/.exec(head)?.[1] ?? "enforce" }];
 }
 
-/** Modes by name, from the lines `NAME (MODE)` of securityfs. */
+/** Parses the `NAME (MODE)` lines from securityfs into a map from profile name to mode. */
 export const parseLoadedProfiles = (text: string): ReadonlyMap<string, string> =>
   new Map(
     splitNonEmptyLines(text).map((row) => [

@@ -14,7 +14,7 @@ const web1 = testObject(kind, { name: "web1" });
 test.each([
   ["web1", "web1", []],
   ["web1", "old", [expect.stringContaining("hostname web1")]],
-  // hostname(5) allows comments, which must survive.
+  // hostname(5) allows comments, which must be preserved.
   ["old", "web1", ["put /etc/hostname: # comment\nweb1\n"]],
 ])("changes only the name that differs if the file has %s and the kernel %s", (stored, live, expected) => {
   expect(describeOperations(kind.operate(web1, present(host(stored, live))))).toEqual(expected);
@@ -24,7 +24,7 @@ test.each([host("old", "web1"), host("web1", "old")])("reports drift in either n
   expect(kind.observe(facts, web1).name).toBe("old");
 });
 
-test("leaves an externally managed name as it is", () => {
+test("does not change an externally managed name", () => {
   const desired = testObject(kind, { drift: { mode: null, ignore: ["name"] } });
   expect(kind.operate(desired, present(host("a", "b")), web1)).toEqual([]);
 });

@@ -1,10 +1,10 @@
 /**
- * @module `conn3x_hostname`: the host's name, in the kernel and in `/etc/hostname`. See hostname(5).
+ * @module Defines `conn3x_hostname`, which sets the host name in the kernel and in `/etc/hostname`. See hostname(5).
  *
- * Faults that it avoids:
- * - It needs neither a list of known distributions nor D-Bus.
+ * It avoids these problems of similar tools:
+ * - The tool requires D-Bus or works only on a list of known distributions.
  * - Only one of the two names is compared.
- * - cloud-init puts its own name back at the next boot, without a word.
+ * - cloud-init reverts the name at the next boot without any warning.
  *
  * Reported in ansible/ansible#25543, #85069.
  */
@@ -104,7 +104,7 @@ export const hostnameKind = defineStep({
 });
 
 function setName(name: string, { file, stored, live }: HostnameFacts): readonly Operation[] {
-  // Minimal systems have no hostname(1), and in a container /proc/sys is read-only.
+  // Both methods are needed, because minimal systems have no hostname(1) and /proc/sys is read-only in a container.
   const setLive = script`if command -v hostname >/dev/null; then hostname ${name}; else printf '%s\n' ${name} >/proc/sys/kernel/hostname; fi`;
   return [
     ...(live === name ? [] : [quickScript("set the host name", setLive)]),

@@ -1,6 +1,4 @@
-/**
- * @module Modules of the running kernel, from `/sys/module` and the indexes of depmod(8).
- */
+/** @module Reads the state of kernel modules from `/sys/module` and from the index files of depmod(8). */
 
 import {
   defineSystemQuery,
@@ -22,14 +20,17 @@ import type { ModuleSettings } from "./schema.ts";
 export interface ModuleFacts {
   readonly load: TextFile;
   readonly options: TextFile;
-  /** The settings that both files stand for. */
+  /** The settings that are stored in the module's two configuration files. */
   readonly stored: ModuleConfig;
   readonly loaded: boolean;
   readonly builtIn: boolean;
   readonly hasModprobe: boolean;
-  /** The first entry of fstab that needs the module, and without which the boot fails. */
+  /** The first fstab entry that is required at boot and needs this module. */
   readonly bootMount: FstabEntry | undefined;
-  /** The modules that this kernel can load; only read before one is loaded. */
+  /**
+   * The names of the modules that are installed for the running kernel. They are read only if the module has to be
+   * loaded.
+   */
   readonly installed?: ReadonlySet<string>;
 }
 
@@ -48,7 +49,7 @@ const requiredMounts = memoizeParser((sections: Sections) =>
   parseFstab(sections.get(fstabPath) ?? "").filter(isRequiredAtBoot),
 );
 
-/** The modules of file systems that need more than the module of their own name. */
+/** The modules that a file system type needs, for types that do not just need the module with the same name. */
 const filesystemModules = new Map([
   ["vfat", ["vfat", "fat"]],
   ["msdos", ["msdos", "fat"]],
@@ -81,6 +82,9 @@ if [ -n "$unseen" ]; then ${enterIndexes} && c3x_show modules.builtin; fi`,
   }),
 });
 
+/**
+ * The follow-up query that lists the installed modules before a module is loaded, so that a wrong name can be reported.
+ */
 export const installedModules: FollowUpHooks<ModuleSettings, ModuleFacts> = {
   buildProbe({ facts: { loaded, builtIn }, settings: { state, live }, purpose }) {
     const loads = state === "loaded" && live !== false && !loaded && !builtIn;

@@ -1,6 +1,6 @@
 import { knownEntries } from "../../framework/index.ts";
 
-/** The settings that a module's two files contain. */
+/** The settings that are stored in a module's files in `modules-load.d` and `modprobe.d`. */
 export interface ModuleConfig {
   readonly state: "loaded" | "blocked" | "on_demand";
   readonly options: Readonly<Record<string, string | null>>;
@@ -8,19 +8,26 @@ export interface ModuleConfig {
 
 export const loadFile = (name: string): string => `/etc/modules-load.d/conn3x-${name}.conf`;
 
-/** The last value of a parameter counts, and systemd sets some in `systemd.conf`. */
+/**
+ * Returns the path of a module's options file. The `zz-` prefix sorts it after files such as `systemd.conf`, because
+ * the last value of a parameter wins.
+ */
 export const optionsFile = (name: string): string => `/etc/modprobe.d/zz-conn3x-${name}.conf`;
 
-/** The kernel makes no difference between `-` and `_`. */
+/** Returns a module's name as the kernel reports it. The kernel treats `-` and `_` as equivalent. */
 export const kernelName = (name: string): string => name.replaceAll("-", "_");
 
 /**
- * Quotes a parameter's value for both the kernel and a shell. If an `install` command of the module contains `$CMDLINE_OPTS`,
- * modprobe pastes the options into that command (modprobe.d(5)). The schema refuses the characters that are special in quotes.
+ * Quotes a parameter's value for both the kernel and a shell. If an `install` command of the module contains
+ * `$CMDLINE_OPTS`, modprobe inserts the options into that command (modprobe.d(5)). The schema rejects characters that
+ * are special inside double quotes.
  */
 const quoteOption = (value: string): string => (/^[\w,.:/=+@%-]+$/.test(value) ? value : `"${value}"`);
 
-/** `blacklist` alone only ignores the module's aliases: by its name, or as a dependency, it would still load. */
+/**
+ * Returns the lines that block a module. `blacklist` alone only disables its aliases, so it could still be loaded by
+ * name or as a dependency.
+ */
 const blockingLines = (name: string) => [`blacklist ${name}`, `install ${name} /bin/false`];
 
 export function formatOptionsFile(name: string, { state, options }: ModuleConfig): string {
@@ -33,7 +40,7 @@ export function formatOptionsFile(name: string, { state, options }: ModuleConfig
   ].join("\n");
 }
 
-/** The settings that the texts of both files stand for. */
+/** Parses the contents of a module's files in `modules-load.d` and `modprobe.d` into settings. */
 export function parseModuleFiles(name: string, load: string, options: string): ModuleConfig {
   const lines = options.split("\n").map((line) => line.trim());
   const assignments = lines

@@ -19,14 +19,14 @@ const module = (settings: PlainObject) => testObject(kind, { name: "dummy", ...s
 const apply = (settings: PlainObject, facts: Partial<ModuleFacts> = {}, prior?: PlainObject) =>
   describeOperations(kind.operate(module(settings), present({ ...unloaded, ...facts }), prior));
 
-test("lists a module for the boot only after it has loaded", () => {
+test("configures a module to load at boot only after it has loaded successfully", () => {
   expect(apply({}).slice(-2)).toEqual([
     "modprobe dummy",
     "put /etc/modules-load.d/conn3x-dummy.conf: dummy\n",
   ]);
 });
 
-// modprobe.d(5): blacklist only ignores a module's aliases.
+// According to modprobe.d(5), blacklist only disables a module's aliases.
 test("blocks a module by its name before unloading it", () => {
   expect(apply({ state: "blocked" }, { loaded: true })).toEqual([
     expect.stringContaining("blacklist dummy\ninstall dummy /bin/false\n"),

@@ -1,11 +1,11 @@
 /**
- * @module `conn3x_kernel_module`: a kernel module that is loaded or blocked.
+ * @module Defines `conn3x_kernel_module`, which loads or blocks a kernel module.
  *
- * Faults that it avoids:
- * - A module that is built into the kernel is "loaded" on every run, or counts as blocked.
+ * It avoids these bugs of similar tools:
+ * - A module that is built into the kernel is "loaded" on every run, or is reported as blocked.
  * - A blacklisted module can still be loaded by its name.
  * - A hardening guide blocks `vfat`, and the next boot fails because it cannot mount `/boot/efi`.
- * - New parameters of a loaded module are ignored without a word.
+ * - New parameters of a loaded module are silently ignored.
  *
  * Reported in ansible-collections/community.general#1608.
  */
@@ -142,7 +142,10 @@ function warnIfBuiltIn(
   return [warningAt("name", "kernel-module-built-in", "Module is built into the kernel", detail)];
 }
 
-/** A module is listed for the boot only after it has loaded, and is blocked before it is unloaded. */
+/**
+ * Returns the operations that apply a module's settings. A module is configured to load at boot only after it has
+ * loaded successfully, and is blocked before it is unloaded.
+ */
 function configureModule({
   desired,
   facts,
@@ -150,7 +153,7 @@ function configureModule({
 }: ApplyRequest<ModuleSettings, ModuleFacts>): readonly Operation[] {
   const { name, state, options } = desired;
   const change = isIgnored("state") ? undefined : liveChange(desired, facts);
-  // An externally managed setting stays as the files have it, whatever the running kernel has.
+  // An externally managed setting keeps its value from the files, regardless of the state of the running kernel.
   const stored: ModuleConfig = {
     state: state === ignored || isIgnored("state") ? facts.stored.state : state,
     options: options === ignored || isIgnored("options") ? facts.stored.options : options,
@@ -172,7 +175,10 @@ function configureModule({
   ];
 }
 
-/** The module is never reloaded for them: it may be the driver of the network or the disk. */
+/**
+ * Returns an operation that sets changed parameters through sysfs. The module is never reloaded, because it may be the
+ * network or disk driver.
+ */
 function setParameters(
   name: string,
   { options }: ModuleConfig,

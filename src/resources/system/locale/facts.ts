@@ -1,6 +1,4 @@
-/**
- * @module The locales that a host has, can generate, and uses by default.
- */
+/** @module Reads the available locales, the supported locales and the default locale of a host. */
 import {
   defineSystemQuery,
   getFileText,
@@ -14,14 +12,14 @@ import { definitionName, isBuiltIn, isEntryForLocale, normalizeLocale } from "./
 export const listPath = "/etc/locale.gen";
 
 export interface LocaleFacts {
-  /** Whether programs can use it now. */
+  /** Whether the locale is currently available to programs. */
   readonly available: boolean;
-  /** `locale.gen`, from which Debian and Arch generate all locales anew when the C library is upgraded. */
+  /** The file `/etc/locale.gen`, from which Debian and Arch regenerate all locales when the C library is upgraded. */
   readonly list: TextFile;
-  /** Whether such an upgrade would drop it. */
+  /** Whether the locale is missing from `/etc/locale.gen`, so that an upgrade of the C library would remove it. */
   readonly unlisted: boolean;
   readonly hasDefinition: boolean;
-  /** Lines of name and character map. */
+  /** The lines of `/usr/share/i18n/SUPPORTED`, each with a locale name and a character map. */
   readonly supported: readonly string[];
   readonly settings: { readonly path: string; readonly file: TextFile };
   readonly isDefault: boolean;

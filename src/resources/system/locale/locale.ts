@@ -1,10 +1,10 @@
 /**
- * @module `conn3x_locale`: a generated locale, and the host's default one.
+ * @module Defines `conn3x_locale`, which generates a locale and can make it the host's default.
  *
- * Faults that it avoids:
- * - `en_US.UTF-8` and `en_US.utf8` count as two locales; `C.UTF-8`, which needs no generating, is refused.
- * - `locale-gen` generates all locales anew, and drops those that are not in its list.
- * - A locale that is missing from `/etc/locale.gen` vanishes with the next upgrade of the C library.
+ * It avoids these bugs of similar tools:
+ * - `en_US.UTF-8` and `en_US.utf8` count as two locales, and the built-in `C.UTF-8` is rejected.
+ * - `locale-gen` regenerates all locales and removes those that are not in its list.
+ * - A locale that is missing from `/etc/locale.gen` disappears with the next upgrade of the C library.
  *
  * Reported in ansible-collections/community.general#5142, #8090.
  */
@@ -82,7 +82,10 @@ export const localeKind = defineStep({
   import: nameImport,
 });
 
-/** The name and the character map that generate it; undefined if neither the host's list nor the name has a character map. */
+/**
+ * Returns the name and character map from which a locale is generated, or undefined if neither the host's list nor the
+ * name specifies a character map.
+ */
 function findLocaleEntry(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
   const line = supported.find((one) => isEntryForLocale(one, name));
   if (line !== undefined) return splitWords(line);
@@ -119,7 +122,7 @@ function generateLocale({ desired, facts }: ApplyRequest<LocaleSettings, LocaleF
   const [listed = name, charmap = ""] = findLocaleEntry(name, facts) ?? [];
   const operations: Operation[] = [];
   if (!facts.available) {
-    // Status 1 of localedef(1): there were warnings, and the locale was written.
+    // localedef(1) exits with status 1 if it wrote the locale but printed warnings.
     const generate = script`localedef -c -i ${definitionName(name)} -f ${charmap} ${listed} || [ $? = 1 ]`;
     const check = script`locale -m | grep -qxF ${charmap} || { echo ${`the character map ${charmap} is not installed`} >&2; exit 1; }`;
     operations.push(
@@ -132,7 +135,10 @@ function generateLocale({ desired, facts }: ApplyRequest<LocaleSettings, LocaleF
   return operations;
 }
 
-/** The line takes the place of the comment that distributions ship for each locale. */
+/**
+ * Returns the operations that write a locale's line to `/etc/locale.gen`, replacing the commented-out line that
+ * distributions ship.
+ */
 const writeList = (name: string, line: string, { list }: LocaleFacts): readonly Operation[] =>
   writeText(
     list,

@@ -1,6 +1,6 @@
 /**
- * @module SELinux as the kernel has it (selinuxfs), and the local changes to its policy. These are read from the files that
- * libsemanage keeps them in: semanage(8) takes about a second to list them.
+ * @module Reads the live SELinux state from selinuxfs, and the local policy changes from the files of libsemanage. The
+ * files are read directly because semanage(8) takes about a second to list them.
  */
 
 import {
@@ -22,18 +22,21 @@ export interface SelinuxFacts {
   readonly config: TextFile;
   readonly storedMode: string;
   readonly liveMode: "enforcing" | "permissive" | "disabled";
-  /** Undefined where the policy's default applies. */
+  /** The persistent value of the boolean, or undefined if the policy's default applies. */
   readonly storedBoolean: boolean | undefined;
-  /** Undefined where the kernel has no such boolean. */
+  /** The current value of the boolean, or undefined if the kernel does not have it. */
   readonly liveBoolean: boolean | undefined;
-  /** All that the kernel has, only where the configured one is not among them. */
+  /**
+   * The names of all booleans in the kernel. They are read only if a configured boolean is missing, to suggest a
+   * similar name.
+   */
   readonly booleans: readonly string[];
-  /** The type in the local rule for the files or the port. */
+  /** The SELinux type that a local rule assigns to the files or the port, or undefined if no such rule exists. */
   readonly type: string | undefined;
   readonly hasSemanage: boolean;
 }
 
-/** Empty texts for what is not set. */
+/** The name of a boolean, and the file pattern or port of a rule. Each is an empty string if it is not configured. */
 export type SelinuxSubject = readonly [boolean: string, rule: string];
 
 const selinuxfs = "/sys/fs/selinux";
@@ -80,7 +83,12 @@ done`,
   },
 });
 
-/** @param rows `PATTERN CONTEXT`, or `portcon tcp 6000 - 6010 CONTEXT`; a context is `user:role:type:level` */
+/**
+ * Returns the SELinux type of the local rule for a file pattern or port.
+ *
+ * @param rows lines of the form `PATTERN CONTEXT` or `portcon tcp 6000 - 6010 CONTEXT`, where a context is
+ *   `user:role:type:level`
+ */
 function findRuleType(rows: readonly string[], rule: string): string | undefined {
   const ruleKey = ([first, protocol, ...ports]: readonly string[]) => {
     if (first === "portcon") return `${ports.join("")}/${protocol}`;

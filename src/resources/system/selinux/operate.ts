@@ -1,5 +1,6 @@
 /**
- * @module Changes SELinux: setenforce(8), setsebool(8), semanage-fcontext(8), semanage-port(8), restorecon(8).
+ * @module Builds the operations that change SELinux settings. See setenforce(8), setsebool(8), semanage-fcontext(8),
+ * semanage-port(8) and restorecon(8).
  */
 
 import {
@@ -18,7 +19,7 @@ import type { SelinuxSettings } from "./schema.ts";
 
 type Setting = Stored<SelinuxSettings>;
 
-/** The nearest to a mode that the kernel can get without a reboot. */
+/** Returns the mode closest to `mode` that the kernel can switch to without a reboot. */
 export function reachableMode(mode: string, { liveMode }: SelinuxFacts): string {
   if (liveMode === "disabled") return liveMode;
   return mode === "disabled" ? "permissive" : mode;
@@ -29,7 +30,7 @@ export function configureSelinux(desired: Setting, facts: SelinuxFacts): readonl
   if (typeof mode === "string") return setMode(mode, facts);
   if (typeof boolean === "string" && typeof enabled === "boolean") {
     if (facts.storedBoolean === enabled && facts.liveBoolean === enabled) return [];
-    // -P rebuilds the policy, which takes seconds.
+    // -P is passed only if the persistent value changes, because it rebuilds the policy, which takes seconds.
     const persist = facts.storedBoolean === enabled ? [] : ["-P"];
     return [
       policyOperation(
@@ -40,7 +41,7 @@ export function configureSelinux(desired: Setting, facts: SelinuxFacts): readonl
   }
   if (typeof type !== "string" || type === facts.type) return [];
   const modify = semanage(desired, ["-m", "-t", type]);
-  // What the policy itself defines cannot be added, only modified.
+  // Adding a rule fails if the base policy already defines it, so the script falls back to modifying the rule.
   const change =
     facts.type === undefined ? script`${semanage(desired, ["-a", "-t", type])} || ${modify}` : modify;
   return [policyOperation("set the SELinux type", change), ...relabel(desired)];
@@ -60,7 +61,7 @@ function setMode(mode: string, facts: SelinuxFacts): readonly Operation[] {
       quickScript(`set the SELinux mode to ${live}`, script`setenforce ${live === "enforcing" ? 1 : 0}`),
     );
   if (facts.storedMode === mode) return operations;
-  // Files that were written while it was disabled have no labels: selinux(8).
+  // Files that were written while SELinux was disabled have no labels (selinux(8)).
   if (live === "disabled" && mode !== "disabled")
     operations.push(
       quickScript(
@@ -80,7 +81,7 @@ function semanage({ files, port }: Setting, action: readonly string[]): Script {
   return script`semanage port ${action} -p ${protocol} ${range}`;
 }
 
-/** The deepest path that holds all that a pattern matches; empty for the root directory. */
+/** Returns the deepest path that contains every match of a file pattern, or an empty string for the root directory. */
 function findPatternRoot(pattern: string): string {
   const [, literal = "", rest = ""] = /^((?:[^\\.*+?()[\]{}|^$]|\\\W)*)(.*)/.exec(pattern)!;
   const path = literal.replace(/\\(.)/g, "$1");

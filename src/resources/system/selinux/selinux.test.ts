@@ -30,12 +30,17 @@ test.each<[string, PlainObject, Partial<SelinuxFacts>, string[]]>([
   ],
   // selinux(8): files that were written while SELinux was disabled have no labels.
   [
-    "requests a relabel when leaving disabled",
+    "schedules a relabel when SELinux is switched on",
     { mode: "permissive" },
     disabled,
     ["/.autorelabel", "SELINUX=permissive"],
   ],
-  ["refuses to enforce without labels", { mode: "enforcing" }, disabled, ["refused: selinux-disabled"]],
+  [
+    "refuses to switch directly from disabled to enforcing",
+    { mode: "enforcing" },
+    disabled,
+    ["refused: selinux-disabled"],
+  ],
   [
     "sets a boolean persistently",
     { boolean: "nis_enabled", enabled: true },
@@ -48,7 +53,12 @@ test.each<[string, PlainObject, Partial<SelinuxFacts>, string[]]>([
     {},
     ["semanage fcontext -a", "restorecon -R /srv/web"],
   ],
-  ["leaves a rule that exists", { port: "8080/tcp", type: "http_port_t" }, { type: "http_port_t" }, []],
+  [
+    "does not change a rule that is up to date",
+    { port: "8080/tcp", type: "http_port_t" },
+    { type: "http_port_t" },
+    [],
+  ],
 ])("%s", (_, settings, facts, expected) => {
   const operations = kind.operate(testObject(kind, settings), present({ ...enforcing, ...facts }));
   expect(describeOperations(operations)).toEqual(expected.map((text) => expect.stringContaining(text)));

@@ -1,11 +1,11 @@
 /**
- * @module `conn3x_selinux`: the mode of SELinux, a boolean, or a rule for files or a port.
+ * @module Defines `conn3x_selinux`, which manages the SELinux mode, a boolean, or a rule for files or a port.
  *
- * Faults that it avoids:
- * - A boolean is set until the next boot only, or `setsebool` by hand goes unseen.
- * - A new rule for files leaves the existing ones with their old labels.
- * - `disabled` is a change on every run until the reboot.
- * - A host goes from `disabled` to `enforcing` with files that have no labels, and does not boot.
+ * It avoids these bugs of similar tools:
+ * - A boolean is set only until the next boot, or a manual `setsebool` is not detected.
+ * - Existing files keep their old labels after a file rule is added.
+ * - The mode `disabled` is reported as a change on every run until the host is rebooted.
+ * - A host with unlabelled files switches from `disabled` to `enforcing` and fails to boot.
  *
  * Reported in ansible/ansible#6520, #22779.
  */
@@ -119,10 +119,11 @@ function readValues({
       { enabled: facts.liveBoolean },
       { enabled: facts.storedBoolean },
     );
-  // A kernel that was booted with selinux=0 does not enforce, whatever the file says.
+  // A pending reboot never excuses a stored mode of enforcing, because a kernel that boots with selinux=0 ignores the
+  // file.
   const awaitsBoot =
     facts.storedMode !== "enforcing" && reachableMode(facts.storedMode, facts) === facts.liveMode;
-  // A misspelt mode in the file is reported as drift in its own spelling.
+  // The cast lets a misspelt mode in the file appear unchanged in the drift report.
   const stored = facts.storedMode as SelinuxFacts["liveMode"];
   return driftedValues(
     selinuxSettings,

@@ -1,5 +1,5 @@
 /**
- * @module Kernel parameters as `/proc/sys` has them, and as the next boot sets them.
+ * @module Reads the current values of kernel parameters from `/proc/sys`, and the values that the next boot will set.
  */
 
 import { posix } from "node:path";
@@ -19,29 +19,33 @@ import { dottedName, normalizeValue, parseAssignments, procPath } from "./syntax
 
 export interface SysctlFacts {
   readonly file: TextFile;
-  /** The value in that file. */
+  /** The value of the parameter in the configured file. */
   readonly stored: string | undefined;
   /** Whether the kernel has the parameter. */
   readonly exists: boolean;
-  /** Undefined also for a parameter that can only be written. */
+  /** The value in the running kernel, or undefined if the parameter is missing or write-only. */
   readonly live: string | undefined;
-  /** Whether other parameters are set after `live` was read: `net.ipv4.ip_forward`, for one, resets several. */
+  /**
+   * Whether `live` may be outdated because other parameters are set after it was read. For example,
+   * `net.ipv4.ip_forward` resets several others.
+   */
   readonly isStale?: boolean;
-  /** For a parameter that does not exist: the name with its first wrong part corrected. */
+  /** A similar parameter name to suggest if the configured parameter does not exist. */
   readonly similar: string | undefined;
-  /** The last assignment in files that are read after this one. */
+  /** The last assignment of the parameter in a file that is read after the configured file. */
   readonly override: { readonly path: string; readonly value: string } | undefined;
 }
 
 export type SysctlSubject = readonly [name: string, file: string];
 
-/** By rising precedence among files of one name. */
+/** The configuration directories, from lowest to highest precedence for files with the same name. */
 const directories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"];
 
 export const sysctlFacts = defineSystemQuery<SysctlFacts, SysctlSubject, Planned<SysctlSettings>>({
   subject: (settings) => [dottedName(settings.name), configPath(settings)],
   files: ([, file]) => [file],
-  // Not the shell's `read`: it reads single bytes, and a numeric parameter ends after the first read.
+  // The script uses grep because the shell's `read` reads single bytes, and a numeric parameter returns end of file
+  // after the first read.
   buildScript: (subjects) => script`for d in ${directories}; do c3x_show "$d"/*.conf; done
 c3x_show /etc/sysctl.conf
 set -- ${subjects.map(([name]) => procPath(name))}
@@ -69,7 +73,10 @@ grep -s '' /dev/null "$@"`,
   },
 });
 
-/** Files are read in the order of their names, and by sysctl(8) `/etc/sysctl.conf` after all of them. */
+/**
+ * Returns a key that sorts configuration files in the order in which sysctl(8) reads them: by name, with
+ * `/etc/sysctl.conf` last.
+ */
 const sortKey = (path: string): string => (path === "/etc/sysctl.conf" ? "~" : posix.basename(path));
 
 const bootFiles = memoizeParser((sections: Sections) => {
@@ -89,7 +96,11 @@ const liveValues = memoizeParser((sections: Sections) => {
   );
 });
 
-/** @param siblings the entries of the deepest directory of the path that exists */
+/**
+ * Returns the parameter name with its first unknown component replaced by the closest existing one.
+ *
+ * @param siblings the entries of the deepest directory in `path` that exists
+ */
 function suggestParameterName(path: string, siblings: readonly string[]): string | undefined {
   if (siblings.length === 0) return undefined;
   const parts = path.split("/");

@@ -7,7 +7,7 @@ import { dottedName, normalizeValue } from "./syntax.ts";
 
 const defaultFile = "zz-conn3x.conf";
 
-/** Returns the path of the file that holds the parameter. The default file stands in for one that is not known yet. */
+/** Returns the path of the file that stores the parameter. The default file is used while `file` is unknown. */
 export const configPath = ({ file }: Pick<Planned<SysctlSettings>, "file">): string =>
   `/etc/sysctl.d/${definiteValue(file) ?? defaultFile}`;
 

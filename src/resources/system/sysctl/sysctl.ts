@@ -1,11 +1,12 @@
 /**
- * @module `conn3x_sysctl`: a kernel parameter, live and for the next boot.
+ * @module Defines `conn3x_sysctl`, which sets a kernel parameter in the running kernel and for future boots.
  *
- * Faults of its peers that it avoids:
- * - `sysctl -w` by hand goes unseen (ansible/ansible#5469).
+ * It avoids these bugs of similar tools:
+ * - A manual `sysctl -w` is not detected (ansible/ansible#5469).
  * - A value that the kernel rejects stays in the file (ansible-collections/ansible.posix#101).
- * - Tabs in the kernel's answer, or its rounding, are a change on every run (thias/puppet-sysctl#40).
- * - Somebody else's bad line fails the step, because the whole file is loaded (dev-sec/ansible-collection-hardening#18).
+ * - A value that the kernel rounds or prints with tabs is reported as changed on every run (thias/puppet-sysctl#40).
+ * - An unrelated invalid line fails the step, because the whole file is loaded
+ *   (dev-sec/ansible-collection-hardening#18).
  */
 
 import {
@@ -151,7 +152,10 @@ function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }:
   return [warningAt("value", "kernel-parameter-overridden", "Another file overrides the parameter", detail)];
 }
 
-/** A new line often only records the value that the kernel has already, so the plan points out when it does not. */
+/**
+ * Returns a note for the plan if a new parameter changes the running kernel. Often, a new parameter only persists the
+ * current value.
+ */
 function describeLiveChange(
   { value, live }: Settings<SysctlSettings>,
   facts: SysctlFacts,
@@ -160,7 +164,10 @@ function describeLiveChange(
   return facts.live === normalizeValue(value) ? [] : ["changes the value in the running kernel"];
 }
 
-/** Sets the live value first, so that a value which the kernel rejects never reaches the file. */
+/**
+ * Returns the operations that set a parameter. The kernel is updated first, so that a rejected value is never written
+ * to the file.
+ */
 function setParameter({ desired, facts }: ApplyRequest<SysctlSettings, SysctlFacts>): readonly Operation[] {
   if (desired.value === ignored) return [];
   const value = desired.value.trim();
@@ -186,9 +193,10 @@ set -- $(cat ${procPath(name)}); [ "$*" != ${value} ] || exit 0
 `;
 
 /**
- * Prints the value that the kernel has afterwards. `cat` writes, since the shell's printf would not say why that fails.
+ * Returns an operation that sets a parameter in the running kernel and prints the resulting value. It writes through
+ * `cat`, because the shell's printf does not report why a write failed.
  *
- * @param unless a live value that is left as it is
+ * @param unless the operation does nothing if the parameter currently has this value
  */
 const setLive = (name: string, value: string, unless?: string): Operation =>
   quickScript(

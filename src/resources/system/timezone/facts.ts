@@ -1,5 +1,6 @@
 /**
- * @module The host's time zone: localtime(5). No process is started while it is as wanted.
+ * @module Reads the host's time zone. See localtime(5). The query needs only shell builtins if `/etc/localtime` already
+ * links to the desired zone.
  */
 
 import {
@@ -14,13 +15,15 @@ import {
 
 export const zoneDirectory = "/usr/share/zoneinfo";
 
-/** Zones have the configured name where they are the same zone: `Etc/UTC` is `UTC`. */
+/**
+ * The time zone of a host. An equivalent zone is reported under the configured name, for example `Etc/UTC` as `UTC`.
+ */
 export interface TimezoneFacts {
-  /** By `/etc/localtime`. */
+  /** The time zone according to `/etc/localtime`. */
   readonly zone: string;
-  /** By Debian's `/etc/timezone`, which Java reads first; undefined where there is none. */
+  /** The time zone in Debian's `/etc/timezone`, which Java reads first. It is undefined if that file does not exist. */
   readonly recorded: string | undefined;
-  /** The host's zones, only where the configured one is not among them. */
+  /** The names of all time zones on the host. They are read only if the configured zone does not exist. */
   readonly choices: readonly string[] | undefined;
 }
 

@@ -27,12 +27,12 @@ test("does not create /etc/timezone on a host without it", () => {
   expect(kind.operate(berlin, read({ [`zone ${name}`]: name }))).toEqual([]);
 });
 
-test("leaves an externally managed zone as it is", () => {
+test("does not change an externally managed zone", () => {
   const desired = testObject(kind, { drift: { mode: null, ignore: ["name"] } });
   expect(kind.operate(desired, inTokyo, berlin)).toEqual([]);
 });
 
-test("refuses a zone that the host does not have, and keeps a likely misspelling in the plan", () => {
+test("refuses an unknown zone, and marks the plan error as persistent if the name is probably misspelt", () => {
   const found = read({ [`zone ${name}`]: "UTC", [`choices ${name}`]: ["Europe/Berlim", "UTC"] });
   expect(kind.operate(berlin, found)).toMatchObject([{ do: "refuse", code: "unknown-time-zone" }]);
   expect(kind.planCheck!(berlin, found)).toMatchObject([{ code: "unknown-time-zone", persistent: true }]);

@@ -1,10 +1,10 @@
 /**
- * @module `conn3x_timezone`: the host's time zone.
+ * @module Defines `conn3x_timezone`, which sets the host's time zone.
  *
- * Faults that it avoids:
- * - `UTC` and `Etc/UTC` are a change on every run.
- * - `timedatectl` leaves `/etc/timezone` behind, and fails without D-Bus.
- * - Copying over `/etc/localtime` follows the link, and damages the zone that it led to.
+ * It avoids these bugs of similar tools:
+ * - The equivalent names `UTC` and `Etc/UTC` cause a change on every run.
+ * - `timedatectl` does not update `/etc/timezone`, and fails without D-Bus.
+ * - Copying a file over `/etc/localtime` follows the link and corrupts the zone file that it points to.
  *
  * Reported in ansible/ansible#34390, #38032, saltstack/salt#39532.
  */
@@ -66,7 +66,7 @@ export const timezoneKind = defineStep({
 });
 
 function checkZoneExists(name: string | undefined, { zone, choices }: TimezoneFacts): Problems {
-  // A host without any zones is on UTC.
+  // A host without any zone files uses UTC.
   if (name === undefined || choices === undefined || (name === "UTC" && zone === name)) return undefined;
   const sameCity = choices.find((one) => posix.basename(one) === posix.basename(name));
   const near = findClosestName(name, choices) ?? sameCity;
