@@ -99,7 +99,8 @@ export function createComparison({ compare, ignore }: Settings<ComparisonSetting
 
 /** Returns `have` without the object keys that are missing from `want`, at any depth. */
 function restrictToDesired(have: Json, want: Json | undefined): Json {
-  if (isJsonArray(have)) return have.map((element, index) => restrictToDesired(element, getChild(want, index)));
+  if (isJsonArray(have))
+    return have.map((element, index) => restrictToDesired(element, getChild(want, index)));
   if (!isJsonObject(have) || !isJsonObject(want)) return have;
   const named = Object.entries(have).filter(([key]) => Object.hasOwn(want, key));
   return Object.fromEntries(named.map(([key, member]) => [key, restrictToDesired(member, want[key])]));

@@ -26,21 +26,21 @@ describe("restart", () => {
     shown: readonly string[],
     { failing = "none", found = noneNewer }: { readonly failing?: string; readonly found?: string } = {},
   ): readonly string[] {
-    rmSync(join(root, "told"), { force: true });
+    rmSync(join(root, "calls"), { force: true });
     writeFileSync(join(root, "find"), `#!/bin/sh\ncase "$*" in ${found} esac`, { mode: 0o755 });
     writeFileSync(join(root, "shown"), shown.map((line) => `${line}\n`).join(""));
     const systemctl = `#!/bin/sh
 if [ "$1" != show ]; then
-  echo "$*" >>${root}/told
+  echo "$*" >>${root}/calls
   [ "$1" != ${failing} ] || exit 1
   exit 0
 fi
 shift
-asked=
-while [ "$1" != -- ]; do case $1 in -p) asked="$asked $2"; shift 2 ;; *) shift ;; esac; done
+properties=
+while [ "$1" != -- ]; do case $1 in -p) properties="$properties $2"; shift 2 ;; *) shift ;; esac; done
 shift
 for unit; do
-  for name in $asked; do grep "^$unit $name=" ${root}/shown | cut -d' ' -f2-; done
+  for name in $properties; do grep "^$unit $name=" ${root}/shown | cut -d' ' -f2-; done
 done
 exit 0`;
     writeFileSync(join(root, "systemctl"), systemctl, { mode: 0o755 });
@@ -48,7 +48,7 @@ exit 0`;
       input: systemd.restart(unit).text,
       env: { PATH: `${root}:${process.env.PATH}` },
     });
-    const reported = readFileSync(join(root, "told"), "utf8").trim().split("\n");
+    const reported = readFileSync(join(root, "calls"), "utf8").trim().split("\n");
     return reported.filter((line) => !line.startsWith("reset-failed"));
   }
   const word = ["word TriggeredBy=word.socket", "word.socket Triggers=word.service"];

@@ -46,8 +46,8 @@ case $1 in
   is-system-running) echo running ;;
   show)
     case $* in *ActiveState*) ;; *) echo LoadState=${load}; exit 0 ;; esac
-    echo >>${root}/asked
-    case $(wc -l <${root}/asked | tr -d ' ') in ${cases.join("\n")} *) echo '${last}' ;; esac ;;
+    echo >>${root}/queries
+    case $(wc -l <${root}/queries | tr -d ' ') in ${cases.join("\n")} *) echo '${last}' ;; esac ;;
   *) echo "$1" >>${root}/done; ${more} ;;
 esac`;
     writeFileSync(join(root, "systemctl"), systemctl, { mode: 0o755 });
@@ -61,12 +61,14 @@ esac`;
       encoding: "utf8",
       env,
     });
-    const asked = existsSync(join(root, "asked")) ? readFileSync(join(root, "asked"), "utf8").length : 0;
+    const queries = existsSync(join(root, "queries"))
+      ? readFileSync(join(root, "queries"), "utf8").length
+      : 0;
     const done = existsSync(join(root, "done")) ? readFileSync(join(root, "done"), "utf8") : "";
     return {
       status,
       stderr,
-      asked,
+      queries,
       done: done.split("\n").filter((verb) => verb !== "" && verb !== "reset-failed"),
     };
   }
@@ -78,21 +80,21 @@ esac`;
     "replaces a %s after a complete start with a single status check",
     (action) => {
       const runAfterStart = (state: string) =>
-      runAction(action, [state], "", "loaded", { ...started, isComplete: true });
-      expect(runAfterStart(up)).toMatchObject({ status: 0, asked: 1, done: [] });
+        runAction(action, [state], "", "loaded", { ...started, isComplete: true });
+      expect(runAfterStart(up)).toMatchObject({ status: 0, queries: 1, done: [] });
       expect(runAfterStart("Type=simple Result=exit-code ActiveState=failed")).toMatchObject({
-      status: 1,
-      done: [],
-    });
+        status: 1,
+        done: [],
+      });
     },
   );
 
   test("queries systemd once while the main process is alive, and again after it exits", () => {
-    expect(runAction("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, asked: 1 });
+    expect(runAction("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, queries: 1 });
     const gone = `${up} MainPID=${spawnSync("true").pid}`;
     expect(runAction("restart", [gone, "Type=simple ActiveState=failed"])).toMatchObject({
       status: 1,
-      asked: 2,
+      queries: 2,
     });
   });
 
@@ -109,15 +111,15 @@ esac`;
     ],
   ])("reports an error if the service %s shortly after the action", (_, state) => {
     for (const action of ["restart", "reload"]) {
-      rmSync(join(root, "asked"), { force: true });
-      const { status, stderr, asked } = runAction(action, [up, up, state]);
-      expect({ status, asked }).toEqual({ status: 1, asked: 3 });
+      rmSync(join(root, "queries"), { force: true });
+      const { status, stderr, queries } = runAction(action, [up, up, state]);
+      expect({ status, queries }).toEqual({ status: 1, queries: 3 });
       expect(stderr).toContain(state.split(" ")[1]);
     }
   });
 
   test("polls a healthy service for one second", () => {
-    expect(runAction("restart", [up])).toEqual({ status: 0, stderr: "", asked: 11, done: ["restart"] });
+    expect(runAction("restart", [up])).toEqual({ status: 0, stderr: "", queries: 11, done: ["restart"] });
   });
 
   test.each([
@@ -141,7 +143,7 @@ esac`;
     ],
     ["a target, which has no type", "ActiveState=active SubState=active"],
   ])("succeeds without polling for %s", (_, state) => {
-    expect(runAction("restart", [state])).toMatchObject({ status: 0, asked: 1 });
+    expect(runAction("restart", [state])).toMatchObject({ status: 0, queries: 1 });
   });
 
   test("polls a forking service that has no main process", () => {
@@ -155,11 +157,11 @@ esac`;
   });
 
   test("does not poll the service if the restart fails", () => {
-    expect(runAction("restart", [up], "exit 5")).toMatchObject({ status: 5, asked: 0 });
+    expect(runAction("restart", [up], "exit 5")).toMatchObject({ status: 5, queries: 0 });
   });
 
   test("skips the reload of a stopped service", () => {
-    expect(runAction("reload", [up], "exit 3")).toMatchObject({ status: 0, asked: 0, done: ["is-active"] });
+    expect(runAction("reload", [up], "exit 3")).toMatchObject({ status: 0, queries: 0, done: ["is-active"] });
   });
 
   test("fails to reload a service that does not exist", () => {
@@ -174,7 +176,7 @@ esac`;
   test.each(["restart", "reload"])(
     "skips the %s of a service that the run has just started, and checks once that it is still up",
     (action) => {
-      expect(fresh(action, up)).toEqual({ status: 0, stderr: "", asked: 1, done: [] });
+      expect(fresh(action, up)).toEqual({ status: 0, stderr: "", queries: 1, done: [] });
       const failed = "Type=simple Result=exit-code ActiveState=failed SubState=failed";
       expect(fresh(action, failed)).toMatchObject({ status: 1, done: [] });
     },

@@ -105,7 +105,7 @@ export function defineStorageStep<
     resolvedBy = [],
     mismatch,
     isDetached,
-    findPreconditionError: findObstacle,
+    findPreconditionError,
   }: DeviceChecks<NoInfer<S>, NoInfer<F>>,
 ): ReturnType<typeof defineStep> {
   const { settings, occupies, read, plan } = definition;
@@ -188,14 +188,15 @@ export function defineStorageStep<
         // The planned UUID is unknown when the step moves to another host, where the stored one does not apply.
         const error = typeof planned.uuid === "string" && checkIdentity(facts, prior, planned, changeAdvice);
         if (error) return [markPersistent(error)];
-        const unmet = known && findObstacle({ ...request, desired: known });
+        const unmet = known && findPreconditionError({ ...request, desired: known });
         const others = plan?.check?.({ ...request, meetsPreconditions: unmet === undefined }) ?? [];
         return unmet === undefined ? others : [unmet, ...others];
       },
     },
     apply(request) {
       const error =
-        checkIdentity(request.facts, request.prior, request.desired, changeAdvice) ?? findObstacle(request);
+        checkIdentity(request.facts, request.prior, request.desired, changeAdvice) ??
+        findPreconditionError(request);
       return error === undefined ? definition.apply(request) : [asRefusal(error)];
     },
     delete(request) {
