@@ -22,10 +22,10 @@ const forTests = [
   "creationLock",
   "isSecretName",
   "clearSecretRegistry",
-  "askFacts",
+  "factsScript",
   "cachingAnswers",
   "ProtobufError",
-  "withinTime",
+  "runWithTimeLimit",
   "parseNames",
 ];
 

@@ -39,7 +39,7 @@ test.each<[string, string | undefined, PlainObject, object[]]>([
 });
 
 test("fails if nofile is above fs.nr_open", () => {
-  const found = present({ ...textFile(undefined), mostOpenFiles: 4096 });
+  const found = present({ ...textFile(undefined), maxOpenFiles: 4096 });
   expect(kind.planCheck!(object(), found)).toMatchObject([{ code: "open-files-limit-too-high" }]);
   expect(kind.operate(object(), found)[0]).toMatchObject({ do: "refuse", code: "open-files-limit-too-high" });
 });

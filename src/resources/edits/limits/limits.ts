@@ -43,7 +43,7 @@ import { type LimitsSettings, limitsPath, limitsSettings, renderedFrom } from ".
 
 interface LimitsFacts extends TextFile {
   /** The value of the kernel parameter `fs.nr_open`. It is only read when a change is planned or applied. */
-  readonly mostOpenFiles?: number;
+  readonly maxOpenFiles?: number;
   /** The users and groups of the host. They are only read when a change is planned or applied. */
   readonly database?: AccountDatabase;
 }
@@ -102,7 +102,7 @@ export const limitsKind = defineStep({
         const sections = parseSections(response.stdout);
         return {
           ...facts,
-          mostOpenFiles: Number(sections.get("nr_open")),
+          maxOpenFiles: Number(sections.get("nr_open")),
           database: parseAccounts(sections),
         };
       },
@@ -182,7 +182,7 @@ function requireDomainAccount({ domain }: Planned<LimitsSettings>): readonly Acc
 }
 
 function checkOpenFiles(planned: Planned<LimitsSettings>, facts: LimitsFacts): readonly Refusal[] {
-  const maxOpenFiles = facts.mostOpenFiles || Infinity;
+  const maxOpenFiles = facts.maxOpenFiles || Infinity;
   if (!limitTypes.some((type) => Number(getKnownLimits(planned[type]).nofile) > maxOpenFiles)) return [];
   const detail = `The nofile limit exceeds the host's fs.nr_open value of ${maxOpenFiles}. The kernel rejects such a limit, which can cause logins to fail. Lower the limit, or raise fs.nr_open in an earlier step.`;
   return [

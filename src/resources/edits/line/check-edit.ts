@@ -30,11 +30,11 @@ export function checkEdit(
 ): readonly Diagnostic[] {
   const fileWarnings = [...warnAboutHardLinks(planned, file.names), ...checkInPlaceWrite(planned, file)];
   if (!isKnown) return fileWarnings;
-  const { goes, misses } = predictEditEffects(content, planned);
+  const { removedLines, unmatchedAnchor } = predictEditEffects(content, planned);
   return [
     ...fileWarnings,
-    ...(goes.length === 0 ? [] : [warnAboutRemovedLines(planned, goes, file)]),
-    ...(misses === undefined ? [] : [unmatchedAnchorWarning(planned.path, misses, "line")]),
+    ...(removedLines.length === 0 ? [] : [warnAboutRemovedLines(planned, removedLines, file)]),
+    ...(unmatchedAnchor === undefined ? [] : [unmatchedAnchorWarning(planned.path, unmatchedAnchor, "line")]),
   ];
 }
 
@@ -48,15 +48,16 @@ const maxLineLengthShown = 200;
  */
 export function warnAboutRemovedLines(
   { path, state }: Pick<Planned<LineSettings>, "path"> & Partial<Pick<Planned<LineSettings>, "state">>,
-  goes: readonly string[],
+  removedLines: readonly string[],
   file: Pick<PathFacts, "mode">,
 ): Diagnostic {
-  const subject = goes.length === 1 ? "1 line" : `${goes.length} lines`;
+  const subject = removedLines.length === 1 ? "1 line" : `${removedLines.length} lines`;
   const sentence = `On the host, ${subject} will be ${state === "absent" ? "removed from" : "replaced in"} ${path}`;
-  const shown = goes
+  const shown = removedLines
     .slice(0, maxLinesShown)
     .map((text) => `  ${JSON.stringify(text.slice(0, maxLineLengthShown))}`);
-  const more = goes.length > maxLinesShown ? [`  (and ${goes.length - maxLinesShown} more)`] : [];
+  const more =
+    removedLines.length > maxLinesShown ? [`  (and ${removedLines.length - maxLinesShown} more)`] : [];
   const found = warningDiagnostic(
     state === "absent" ? "lines-removed" : "line-replaced",
     state === "absent" ? "Lines will be removed" : "Line will be replaced",

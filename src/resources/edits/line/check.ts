@@ -44,12 +44,12 @@ function warnIfRegexpMissesLine({
 }
 
 function findSettingErrors(config: Config<LineSettings>): readonly Diagnostic[] {
-  const wrong = (attribute: string, code: string, summary: string, detail: string) => [
+  const settingError = (attribute: string, code: string, summary: string, detail: string) => [
     errorDiagnostic(code, summary, detail, { attribute: at(attribute) }),
   ];
   const { line, regexp, state, backrefs } = config;
   if (line === null && regexp === null) {
-    return wrong(
+    return settingError(
       "line",
       "missing-argument",
       "Missing line",
@@ -57,7 +57,7 @@ function findSettingErrors(config: Config<LineSettings>): readonly Diagnostic[] 
     );
   }
   if (line === null && state === "present") {
-    return wrong(
+    return settingError(
       "line",
       "missing-argument",
       "Missing line",
@@ -65,7 +65,7 @@ function findSettingErrors(config: Config<LineSettings>): readonly Diagnostic[] 
     );
   }
   if (typeof regexp === "string" && matchesEveryLine(regexp)) {
-    return wrong(
+    return settingError(
       "regexp",
       "regexp-matches-every-line",
       "Regular expression matches every line",
@@ -76,7 +76,7 @@ function findSettingErrors(config: Config<LineSettings>): readonly Diagnostic[] 
   }
   if (backrefs !== true) return [];
   if (regexp === null) {
-    return wrong(
+    return settingError(
       "backrefs",
       "backreferences-without-groups",
       "Missing regular expression for backreferences",
@@ -86,7 +86,7 @@ function findSettingErrors(config: Config<LineSettings>): readonly Diagnostic[] 
   if (typeof line !== "string" || typeof regexp !== "string") return [];
   const unknown = findUnknownBackreference(line, compileRegexp(regexp));
   if (unknown === undefined) return [];
-  return wrong(
+  return settingError(
     "line",
     "unknown-capture-group",
     "Unknown capture group",

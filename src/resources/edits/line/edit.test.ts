@@ -177,7 +177,7 @@ describe("properties", () => {
         // file.
         const settled = findLine(again, lineSettings(chosen)).state;
         if (chosen.regexp === null) expect(again).toEqual(once);
-        expect(["as_wanted", "other"]).toContain(settled);
+        expect(["up_to_date", "other"]).toContain(settled);
       }),
     );
   });

@@ -24,7 +24,7 @@ export type LineEdit = Anchors & {
 
 /** The result of searching a file for the desired line. */
 export type LineSearchResult =
-  | { readonly state: "as_wanted" }
+  | { readonly state: "up_to_date" }
   /** A line matches the pattern, but its text differs from the desired line. */
   | { readonly state: "other"; readonly index: number; readonly text: string; readonly wanted: string }
   | { readonly state: "missing" };
@@ -46,19 +46,19 @@ function searchLines(lines: readonly TextLine[], settings: LineEdit): LineSearch
     if (index >= 0) {
       const { text } = lines[index]!;
       const wanted = settings.backrefs === true ? expandBackreferences(line, regexp, text) : line;
-      return text === wanted ? { state: "as_wanted" } : { state: "other", index, text, wanted };
+      return text === wanted ? { state: "up_to_date" } : { state: "other", index, text, wanted };
     }
     // Backreferences cannot be expanded without a match, so the file is left unchanged.
-    if (settings.backrefs === true) return { state: "as_wanted" };
+    if (settings.backrefs === true) return { state: "up_to_date" };
   }
-  return lines.some(({ text }) => text === line) ? { state: "as_wanted" } : { state: "missing" };
+  return lines.some(({ text }) => text === line) ? { state: "up_to_date" } : { state: "missing" };
 }
 
 /** Checks whether applying the line settings would change the file. */
 export const wouldChange = (content: Buffer, settings: LineEdit): boolean =>
   settings.state === "absent"
     ? hasUnwantedLine(content, settings)
-    : findLine(content, settings).state !== "as_wanted";
+    : findLine(content, settings).state !== "up_to_date";
 
 /** Checks whether the file contains a line that `state = "absent"` would remove. */
 export const hasUnwantedLine = (content: Buffer, settings: LineEdit): boolean =>
@@ -84,7 +84,7 @@ export const removeUnwantedLines = (content: Buffer, settings: LineEdit): Buffer
 export function withLine(content: Buffer, settings: LineEdit, before: string | undefined): Buffer {
   const lines = splitLines(content);
   const found = searchLines(lines, settings);
-  if (found.state === "as_wanted") return content;
+  if (found.state === "up_to_date") return content;
   if (found.state === "other") return joinLines(replaceLine(lines, found.index, found.wanted));
   const line = String(settings.line);
   const old = before === undefined ? -1 : lines.findLastIndex(({ text }) => text === before);
@@ -102,13 +102,13 @@ export function withLine(content: Buffer, settings: LineEdit, before: string | u
 export function predictEditEffects(
   content: Buffer,
   settings: LineEdit,
-): { readonly goes: readonly string[]; readonly misses?: "insert_before" | "insert_after" } {
+): { readonly removedLines: readonly string[]; readonly unmatchedAnchor?: "insert_before" | "insert_after" } {
   const lines = splitLines(content);
   if (settings.state === "absent")
-    return { goes: lines.filter(createUnwantedLineMatcher(settings)).map(({ text }) => text) };
+    return { removedLines: lines.filter(createUnwantedLineMatcher(settings)).map(({ text }) => text) };
   const found = searchLines(lines, settings);
-  if (found.state === "other") return { goes: [found.text] };
-  if (found.state === "as_wanted") return { goes: [] };
-  const misses = findUnmatchedAnchor(lines, settings);
-  return { goes: [], ...(misses === undefined ? {} : { misses }) };
+  if (found.state === "other") return { removedLines: [found.text] };
+  if (found.state === "up_to_date") return { removedLines: [] };
+  const unmatchedAnchor = findUnmatchedAnchor(lines, settings);
+  return { removedLines: [], ...(unmatchedAnchor === undefined ? {} : { unmatchedAnchor }) };
 }

@@ -159,7 +159,7 @@ describe("directory step with recurse", () => {
   test("detects and reverts drift in the contents", () => {
     const runFollowUp = () => {
       const probe = directoryKind.followUp!.buildProbe(facts, directoryObject({ mode: "0755" }), "refresh");
-      if (probe?.type !== "slow") throw new Error("nothing is asked");
+      if (probe?.type !== "slow") throw new Error("expected a slow probe");
       const stdout = spawnSync("/bin/sh", { input: probe.script.text }).stdout;
       return directoryKind.followUp!.parse({ status: 0, stdout, stderr: Buffer.alloc(0) }, facts);
     };

@@ -35,7 +35,7 @@ export function describeEntryDrift(
   tree: Planned<TreeSettings>,
 ): string | undefined {
   if (entry.type === "other" || getEntryType(found) !== entry.type) return "different file type";
-  if (entry.type === "link") return found.leadsAsWanted ? undefined : "link with a different target";
+  if (entry.type === "link") return found.hasDesiredTarget ? undefined : "link with a different target";
   const differing = [
     ...(entry.type === "file" && found.sha256 !== entry.sha256 ? ["different content"] : []),
     ...(entry.mode !== undefined && entry.mode !== formatMode(found.mode)

@@ -44,7 +44,7 @@ import type { TreeSettings } from "./schema.ts";
 
 export interface EntryFacts extends Omit<PathFacts, "size" | "names"> {
   /** Whether the entry is a symbolic link that points to the desired target. */
-  readonly leadsAsWanted: boolean;
+  readonly hasDesiredTarget: boolean;
 }
 
 export interface TreeFacts extends ResolvedDirectory {
@@ -115,11 +115,11 @@ function parseTree(record: Sections): ReadResult<TreeFacts> {
     if (parent !== undefined && entries.get(parent)?.kind !== "directory") continue;
     const sha256 = hashes.get(name);
     const ownership = { uid: Number(uid), gid: Number(gid), owner, group };
-    const leadsAsWanted = printed.has(`leads:./${name}`);
+    const hasDesiredTarget = printed.has(`leads:./${name}`);
     entries.set(name, {
       ...parseTypeAndMode(hex),
       ...ownership,
-      leadsAsWanted,
+      hasDesiredTarget,
       ...(sha256 && { sha256 }),
       ...(printed.has(`squatted:./${name}`) && { squatted: true }),
     });
