@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
 import { factsKind } from "../src/resources/data/facts/facts.ts";
-import { fieldsOf } from "../src/revision/proposal.ts";
+import { getFields } from "../src/revision/proposal.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
 import { schemaType } from "../src/values/schema/schema.ts";
 import { isUnknown } from "../src/values/value.ts";
@@ -20,5 +20,5 @@ test.each<[string, boolean, string, PlainObject | null, PlainObject]>([
     planResource: async () => ({ planned, decision: { action } }) as PlanResponse,
   } as unknown as Provider);
   const response = await provider.planResource({ type, prior: fromPlain(prior, objectType) } as PlanRequest);
-  expect(isUnknown(fieldsOf(response.planned)!.get("hostname")!)).toBe(!isKnown);
+  expect(isUnknown(getFields(response.planned)!.get("hostname")!)).toBe(!isKnown);
 });

@@ -4,7 +4,7 @@
  * "Provider produced inconsistent final plan".
  */
 import type { Provider } from "../src/core/index.ts";
-import { fieldsOf } from "../src/revision/proposal.ts";
+import { getFields } from "../src/revision/proposal.ts";
 import { wasSkipped } from "../src/revision/skip.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 
@@ -14,9 +14,9 @@ export const deferringChangeableFacts = (provider: Provider): Provider => ({
     const response = await provider.planResource(request);
     if (request.type !== "conn3x_facts") return response;
     const { action } = response.decision;
-    const isFirstRead = action === "create" || (action === "update" && wasSkipped(fieldsOf(request.prior)));
+    const isFirstRead = action === "create" || (action === "update" && wasSkipped(getFields(request.prior)));
     if (!isFirstRead) return response;
-    const planned = new Map(fieldsOf(response.planned));
+    const planned = new Map(getFields(response.planned));
     if (planned.get("known_in_plan")!.data === true || planned.get("when")?.data === false) return response;
     for (const [name, { observed }] of Object.entries(
       provider.schema.resources.get(request.type)!.attributes,

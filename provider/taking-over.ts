@@ -5,7 +5,7 @@
 
 import type { PlanResponse, Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
-import { fieldsOf } from "../src/revision/proposal.ts";
+import { getFields } from "../src/revision/proposal.ts";
 import { valuesEqual } from "../src/values/equal.ts";
 import { unmarkDeep } from "../src/values/marks.ts";
 import { isConfigurable, type ResourceSchema } from "../src/values/schema/schema.ts";
@@ -38,7 +38,7 @@ function overwritten(
   { planned, decision }: PlanResponse,
 ): readonly string[] {
   const [set, wanted, there] = [config, planned, decision.existing ?? planned].map(
-    (object) => fieldsOf(unmarkDeep(object).value)!,
+    (object) => getFields(unmarkDeep(object).value)!,
   );
   const differing = Object.keys(attributes).filter(
     (name) => isWhollyKnown(wanted!.get(name)!) && !valuesEqual(wanted!.get(name)!, there!.get(name)!),

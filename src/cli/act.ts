@@ -8,7 +8,7 @@ import type { Context, ExitCode } from "./command.ts";
 import type { FlagSpec } from "./command-line/option.ts";
 import { optionsOfPlanning, variablesOfPlanning } from "./command-line/saved-plan-options.ts";
 import type { PlanModeOption, RunOption, SessionOption } from "./command-line/shared-options.ts";
-import { nothingLeftUnread } from "./render/unread-hosts.ts";
+import { wereAllHostsReachedByApply } from "./render/unread-hosts.ts";
 import { type Planned, withPlan } from "./run-session.ts";
 import { isApproved, nobodyToAsk, type Question } from "./terminal/approval.ts";
 
@@ -71,7 +71,7 @@ async function apply({ run, plan, view }: Planned): Promise<ExitCode> {
   view.report(outcome.diagnostics);
   view.applied(plan, outcome);
   const complete = outcome.failed.length === 0 && outcome.notDone.length === 0;
-  return complete && !hasErrors(outcome.diagnostics) && nothingLeftUnread(plan, outcome) ? 0 : 1;
+  return complete && !hasErrors(outcome.diagnostics) && wereAllHostsReachedByApply(plan, outcome) ? 0 : 1;
 }
 
 const unasked = "-auto-approve";

@@ -8,8 +8,8 @@ import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/boundary.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
-import { fieldsOf } from "../revision/proposal.ts";
-import { mintRevision } from "../revision/revision.ts";
+import { getFields } from "../revision/proposal.ts";
+import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
 import { applyResource } from "./apply/apply-resource.ts";
@@ -77,7 +77,7 @@ export interface ProviderOptions {
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
 export function createProvider({
   sessions,
-  mint = mintRevision,
+  mint = generateRevision,
   kinds = registeredKinds,
   plannedChanges = createPlannedChanges(),
   problems = [],
@@ -146,7 +146,7 @@ export function createProvider({
     validateProviderConfig: (config) =>
       secrets.hide(validateBlock(providerBlock, config, []), secrets.learn(providerBlock, config)),
     configure(config) {
-      const settings = fieldsOf(config);
+      const settings = getFields(config);
       secrets.learn(providerBlock, config);
       context.configured.now = createProviderSettings(settings?.get("ssh"), settings?.get("circuit_logins"));
       return [];

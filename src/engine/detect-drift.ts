@@ -5,7 +5,7 @@
 
 import type { Configuration } from "../compiler/index.ts";
 import { decodePrivate, lastApplied, type Provider } from "../core/index.ts";
-import { ownershipOf } from "../revision/ownership.ts";
+import { parseDriftPolicy } from "../revision/ownership.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
@@ -155,7 +155,7 @@ function getLastAppliedObject({ before, stored, type }: RefreshedInstance): Valu
 function withoutIgnoredDrift(change: Plan["changes"][number]): Plan["changes"][number] {
   const fields = change.before.data;
   if (!(fields instanceof Map)) return change;
-  const { ignore } = ownershipOf(fields as ReadonlyMap<string, Value>);
+  const { ignore } = parseDriftPolicy(fields as ReadonlyMap<string, Value>);
   if (ignore.size === 0) return change;
   const drift = change.decision.drift.filter(({ path: [step] }) => {
     return step === undefined || !("attribute" in step) || !ignore.has(step.attribute);

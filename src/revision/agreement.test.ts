@@ -13,22 +13,22 @@ import {
   unknownValue,
   type Value,
 } from "../values/value.ts";
-import { contradiction } from "./agreement.ts";
+import { findContradiction } from "./agreement.ts";
 
 const text = stringValue;
-const open = unknownValue(stringType);
+const unknownString = unknownValue(stringType);
 const texts = (...values: Value[]) => listValue(stringType, values);
 const entry = (key: string, value: Value) => mapValue(stringType, new Map([[key, value]]));
 
-for (const [what, planned, final, where] of [
-  ["allows an unknown value to become any value", open, text("x"), undefined],
-  ["allows an unknown value to become null", open, nullValue(stringType), undefined],
+for (const [title, planned, final, where] of [
+  ["allows an unknown value to become any value", unknownString, text("x"), undefined],
+  ["allows an unknown value to become null", unknownString, nullValue(stringType), undefined],
   ["accepts a known value that is unchanged", text("x"), text("x"), undefined],
   ["rejects a known value that changes", text("x"), text("y"), ""],
   ["rejects a known value that becomes null", numberValue(1), nullValue(numberType), ""],
   [
     "finds a changed attribute in a partly unknown object",
-    objectValue({ a: open, b: text("x") }),
+    objectValue({ a: unknownString, b: text("x") }),
     objectValue({ a: text("1"), b: text("y") }),
     "b",
   ],
@@ -52,33 +52,33 @@ for (const [what, planned, final, where] of [
   ],
   [
     "finds a changed element in a partly unknown list",
-    texts(open, text("x")),
+    texts(unknownString, text("x")),
     texts(text("1"), text("y")),
     "[1]",
   ],
-  ["rejects a list that has grown", texts(open), texts(text("1"), text("2")), ""],
-  ["rejects a list that has become null", texts(open), nullValue(listOf(stringType)), ""],
+  ["rejects a list that has grown", texts(unknownString), texts(text("1"), text("2")), ""],
+  ["rejects a list that has become null", texts(unknownString), nullValue(listOf(stringType)), ""],
   [
     "accepts a tuple whose unknown element has become known",
-    tupleValue([open, text("x")]),
+    tupleValue([unknownString, text("x")]),
     tupleValue([text("1"), text("x")]),
     undefined,
   ],
-  ["rejects a map that has lost a key", entry("k", open), entry("l", text("1")), '["k"]'],
+  ["rejects a map that has lost a key", entry("k", unknownString), entry("l", text("1")), '["k"]'],
   [
     "accepts a set whose unknown element has become known",
-    setValue(stringType, [open]),
+    setValue(stringType, [unknownString]),
     setValue(stringType, [text("1")]),
     undefined,
   ],
 ] as const) {
-  test(what, () => {
-    const place = contradiction(planned, final);
+  test(title, () => {
+    const place = findContradiction(planned, final);
     expect(place === undefined ? undefined : formatPath(place)).toBe(where);
   });
 }
 
 test("returns the innermost path that differs", () => {
-  const of = (inner: Value) => objectValue({ a: objectValue({ b: tupleValue([open, inner]) }) });
-  expect(contradiction(of(text("x")), of(text("y")))).toEqual(at("a", "b", 1));
+  const of = (inner: Value) => objectValue({ a: objectValue({ b: tupleValue([unknownString, inner]) }) });
+  expect(findContradiction(of(text("x")), of(text("y")))).toEqual(at("a", "b", 1));
 });

@@ -11,13 +11,13 @@ import { isElements, isEntries, isWhollyKnown } from "../values/walk.ts";
  * Returns the first path at which `final` contradicts a known value in `planned`, or undefined if the values are
  * consistent.
  */
-export function contradiction(planned: Value, final: Value, path: Path = []): Path | undefined {
+export function findContradiction(planned: Value, final: Value, path: Path = []): Path | undefined {
   if (planned === final || isUnknown(planned) || valuesEqual(planned, final)) return undefined;
   if (isElements(planned.data)) {
     // The order of a set may change once an unknown element is known.
     if (planned.type.kind === "set") return isWhollyKnown(planned) ? path : undefined;
     return isElements(final.data) && final.data.length === planned.data.length
-      ? firstContradiction(planned.data.entries(), final.data, path)
+      ? findElementContradiction(planned.data.entries(), final.data, path)
       : path;
   }
   if (!isEntries(planned.data)) return path;
@@ -26,19 +26,19 @@ export function contradiction(planned: Value, final: Value, path: Path = []): Pa
   for (const [name, value] of planned.data) {
     const step: PathStep = isObject ? { attribute: name } : { key: name };
     const other = final.data.get(name);
-    const found = other === undefined ? [...path, step] : contradiction(value, other, [...path, step]);
+    const found = other === undefined ? [...path, step] : findContradiction(value, other, [...path, step]);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-function firstContradiction(
+function findElementContradiction(
   planned: Iterable<[number, Value]>,
   final: readonly Value[],
   path: Path,
 ): Path | undefined {
   for (const [index, value] of planned) {
-    const found = contradiction(value, final[index]!, [...path, { index }]);
+    const found = findContradiction(value, final[index]!, [...path, { index }]);
     if (found !== undefined) return found;
   }
   return undefined;

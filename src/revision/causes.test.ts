@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Cause, withCauses } from "./causes.ts";
+import { type ReferencedInstance, withCauses } from "./causes.ts";
 import type { Action, Decision, Reason } from "./decision.ts";
 
 const decision = (action: Action, ...reasons: Reason[]): Decision => ({
@@ -9,8 +9,8 @@ const decision = (action: Action, ...reasons: Reason[]): Decision => ({
   drift: [],
   requiresReplace: [],
 });
-const cause = (address: string, made: Decision): Cause => ({ address, decision: made });
-const referred = (...all: Cause[]) => ({
+const cause = (address: string, made: Decision): ReferencedInstance => ({ address, decision: made });
+const referencesTo = (...all: ReferencedInstance[]) => ({
   all: () => all,
   changing: () => all.filter(({ decision: { action } }) => action === "update" || action === "replace"),
 });
@@ -21,41 +21,46 @@ const same = decision("none");
 describe("a step", () => {
   test("lists the changing dependencies in sorted order if they cause its change", () => {
     const triggered = decision("replace", { kind: "triggers" }, { kind: "drift" });
-    const others = referred(cause("b", updated), cause("a", updated), cause("c", created), cause("d", same));
+    const others = referencesTo(
+      cause("b", updated),
+      cause("a", updated),
+      cause("c", created),
+      cause("d", same),
+    );
     expect(withCauses(triggered, false, others).reasons).toEqual([
       { kind: "triggers", dependencies: ["a", "b"] },
       { kind: "drift" },
     ]);
     expect(withCauses(updated, false, others)).toBe(updated);
-    expect(withCauses(triggered, false, referred(cause("d", same)))).toBe(triggered);
+    expect(withCauses(triggered, false, referencesTo(cause("d", same)))).toBe(triggered);
   });
 
   test("includes dependencies that are recreated because they were deleted or their host was rebuilt", () => {
     const triggered = decision("replace", { kind: "triggers" });
     const again = cause("a", decision("create", { kind: "gone", rebuilt: true }));
-    expect(withCauses(triggered, true, referred(again, cause("b", created))).reasons).toEqual([
+    expect(withCauses(triggered, true, referencesTo(again, cause("b", created))).reasons).toEqual([
       { kind: "triggers", dependencies: ["a"] },
     ]);
   });
 
   test("keeps the dependencies that the provider has already reported", () => {
     const known = decision("update", { kind: "dependency_updated", dependencies: ["x"] });
-    expect(withCauses(known, false, referred(cause("a", updated))).reasons).toEqual(known.reasons);
+    expect(withCauses(known, false, referencesTo(cause("a", updated))).reasons).toEqual(known.reasons);
   });
 });
 
 describe("a handler that is not in the state", () => {
   test("is reported as new if all steps that notify it are new", () => {
-    expect(withCauses(created, true, referred(cause("a", created)))).toBe(created);
+    expect(withCauses(created, true, referencesTo(cause("a", created)))).toBe(created);
   });
   test("is reported as triggered by the steps that change", () => {
-    const others = referred(cause("b", updated), cause("a", created), cause("c", same));
+    const others = referencesTo(cause("b", updated), cause("a", created), cause("c", same));
     expect(withCauses(created, true, others).reasons).toEqual([
       { kind: "triggers", dependencies: ["a", "b"] },
     ]);
   });
   test("is reported as pending if no notifying step changes", () => {
-    expect(withCauses(created, true, referred(cause("c", same))).reasons).toEqual([{ kind: "pending" }]);
-    expect(withCauses(created, false, referred(cause("c", same)))).toBe(created);
+    expect(withCauses(created, true, referencesTo(cause("c", same))).reasons).toEqual([{ kind: "pending" }]);
+    expect(withCauses(created, false, referencesTo(cause("c", same)))).toBe(created);
   });
 });

@@ -3,7 +3,7 @@ import { compareText } from "../values/set-order.ts";
 import type { Decision, Reason } from "./decision.ts";
 
 /** An instance that another instance refers to, together with its planned decision. */
-export interface Cause {
+export interface ReferencedInstance {
   readonly address: string;
   readonly decision: Decision;
 }
@@ -11,14 +11,14 @@ export interface Cause {
 /**
  * The instances that an instance's configuration refers to, either directly or through local values and module inputs.
  */
-export interface Referred {
+export interface InstanceReferences {
   /** The referenced instances that are updated or replaced. */
-  changing(): readonly Cause[];
-  all(): readonly Cause[];
+  changing(): readonly ReferencedInstance[];
+  all(): readonly ReferencedInstance[];
 }
 
 /** The kinds of reason that are caused by a change to a referenced instance. */
-const causedByOthers: ReadonlySet<Reason["kind"]> = new Set([
+const dependencyReasonKinds: ReadonlySet<Reason["kind"]> = new Set([
   "triggers",
   "unknown_input",
   "dependency_updated",
@@ -26,20 +26,20 @@ const causedByOthers: ReadonlySet<Reason["kind"]> = new Set([
 ]);
 
 /** Checks whether an instance is updated or replaced, which may cause its dependants to change. */
-export const isChanging = ({ decision: { action } }: Pick<Cause, "decision">): boolean =>
+export const isChanging = ({ decision: { action } }: Pick<ReferencedInstance, "decision">): boolean =>
   action === "update" || action === "replace";
 
 /**
  * Returns the decision with the addresses of the dependencies that cause it added to its reasons. Returns the same
  * object if there are none.
  */
-export function withCauses(decision: Decision, isHandler: boolean, referred: Referred): Decision {
-  if (isHandler && isNew({ decision })) return withHandlerReason(decision, referred.all());
-  if (!decision.reasons.some(({ kind }) => causedByOthers.has(kind))) return decision;
-  const dependencies = addresses([...referred.changing(), ...referred.all().filter(isMadeAgain)]);
+export function withCauses(decision: Decision, isHandler: boolean, references: InstanceReferences): Decision {
+  if (isHandler && isNew({ decision })) return withHandlerReason(decision, references.all());
+  if (!decision.reasons.some(({ kind }) => dependencyReasonKinds.has(kind))) return decision;
+  const dependencies = sortedAddresses([...references.changing(), ...references.all().filter(isRecreated)]);
   if (dependencies.length === 0) return decision;
   const reasons = decision.reasons.map((reason) =>
-    causedByOthers.has(reason.kind) && reason.dependencies === undefined
+    dependencyReasonKinds.has(reason.kind) && reason.dependencies === undefined
       ? { ...reason, dependencies }
       : reason,
   );
@@ -50,22 +50,22 @@ export function withCauses(decision: Decision, isHandler: boolean, referred: Ref
  * Determines why a handler that is not in the state runs. It is new if all notifying steps are new, and triggered if
  * any of them changes. Otherwise it is pending, because an earlier run did not reach it.
  */
-function withHandlerReason(decision: Decision, notifying: readonly Cause[]): Decision {
+function withHandlerReason(decision: Decision, notifying: readonly ReferencedInstance[]): Decision {
   if (notifying.every(isNew)) return decision;
-  const dependencies = addresses(notifying.filter((cause) => cause.decision.action !== "none"));
+  const dependencies = sortedAddresses(notifying.filter((cause) => cause.decision.action !== "none"));
   const reason: Reason = dependencies.length === 0 ? { kind: "pending" } : { kind: "triggers", dependencies };
   return { ...decision, reasons: [reason] };
 }
 
-const isNew = ({ decision: { action, reasons } }: Pick<Cause, "decision">): boolean =>
+const isNew = ({ decision: { action, reasons } }: Pick<ReferencedInstance, "decision">): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "create");
 
 /**
  * Checks whether an object is recreated because it was deleted or its host was rebuilt. A recreated object gets a new
  * revision.
  */
-const isMadeAgain = ({ decision: { action, reasons } }: Cause): boolean =>
+const isRecreated = ({ decision: { action, reasons } }: ReferencedInstance): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "gone");
 
-const addresses = (causes: readonly Cause[]): readonly string[] =>
+const sortedAddresses = (causes: readonly ReferencedInstance[]): readonly string[] =>
   causes.map(({ address }) => address).sort(compareText);

@@ -12,23 +12,26 @@ import {
   tupleValue,
   unknownValue,
 } from "../values/value.ts";
-import { differences } from "./compare.ts";
+import { findDifferences } from "./compare.ts";
 
 const a = stringValue("a");
 const b = stringValue("b");
 
-describe("differences", () => {
+describe("findDifferences", () => {
   test("returns no differences for equal values", () => {
     const value = objectValue({ list: listValue(stringType, [a, b]), none: nullValue(numberType) });
     expect(
-      differences(value, objectValue({ list: listValue(stringType, [a, b]), none: nullValue(numberType) })),
+      findDifferences(
+        value,
+        objectValue({ list: listValue(stringType, [a, b]), none: nullValue(numberType) }),
+      ),
     ).toEqual([]);
   });
 
   test("reports a changed attribute with its path", () => {
     const before = objectValue({ same: a, ssh: objectValue({ port: numberValue(22) }) });
     const after = objectValue({ same: a, ssh: objectValue({ port: numberValue(2222) }) });
-    expect(differences(before, after)).toEqual([
+    expect(findDifferences(before, after)).toEqual([
       { path: at("ssh", "port"), before: numberValue(22), after: numberValue(2222) },
     ]);
   });
@@ -37,7 +40,7 @@ describe("differences", () => {
     const element = objectValue({ name: a });
     const before = listValue(element.type, [element]);
     const after = listValue(element.type, [objectValue({ name: b }), element]);
-    expect(differences(before, after)).toEqual([
+    expect(findDifferences(before, after)).toEqual([
       { path: at(0, "name"), before: a, after: b },
       { path: at(1), before: undefined, after: element },
     ]);
@@ -52,22 +55,26 @@ describe("differences", () => {
       ]),
     );
     const after = mapValue(stringType, new Map([["y", b]]));
-    expect(differences(before, after)).toEqual([{ path: at({ key: "x" }), before: a, after: undefined }]);
+    expect(findDifferences(before, after)).toEqual([{ path: at({ key: "x" }), before: a, after: undefined }]);
   });
 
   test("compares sets, nulls and values of different types as a whole", () => {
     const set = setValue(stringType, [a]);
     const wider = setValue(stringType, [a, b]);
-    expect(differences(set, wider, at("names"))).toEqual([{ path: at("names"), before: set, after: wider }]);
-    expect(differences(nullValue(stringType), a)).toEqual([
+    expect(findDifferences(set, wider, at("names"))).toEqual([
+      { path: at("names"), before: set, after: wider },
+    ]);
+    expect(findDifferences(nullValue(stringType), a)).toEqual([
       { path: [], before: nullValue(stringType), after: a },
     ]);
-    expect(differences(numberValue(1), stringValue("1"))).toHaveLength(1);
+    expect(findDifferences(numberValue(1), stringValue("1"))).toHaveLength(1);
   });
 
   test("treats an unknown value as different from a known value", () => {
     const before = tupleValue([a]);
     const after = tupleValue([unknownValue(stringType)]);
-    expect(differences(before, after)).toEqual([{ path: at(0), before: a, after: unknownValue(stringType) }]);
+    expect(findDifferences(before, after)).toEqual([
+      { path: at(0), before: a, after: unknownValue(stringType) },
+    ]);
   });
 });

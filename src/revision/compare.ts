@@ -13,7 +13,7 @@ import type { PropertyChange } from "./decision.ts";
  * @param before the old value, or undefined if it is absent
  * @returns the changes in the order of `before`, followed by the additions
  */
-export function differences(
+export function findDifferences(
   before: Value | undefined,
   after: Value | undefined,
   path: Path = [],
@@ -22,11 +22,15 @@ export function differences(
     return before === after ? [] : [{ path, before, after }];
   }
   if (valuesEqual(before, after)) return [];
-  return innerDifferences(before, after, path) ?? [{ path, before, after }];
+  return findNestedDifferences(before, after, path) ?? [{ path, before, after }];
 }
 
 /** Compares two collections element by element. Returns undefined if the values can only be compared as a whole. */
-function innerDifferences(before: Value, after: Value, path: Path): readonly PropertyChange[] | undefined {
+function findNestedDifferences(
+  before: Value,
+  after: Value,
+  path: Path,
+): readonly PropertyChange[] | undefined {
   if (before.type.kind !== after.type.kind || before.type.kind === "set") return undefined;
   if (isEntries(before.data) && isEntries(after.data)) {
     const byAttribute = before.type.kind === "object";
@@ -34,7 +38,10 @@ function innerDifferences(before: Value, after: Value, path: Path): readonly Pro
     const now = after.data;
     const names = [...old.keys(), ...[...now.keys()].filter((name) => !old.has(name))];
     return names.flatMap((name) =>
-      differences(old.get(name), now.get(name), [...path, byAttribute ? { attribute: name } : { key: name }]),
+      findDifferences(old.get(name), now.get(name), [
+        ...path,
+        byAttribute ? { attribute: name } : { key: name },
+      ]),
     );
   }
   if (isElements(before.data) && isElements(after.data)) {
@@ -43,7 +50,7 @@ function innerDifferences(before: Value, after: Value, path: Path): readonly Pro
     const now = after.data;
     const length = Math.max(old.length, now.length);
     return Array.from({ length }, (_, index) =>
-      differences(old[index], now[index], [...path, { index }]),
+      findDifferences(old[index], now[index], [...path, { index }]),
     ).flat();
   }
   return undefined;

@@ -7,17 +7,17 @@ import { valuesEqual } from "../values/equal.ts";
 import { at, type Path } from "../values/path.ts";
 import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown } from "../values/value.ts";
-import { differences } from "./compare.ts";
+import { findDifferences } from "./compare.ts";
 import type { PropertyChange } from "./decision.ts";
-import { type Fields, sameMeaning, sameOnHost } from "./proposal.ts";
+import { isEquivalentOnHost, isEquivalentValue, type ObjectFields } from "./proposal.ts";
 import { touchesHost } from "./revision.ts";
 
 /** The configured, observed (`prior`), last applied and planned versions of one object. */
-export interface Objects {
-  readonly config: Fields;
-  readonly prior: Fields;
-  readonly applied: Fields;
-  readonly planned: Fields;
+export interface ComparisonInput {
+  readonly config: ObjectFields;
+  readonly prior: ObjectFields;
+  readonly applied: ObjectFields;
+  readonly planned: ObjectFields;
   /** The externally managed settings, which never count as edits. */
   readonly theirs: ReadonlySet<string>;
   /**
@@ -31,7 +31,7 @@ export interface Objects {
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
-export interface Comparison {
+export interface ObjectComparison {
   /** The differences between the last applied object and the configuration. */
   readonly edits: readonly PropertyChange[];
   /** The differences between the last applied object and the object observed on the host. */
@@ -40,23 +40,23 @@ export interface Comparison {
    * The settings that count as edited because an attribute that is derived from them has changed since the last apply.
    * An example is a `source` file with the same name but new content.
    */
-  readonly editedInside: readonly Path[];
+  readonly indirectEdits: readonly Path[];
   /** The drift that the planned object reverts. */
-  readonly putBack: readonly PropertyChange[];
+  readonly revertedDrift: readonly PropertyChange[];
   readonly differs: boolean;
   readonly touchesHost: boolean;
 }
 
-const noDifference: Comparison = {
+const noDifference: ObjectComparison = {
   edits: [],
   drift: [],
-  editedInside: [],
-  putBack: [],
+  indirectEdits: [],
+  revertedDrift: [],
   differs: false,
   touchesHost: false,
 };
 
-function sameFields(a: Fields, b: Fields): boolean {
+function areFieldsEqual(a: ObjectFields, b: ObjectFields): boolean {
   for (const [name, value] of a) if (!valuesEqual(value, b.get(name)!)) return false;
   return true;
 }
@@ -65,74 +65,84 @@ function sameFields(a: Fields, b: Fields): boolean {
  * Compares the versions of an object and determines whether it needs an update, and whether that update affects the
  * host.
  */
-export function compareObjects(schema: BlockSchema, objects: Objects): Comparison {
+export function compareObjects(schema: BlockSchema, objects: ComparisonInput): ObjectComparison {
   const { prior, applied, planned, theirs, writeOnlyEdits = [] } = objects;
-  if (prior === applied && writeOnlyEdits.length === 0 && sameFields(planned, prior)) return noDifference;
-  const seen = settingNames(schema, objects).flatMap((name) => {
+  if (prior === applied && writeOnlyEdits.length === 0 && areFieldsEqual(planned, prior)) return noDifference;
+  const visibleEdits = listComparableSettings(schema, objects).flatMap((name) => {
     const attribute = schema.attributes[name];
     const before = applied.get(name)!;
     const after = planned.get(name)!;
-    const same = before === after || (attribute !== undefined && sameMeaning(attribute, before, after));
-    return same ? [] : differences(before, after, at(name));
+    const same = before === after || (attribute !== undefined && isEquivalentValue(attribute, before, after));
+    return same ? [] : findDifferences(before, after, at(name));
   });
-  const edits = [...seen, ...writeOnlyEdits.filter(({ path }) => !theirs.has(topName(path)))];
+  const edits = [...visibleEdits, ...writeOnlyEdits.filter(({ path }) => !theirs.has(getRootName(path)))];
   const drift = Object.keys(schema.attributes).flatMap((name) => {
     const [before, after] = [applied.get(name), prior.get(name)];
-    return before === after ? [] : differences(before, after, at(name));
+    return before === after ? [] : findDifferences(before, after, at(name));
   });
   const putBack = drift.filter(({ path }) => {
-    const name = topName(path);
+    const name = getRootName(path);
     return !valuesEqual(prior.get(name)!, planned.get(name)!);
   });
-  const respelled = respelledSettings(schema, objects);
-  const editedInside = settingsEditedInside(schema, objects, edits);
-  const changedSinceRead = !sameFields(planned, prior);
+  const equivalentEdits = findEquivalentEdits(schema, objects);
+  const editedInside = findIndirectEdits(schema, objects, edits);
+  const changedSinceRead = !areFieldsEqual(planned, prior);
   return {
     edits,
-    editedInside,
+    indirectEdits: editedInside,
     drift,
-    putBack,
+    revertedDrift: putBack,
     differs: changedSinceRead || edits.length > 0 || editedInside.length > 0,
     touchesHost:
-      touchesHost(schema, prior, inOldWords(planned, prior, respelled)) ||
+      touchesHost(schema, prior, withPriorValues(planned, prior, equivalentEdits)) ||
       editedInside.length > 0 ||
-      followerChanged(schema, applied, inOldWords(planned, prior, respelled)) ||
-      edits.some(({ path }) => !respelled.has(topName(path)) && editTouchesHost(schema, path)),
+      hasDerivedAttributeChanged(schema, applied, withPriorValues(planned, prior, equivalentEdits)) ||
+      edits.some(({ path }) => !equivalentEdits.has(getRootName(path)) && editTouchesHost(schema, path)),
   };
 }
 
 /** Returns the settings that were edited to an equivalent value and have not drifted since the last apply. */
-function respelledSettings(
+function findEquivalentEdits(
   schema: BlockSchema,
-  { prior, applied, planned, exact, sameSecrets = new Set() }: Objects,
+  { prior, applied, planned, exact, sameSecrets = new Set() }: ComparisonInput,
 ): ReadonlySet<string> {
   const names = attributesOf(schema).flatMap(([name, attribute]) => {
     const [before, after] = [applied.get(name)!, planned.get(name)!];
     const isOther = isConfigurable(attribute) && !valuesEqual(before, after);
     return isOther &&
       valuesEqual(before, prior.get(name)!) &&
-      sameOnHost(attribute, before, after, exact?.get(name))
+      isEquivalentOnHost(attribute, before, after, exact?.get(name))
       ? [name]
       : [];
   });
   // An unchanged secret also covers the attribute that tracks whether it is intact, and its non-secret twin setting.
-  const ofSecrets = [...sameSecrets].flatMap((name) => {
+  const secretAttributes = [...sameSecrets].flatMap((name) => {
     const { writeOnly, twin } = schema.attributes[name]!;
     return [name, writeOnly, twin].filter((one) => one !== undefined);
   });
-  return new Set([...names, ...ofSecrets]);
+  return new Set([...names, ...secretAttributes]);
 }
 
-const inOldWords = (planned: Fields, prior: Fields, respelled: ReadonlySet<string>): Fields =>
-  respelled.size === 0
+const withPriorValues = (
+  planned: ObjectFields,
+  prior: ObjectFields,
+  equivalentEdits: ReadonlySet<string>,
+): ObjectFields =>
+  equivalentEdits.size === 0
     ? planned
-    : new Map([...planned].map(([name, value]) => [name, respelled.has(name) ? prior.get(name)! : value]));
+    : new Map(
+        [...planned].map(([name, value]) => [name, equivalentEdits.has(name) ? prior.get(name)! : value]),
+      );
 
 /**
  * Checks whether the planned value of a derived attribute differs from its last applied value, regardless of the
  * current value on the host.
  */
-const followerChanged = (schema: BlockSchema, applied: Fields, planned: Fields): boolean =>
+const hasDerivedAttributeChanged = (
+  schema: BlockSchema,
+  applied: ObjectFields,
+  planned: ObjectFields,
+): boolean =>
   attributesOf(schema).some(
     ([name, attribute]) =>
       attribute.observed === true &&
@@ -145,7 +155,7 @@ const followerChanged = (schema: BlockSchema, applied: Fields, planned: Fields):
  * Returns the names of the settings and blocks that are checked for edits. Externally managed settings are excluded. So
  * are unset computed settings, for which any observed value is acceptable.
  */
-function settingNames(schema: BlockSchema, { config, theirs }: Objects): readonly string[] {
+function listComparableSettings(schema: BlockSchema, { config, theirs }: ComparisonInput): readonly string[] {
   const attributes = attributesOf(schema)
     .filter(
       ([name, attribute]) =>
@@ -156,12 +166,12 @@ function settingNames(schema: BlockSchema, { config, theirs }: Objects): readonl
 }
 
 /** Returns the source settings of each changed derived attribute, unless one of those settings was edited directly. */
-function settingsEditedInside(
+function findIndirectEdits(
   schema: BlockSchema,
-  { config, applied, planned, theirs }: Objects,
+  { config, applied, planned, theirs }: ComparisonInput,
   edits: readonly PropertyChange[],
 ): readonly Path[] {
-  const edited = new Set(edits.map(({ path }) => topName(path)));
+  const edited = new Set(edits.map(({ path }) => getRootName(path)));
   return attributesOf(schema).flatMap(([name, attribute]) => {
     const { follows = [] } = attribute;
     if (attribute.observed !== true || isConfigurable(attribute)) return [];
@@ -193,7 +203,7 @@ function editTouchesHost(schema: BlockSchema, path: Path): boolean {
 }
 
 /** Returns the name of the top-level attribute or block in a path, or an empty string if the path has none. */
-export function topName(path: Path): string {
+export function getRootName(path: Path): string {
   const first = path[0];
   return first !== undefined && "attribute" in first ? first.attribute : "";
 }

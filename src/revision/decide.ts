@@ -9,40 +9,46 @@ import { type Plain, toPlain } from "../values/plain.ts";
 import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../values/walk.ts";
-import { type Comparison, compareObjects, topName } from "./comparison.ts";
-import type { ChangeAnswer, Decision, DependencyChange, PropertyChange, Reason } from "./decision.ts";
-import { substituteOwned } from "./ownership.ts";
-import { type Fields, fieldsOf, proposedFields, sameOnHost } from "./proposal.ts";
-import { dependencyReasons, replaceReasons, sinceImport, updateReasons } from "./reasons.ts";
+import { compareObjects, getRootName, type ObjectComparison } from "./comparison.ts";
+import type { ChangeAction, Decision, DependencyChange, PropertyChange, Reason } from "./decision.ts";
+import { substituteIgnoredSettings } from "./ownership.ts";
+import { getFields, isEquivalentOnHost, type ObjectFields, proposeFields } from "./proposal.ts";
+import { dependencyReasons, markAsImported, replaceReasons, updateReasons } from "./reasons.ts";
 import { type DiffInstance, type DiffOutcome, ResourceDiff } from "./resource-diff.ts";
-import { type SettingChange, settingChanges } from "./setting-change.ts";
-import { differingPaths, planSkip, skippedFields, skips, wasSkipped } from "./skip.ts";
+import { type SettingChange, toSettingChanges } from "./setting-change.ts";
+import {
+  differingPaths,
+  isSkippedByCondition,
+  planSkipAttributes,
+  planSkippedFields,
+  wasSkipped,
+} from "./skip.ts";
 
 /** The parts of a kind definition that are needed to plan an instance. */
-export interface DecidingKind {
+export interface PlannableKind {
   readonly type: string;
   /** Whether the kind is a step or an action. The revision of an action changes only when the action runs. */
   readonly role: "step" | "action";
   readonly schema: ResourceSchema;
   readonly plan?: (diff: ResourceDiff) => void;
-  readonly changed?: (question: ChangeQuestion) => ChangeAnswer;
+  readonly changed?: (input: ChangeHookInput) => ChangeAction;
 }
 
 /**
  * The argument of a kind's `changed` hook (X2). The objects contain every attribute, with null for unset ones. An
  * unknown input is replaced by its stored value, and the resulting action is then at least an update.
  */
-export interface ChangeQuestion extends Changing {
+export interface ChangeHookInput extends ChangeContext {
   readonly old: { readonly [name: string]: Plain };
   readonly new: { readonly [name: string]: Plain };
   /** The action that Conn3x would choose without the hook. This is the only field that reflects drift. */
-  readonly proposed: ChangeAnswer;
+  readonly proposed: ChangeAction;
 }
 
 /**
  * The possible causes of a change to an instance. A kind receives them during planning and again during the apply (X5).
  */
-export interface Changing {
+export interface ChangeContext {
   /** The edits to the configuration since the last apply. */
   readonly changes: readonly SettingChange[];
   /**
@@ -84,7 +90,7 @@ export interface DecisionInput {
   readonly sameSecrets?: ReadonlySet<string>;
 }
 
-export interface Outcome {
+export interface DecisionResult {
   readonly planned: Value;
   readonly decision: Decision;
   readonly diagnostics: readonly Diagnostic[];
@@ -96,67 +102,81 @@ export interface Outcome {
  *
  * @throws RangeError if the kind's `changed` hook returns an invalid action
  */
-export function decide(kind: DecidingKind, input: DecisionInput): Outcome {
-  const config = fieldsOf(input.config)!;
-  const prior = fieldsOf(input.prior);
-  if (kind.role === "step" && skips(config) === true) return decideSkipped(kind.schema, config, input);
+export function decide(kind: PlannableKind, input: DecisionInput): DecisionResult {
+  const config = getFields(input.config)!;
+  const prior = getFields(input.prior);
+  if (kind.role === "step" && isSkippedByCondition(config) === true)
+    return decideSkipped(kind.schema, config, input);
   // An instance that `when` has skipped until now is in the state, but its object still has to be created.
   if (prior === undefined || (kind.role === "step" && wasSkipped(prior)))
-    return decideMaking(kind, config, prior);
+    return decideCreate(kind, config, prior);
   return decideExisting(kind, input, config, prior);
 }
 
 /** Plans the deletion of an instance that is no longer in the configuration. */
-export function decideDelete(prior: Value, reason: Reason): Outcome {
+export function decideDelete(prior: Value, reason: Reason): DecisionResult {
   return {
     planned: nullValue(prior.type),
     diagnostics: [],
-    decision: { ...nothing, action: "delete", reasons: [reason] },
+    decision: { ...noChangeDecision, action: "delete", reasons: [reason] },
   };
 }
 
-const nothing: Decision = { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] };
+const noChangeDecision: Decision = { action: "none", reasons: [], edits: [], drift: [], requiresReplace: [] };
 
-function decideMaking(kind: DecidingKind, config: Fields, prior: Fields | undefined): Outcome {
-  const nobody = new Set<string>();
-  const { planned, diagnostics } = customPlan(kind, config, {
+function decideCreate(
+  kind: PlannableKind,
+  config: ObjectFields,
+  prior: ObjectFields | undefined,
+): DecisionResult {
+  const noIgnoredSettings = new Set<string>();
+  const { planned, diagnostics } = runPlanHook(kind, config, {
     prior: undefined,
     applied: undefined,
-    theirs: nobody,
+    theirs: noIgnoredSettings,
   });
   planned.set("revision", unknownValue(planned.get("revision")!.type));
   const decision: Decision =
     prior === undefined
-      ? { ...nothing, action: "create", reasons: [{ kind: "create" }] }
-      : { ...nothing, action: "update", reasons: [{ kind: "config", paths: [at("when")] }] };
+      ? { ...noChangeDecision, action: "create", reasons: [{ kind: "create" }] }
+      : { ...noChangeDecision, action: "update", reasons: [{ kind: "config", paths: [at("when")] }] };
   return { planned: objectOfSchema(kind.schema, planned), diagnostics, decision };
 }
 
-function decideSkipped(schema: ResourceSchema, config: Fields, { prior }: DecisionInput): Outcome {
-  const stored = fieldsOf(prior);
-  const planned = skippedFields(schema, config, stored);
+function decideSkipped(
+  schema: ResourceSchema,
+  config: ObjectFields,
+  { prior }: DecisionInput,
+): DecisionResult {
+  const stored = getFields(prior);
+  const planned = planSkippedFields(schema, config, stored);
   const paths = stored === undefined ? [] : differingPaths(stored, planned);
   if (stored !== undefined && paths.length === 0)
-    return { planned: prior, diagnostics: [], decision: nothing };
+    return { planned: prior, diagnostics: [], decision: noChangeDecision };
   const decision: Decision =
     stored === undefined
-      ? { ...nothing, action: "create", reasons: [{ kind: "create" }] }
+      ? { ...noChangeDecision, action: "create", reasons: [{ kind: "create" }] }
       : {
-          ...nothing,
+          ...noChangeDecision,
           action: "update",
           reasons: [{ kind: "config", paths: wasSkipped(stored) ? paths : [at("when")] }],
         };
   return { planned: objectOfSchema(schema, planned), diagnostics: [], decision };
 }
 
-function decideExisting(kind: DecidingKind, input: DecisionInput, config: Fields, prior: Fields): Outcome {
-  const applied = fieldsOf(input.lastApplied) ?? prior;
+function decideExisting(
+  kind: PlannableKind,
+  input: DecisionInput,
+  config: ObjectFields,
+  prior: ObjectFields,
+): DecisionResult {
+  const applied = getFields(input.lastApplied) ?? prior;
   const { writeOnlyEdits = [] } = input;
-  const rewritten = new Set(writeOnlyEdits.map(({ path }) => topName(path)));
-  const owned = substituteOwned(kind.schema, config, prior, applied, rewritten);
+  const rewritten = new Set(writeOnlyEdits.map(({ path }) => getRootName(path)));
+  const owned = substituteIgnoredSettings(kind.schema, config, prior, applied, rewritten);
   const { exact } = input;
   const before = { prior, applied, theirs: owned.theirs, ...(exact && { exact }) };
-  const custom = customPlan(kind, owned.config, before, input.elsewhere);
+  const custom = runPlanHook(kind, owned.config, before, input.elsewhere);
   const diagnostics = [...owned.diagnostics, ...custom.diagnostics];
   const planned = custom.planned;
   const compared = compareObjects(kind.schema, {
@@ -171,21 +191,21 @@ function decideExisting(kind: DecidingKind, input: DecisionInput, config: Fields
   });
   const unsettled = input.unsettled === true && kind.role === "step";
   const comparison = unsettled ? { ...compared, differs: true, touchesHost: true } : compared;
-  const forced = hasErrors(diagnostics) ? [] : replacePaths(kind.schema, comparison, custom.forced);
-  const answer = answerOf(kind, input, applied, planned, comparison, forced);
+  const forced = hasErrors(diagnostics) ? [] : findReplacementPaths(kind.schema, comparison, custom.forced);
+  const action = chooseAction(kind, input, applied, planned, comparison, forced);
   // If the instance's own differences do not explain the action, the kind must have reacted to a dependency.
-  const byOthers =
-    answer !== "none" && (!comparison.differs || (answer === "replace" && forced.length === 0));
-  const others = byOthers ? dependencyReasons(input.dependencies ?? []) : [];
+  const isCausedByDependencies =
+    action !== "none" && (!comparison.differs || (action === "replace" && forced.length === 0));
+  const others = isCausedByDependencies ? dependencyReasons(input.dependencies ?? []) : [];
   const { imported = false } = input;
-  const requiresReplace = answer === "replace" && forced.length === 0 ? [at("revision")] : forced;
-  if (answer === "none") {
-    return { planned: input.prior, decision: { ...nothing, drift: comparison.drift }, diagnostics };
+  const requiresReplace = action === "replace" && forced.length === 0 ? [at("revision")] : forced;
+  if (action === "none") {
+    return { planned: input.prior, decision: { ...noChangeDecision, drift: comparison.drift }, diagnostics };
   }
   // An action whose plan hook requested a new revision runs without being replaced.
   const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
   const runsAgain =
-    answer === "replace" ||
+    action === "replace" ||
     runsInPlace ||
     (kind.role === "step" && (comparison.touchesHost || others.length > 0));
   const revision = prior.get("revision")!;
@@ -194,10 +214,10 @@ function decideExisting(kind: DecidingKind, input: DecisionInput, config: Fields
     planned: objectOfSchema(kind.schema, planned),
     diagnostics,
     decision: {
-      action: answer,
+      action: action,
       reasons: runsInPlace
         ? [{ kind: "triggers", paths: [at("triggers")] }]
-        : reasonsOf(kind.schema, answer, comparison, { requiresReplace, others, unsettled, imported }),
+        : collectReasons(kind.schema, action, comparison, { requiresReplace, others, unsettled, imported }),
       edits: comparison.edits,
       drift: comparison.drift,
       requiresReplace,
@@ -206,23 +226,23 @@ function decideExisting(kind: DecidingKind, input: DecisionInput, config: Fields
   };
 }
 
-function reasonsOf(
+function collectReasons(
   schema: BlockSchema,
-  answer: ChangeAnswer,
-  comparison: Comparison,
-  { requiresReplace, others, unsettled, imported }: Because,
+  action: ChangeAction,
+  comparison: ObjectComparison,
+  { requiresReplace, others, unsettled, imported }: ReasonInputs,
 ): readonly Reason[] {
-  const own = (reasons: readonly Reason[]) => (imported ? sinceImport(reasons) : reasons);
+  const own = (reasons: readonly Reason[]) => (imported ? markAsImported(reasons) : reasons);
   // If the kind requested the replacement, engines see `revision` as the cause, but the edits are more useful to the
   // user.
   const byEdits =
-    comparison.edits.length > 0 && requiresReplace.every((path) => topName(path) === "revision");
+    comparison.edits.length > 0 && requiresReplace.every((path) => getRootName(path) === "revision");
   const paths = byEdits ? comparison.edits.map(({ path }) => path) : requiresReplace;
-  if (answer === "replace") return others.length > 0 ? others : own(replaceReasons(schema, paths));
+  if (action === "replace") return others.length > 0 ? others : own(replaceReasons(schema, paths));
   return [...own(updateReasons(comparison, unsettled)), ...others];
 }
 
-interface Because {
+interface ReasonInputs {
   readonly requiresReplace: readonly Path[];
   /** The reasons that are caused by changes to dependencies. */
   readonly others: readonly Reason[];
@@ -231,85 +251,90 @@ interface Because {
 }
 
 /** Computes the proposed object and lets the kind's `plan` hook adjust it. */
-function customPlan(
-  kind: DecidingKind,
-  config: Fields,
+function runPlanHook(
+  kind: PlannableKind,
+  config: ObjectFields,
   before: Pick<DiffInstance, "prior" | "applied" | "theirs" | "exact">,
   elsewhere = false,
 ): DiffOutcome {
-  const proposed = proposedFields(kind.schema, config, before.prior, elsewhere);
+  const proposed = proposeFields(kind.schema, config, before.prior, elsewhere);
   const diff = new ResourceDiff({ type: kind.type, schema: kind.schema, config, ...before }, proposed);
   kind.plan?.(diff);
   const outcome = diff.outcome();
-  planSkip(kind.schema, config, outcome.planned);
+  planSkipAttributes(kind.schema, config, outcome.planned);
   return outcome;
 }
 
-function replacePaths(
+function findReplacementPaths(
   schema: BlockSchema,
-  { edits, drift }: Comparison,
+  { edits, drift }: ObjectComparison,
   forced: readonly Path[],
 ): readonly Path[] {
   // Setting an attribute to its default explicitly, or unsetting it again, does not change the identity of the object.
   const isRespelled = ({ path, before, after }: PropertyChange): boolean => {
-    const attribute = path.length === 1 ? schema.attributes[topName(path)] : undefined;
+    const attribute = path.length === 1 ? schema.attributes[getRootName(path)] : undefined;
     return (
       attribute?.default !== undefined &&
       before !== undefined &&
       after !== undefined &&
-      sameOnHost(attribute, before, after, undefined)
+      isEquivalentOnHost(attribute, before, after, undefined)
     );
   };
   const identity = [...edits, ...drift]
     .filter((change) => !isRespelled(change))
-    .map(({ path }) => at(topName(path)))
-    .filter((path) => schema.attributes[topName(path)]?.identity ?? false);
+    .map(({ path }) => at(getRootName(path)))
+    .filter((path) => schema.attributes[getRootName(path)]?.identity ?? false);
   return [...identity, ...forced].filter((path, i, all) => all.findIndex((p) => pathEquals(p, path)) === i);
 }
 
-function answerOf(
-  kind: DecidingKind,
+function chooseAction(
+  kind: PlannableKind,
   { dependencies = [], sensitive = [] }: DecisionInput,
-  applied: Fields,
-  planned: Fields,
-  comparison: Comparison,
+  applied: ObjectFields,
+  planned: ObjectFields,
+  comparison: ObjectComparison,
   requiresReplace: readonly Path[],
-): ChangeAnswer {
+): ChangeAction {
   if (requiresReplace.length > 0) return "replace";
-  const standard: ChangeAnswer = comparison.differs ? "update" : "none";
-  if (kind.changed === undefined) return standard;
-  const answer = kind.changed({
+  const defaultAction: ChangeAction = comparison.differs ? "update" : "none";
+  if (kind.changed === undefined) return defaultAction;
+  const action = kind.changed({
     old: plainObject(applied),
-    new: plainObject(new Map([...planned].map(([name, value]) => [name, standIn(value, applied.get(name))]))),
-    changes: settingChanges(comparison.edits, kind.schema, sensitive),
+    new: plainObject(
+      new Map([...planned].map(([name, value]) => [name, replaceUnknowns(value, applied.get(name))])),
+    ),
+    changes: toSettingChanges(comparison.edits, kind.schema, sensitive),
     dependencies,
-    proposed: standard,
+    proposed: defaultAction,
   });
-  if (!answers.has(answer)) {
+  if (!validActions.has(action)) {
     throw new RangeError(
-      `The "changed" hook of ${kind.type} returned ${JSON.stringify(answer)}, but it must return "none", "update" or "replace".`,
+      `The "changed" hook of ${kind.type} returned ${JSON.stringify(action)}, but it must return "none", "update" or "replace".`,
     );
   }
   // An unknown input may turn out to require a change, regardless of the hook's result (X2).
   const unknownInput = comparison.edits.some(({ after }) => after !== undefined && !isWhollyKnown(after));
-  return answer === "none" && unknownInput ? "update" : answer;
+  return action === "none" && unknownInput ? "update" : action;
 }
 
-const answers: ReadonlySet<ChangeAnswer> = new Set(["none", "update", "replace"]);
+const validActions: ReadonlySet<ChangeAction> = new Set(["none", "update", "replace"]);
 
 /** Replaces the unknown parts of a value with the stored values, or with null if none are stored. */
-function standIn(value: Value, saved: Value | undefined): Value {
+function replaceUnknowns(value: Value, saved: Value | undefined): Value {
   if (isWhollyKnown(value)) return value;
   if (isUnknown(value)) return saved ?? nullValue(value.type);
   const { type, data } = value;
   if (isElements(data)) {
     const old = saved !== undefined && isElements(saved.data) ? saved.data : [];
-    return { type, data: data.map((element, i) => standIn(element, old[i])) };
+    return { type, data: data.map((element, i) => replaceUnknowns(element, old[i])) };
   }
   if (!isEntries(data)) return value;
   const old = saved !== undefined && isEntries(saved.data) ? saved.data : new Map<string, Value>();
-  return { type, data: new Map([...data].map(([name, inner]) => [name, standIn(inner, old.get(name))])) };
+  return {
+    type,
+    data: new Map([...data].map(([name, inner]) => [name, replaceUnknowns(inner, old.get(name))])),
+  };
 }
 
-const plainObject = (fields: Fields): { readonly [name: string]: Plain } =>
+const plainObject = (fields: ObjectFields): { readonly [name: string]: Plain } =>
   Object.fromEntries([...fields].map(([name, value]) => [name, toPlain(value)]));

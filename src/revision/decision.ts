@@ -23,7 +23,7 @@ export interface DependencyChange {
 }
 
 /** The action that a kind's `changed` hook chooses for an existing object (X1). */
-export type ChangeAnswer = "none" | "update" | "replace";
+export type ChangeAction = "none" | "update" | "replace";
 
 export type Action = "none" | "create" | "update" | "replace" | "delete";
 
@@ -70,7 +70,7 @@ export interface Reason {
 }
 
 /** The reason why an object is left on its host when its instance is removed. */
-export type KeptBecause =
+export type KeepReason =
   /** The kind does not represent an object on the host. */
   | "no_object"
   /** The step sets `on_remove = "keep"`. */
@@ -94,7 +94,7 @@ export type KeptBecause =
  * The current content of a file on the host and the content that replaces it. Either may be a placeholder that only
  * gives the size.
  */
-export interface Contents {
+export interface ContentChange {
   readonly before: string;
   readonly after: string;
 }
@@ -122,7 +122,7 @@ export interface Decision {
    */
   readonly existing?: Value;
   /** The old and new content of a copied or private file that differs on the host, if the content is known. */
-  readonly contents?: Contents;
+  readonly contents?: ContentChange;
   /**
    * A hash of the names of the existing objects that a create removes. It identifies the exact set that the plan
    * showed.
@@ -138,7 +138,7 @@ export interface Decision {
    * The reason why the object stays on the host after a delete, a replacement, or an update in which `when` becomes
    * false. It is undefined if the object is removed.
    */
-  readonly keeps?: KeptBecause;
+  readonly keeps?: KeepReason;
   /**
    * Whether a replacement creates the new object before it deletes the old one. By default, the old object is deleted
    * first.

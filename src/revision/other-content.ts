@@ -5,18 +5,18 @@
 import type { Value } from "../values/value.ts";
 
 /** Returns the placeholder for content of the given size, such as `(other content, 6 bytes, 3 lines)`. */
-export const otherContent = (bytes: number, lines?: number): string =>
+export const formatContentPlaceholder = (bytes: number, lines?: number): string =>
   `(other content, ${bytes} bytes${lines === undefined ? "" : `, ${lines} ${lines === 1 ? "line" : "lines"}`})`;
 
 /** Returns the placeholder for the given content. Lines are counted in the same way as by `wc -l` on a host. */
-export const standInFor = (content: Buffer): string =>
-  otherContent(content.length, content.toString("latin1").split("\n").length - 1);
+export const toContentPlaceholder = (content: Buffer): string =>
+  formatContentPlaceholder(content.length, content.toString("latin1").split("\n").length - 1);
 
 /**
  * Extracts the size, such as `6 bytes, 3 lines`, from a content placeholder. Returns undefined for any other string.
  */
-export const sizeOfOtherContent = (text: string): string | undefined =>
+export const parsePlaceholderSize = (text: string): string | undefined =>
   /^\(other content, (\d+ bytes(?:, \d+ lines?)?)\)$/.exec(text)?.[1];
 
-export const isOtherContent = (value: Value | undefined): boolean =>
-  typeof value?.data === "string" && sizeOfOtherContent(value.data) !== undefined;
+export const isContentPlaceholder = (value: Value | undefined): boolean =>
+  typeof value?.data === "string" && parsePlaceholderSize(value.data) !== undefined;

@@ -6,7 +6,7 @@ import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
 import { bool, type ResourceSchema, schemaType, string, stringList } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, type Value } from "../values/value.ts";
 import { decide } from "./decide.ts";
-import { checkIgnored } from "./ownership.ts";
+import { validateIgnoreList } from "./ownership.ts";
 
 const text = { description: "" };
 const schema: ResourceSchema = {
@@ -47,7 +47,7 @@ const settings: fc.Arbitrary<Settings> = fc.record({ mode: word, owner: word, gr
 const ignored = fc.subarray([...names]);
 
 /** Plans an instance. `before` is the last applied `drift` block, which defaults to the configured one. */
-function decided(
+function runDecide(
   config: Settings,
   observed: Settings,
   applied: Settings,
@@ -55,18 +55,18 @@ function decided(
   before = drift,
 ) {
   const rest = { path: "/a", on_remove: null, force: null };
-  const given = [config, observed, applied].map((one, i) =>
+  const inputs = [config, observed, applied].map((one, i) =>
     object({ ...rest, ...one, drift: i === 0 ? drift : before, revision: i === 0 ? null : "r" }),
   );
-  const copies = given.map((value) => JSON.stringify(toPlain(value)));
-  const [configured, prior, lastApplied] = given;
+  const copies = inputs.map((value) => JSON.stringify(toPlain(value)));
+  const [configured, prior, lastApplied] = inputs;
   const { planned, decision, diagnostics } = decide(kind, {
     config: configured!,
     prior: prior!,
     lastApplied: lastApplied!,
   });
   // D6: planning must not modify its inputs.
-  expect(given.map((value) => JSON.stringify(toPlain(value)))).toEqual(copies);
+  expect(inputs.map((value) => JSON.stringify(toPlain(value)))).toEqual(copies);
   const fields = planned.data as ReadonlyMap<string, Value>;
   return {
     action: decision.action,
@@ -83,7 +83,7 @@ describe("drift policy", () => {
     fc.assert(
       fc.property(settings, settings, fc.boolean(), (config, observed, hasBlock) => {
         const block = hasBlock ? { mode: "enabled", ignore: null } : null;
-        const found = decided(config, observed, config, block);
+        const found = runDecide(config, observed, config, block);
         expect(found.planned).toEqual(config);
         expect(found.action).toBe(differing(config, observed).length === 0 ? "none" : "update");
         expect(found.warned).toEqual([]);
@@ -94,7 +94,7 @@ describe("drift policy", () => {
   test("D1: reports drift without reverting it with mode = warn, and still applies edits", () => {
     fc.assert(
       fc.property(settings, settings, settings, (config, observed, applied) => {
-        const found = decided(config, observed, applied, { mode: "warn", ignore: null });
+        const found = runDecide(config, observed, applied, { mode: "warn", ignore: null });
         const edited = differing(config, applied);
         const left = differing(applied, observed).filter((name) => !edited.includes(name));
         const expected = Object.fromEntries(
@@ -129,7 +129,7 @@ describe("drift policy", () => {
     fc.assert(
       fc.property(settings, settings, ignored, (config, other, ignore) => {
         const observed = { ...config, ...Object.fromEntries(ignore.map((name) => [name, other[name]])) };
-        const found = decided(config, observed, config, { mode: null, ignore });
+        const found = runDecide(config, observed, config, { mode: null, ignore });
         expect([found.action, found.revision]).toEqual(["none", "r"]);
       }),
     );
@@ -138,7 +138,7 @@ describe("drift policy", () => {
   test("D3: keeps the observed values of ignored settings when another setting is updated", () => {
     fc.assert(
       fc.property(settings, settings, settings, ignored, (config, observed, applied, ignore) => {
-        const found = decided(config, observed, applied, { mode: null, ignore });
+        const found = runDecide(config, observed, applied, { mode: null, ignore });
         for (const name of names)
           expect(found.planned[name]).toBe(ignore.includes(name) ? observed[name] : config[name]);
       }),
@@ -150,7 +150,7 @@ describe("D4: validation of drift.ignore", () => {
   const check = (of: ResourceSchema, ...ignore: string[]) => {
     const drift = of.blocks.drift;
     if (drift === undefined) return [];
-    return checkIgnored(of, fromPlain({ mode: null, ignore }, schemaType(drift)));
+    return validateIgnoreList(of, fromPlain({ mode: null, ignore }, schemaType(drift)));
   };
 
   test.each(
@@ -159,13 +159,13 @@ describe("D4: validation of drift.ignore", () => {
       .map(({ type, schema }) => [type, schema] as const),
   )("%s: accepts only configurable, observed settings that do not identify the object", (_, of) => {
     for (const [name, attribute] of Object.entries(of.attributes)) {
-      const able =
+      const isIgnorable =
         attribute.observed === true &&
         attribute.identity !== true &&
         (attribute.required === true || attribute.optional === true);
       const found = check(of, name);
       // A kind may also reject a setting that the flags allow, and the error must then name the setting.
-      if (!able) expect(found, name).toHaveLength(1);
+      if (!isIgnorable) expect(found, name).toHaveLength(1);
       for (const { detail } of found) expect(detail).toContain(`"${name}"`);
     }
     expect(check(of, "nothing_of_that_name")).toHaveLength(1);

@@ -15,25 +15,25 @@ import { ownableSettings, whyNotOwnable, writeOnlySettings } from "../values/sch
 import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
-import { isOtherContent } from "./other-content.ts";
-import { type Fields, sameMeaning } from "./proposal.ts";
+import { isContentPlaceholder } from "./other-content.ts";
+import { isEquivalentValue, type ObjectFields } from "./proposal.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
 
 /** The settings of an instance's `drift` block. */
-export interface Ownership {
+export interface DriftPolicy {
   readonly mode: DriftMode;
   /** The names of the externally managed attributes. */
   readonly ignore: ReadonlySet<string>;
 }
 
-const everythingOurs: Ownership = { mode: "enabled", ignore: new Set() };
+const defaultDriftPolicy: DriftPolicy = { mode: "enabled", ignore: new Set() };
 
 /** Reads the `drift` block of an object. If the block is absent or unknown, Conn3x manages every setting. */
-export function ownershipOf(object: Fields): Ownership {
+export function parseDriftPolicy(object: ObjectFields): DriftPolicy {
   const block = object.get("drift");
   const plain = block === undefined ? null : toPlain(block);
-  if (!isPlainObject(plain)) return everythingOurs;
+  if (!isPlainObject(plain)) return defaultDriftPolicy;
   const { mode, ignore } = plain;
   return {
     mode: mode === "warn" || mode === "disabled" ? mode : "enabled",
@@ -42,8 +42,8 @@ export function ownershipOf(object: Fields): Ownership {
 }
 
 /** The configuration that is used for planning, in which externally managed settings have their observed values. */
-export interface Owned {
-  readonly config: Fields;
+export interface EffectiveConfig {
+  readonly config: ObjectFields;
   /** The externally managed settings, whose observed values are kept. */
   readonly theirs: ReadonlySet<string>;
   readonly diagnostics: readonly Diagnostic[];
@@ -57,18 +57,18 @@ export interface Owned {
  * @param applied the object as it was last applied
  * @param rewritten the write-only settings that were edited
  */
-export function substituteOwned(
+export function substituteIgnoredSettings(
   schema: BlockSchema,
-  config: Fields,
-  prior: Fields | undefined,
-  applied: Fields | undefined,
+  config: ObjectFields,
+  prior: ObjectFields | undefined,
+  applied: ObjectFields | undefined,
   rewritten: ReadonlySet<string> = new Set(),
-): Owned {
-  const { mode, ignore } = ownershipOf(config);
+): EffectiveConfig {
+  const { mode, ignore } = parseDriftPolicy(config);
   if (prior === undefined || applied === undefined) return { config, theirs: new Set(), diagnostics: [] };
-  const warned = mode === "warn" ? driftedAndNotEdited(schema, config, prior, applied, rewritten) : [];
+  const warned = mode === "warn" ? findUneditedDrift(schema, config, prior, applied, rewritten) : [];
   // OpenTofu only accepts the prior value in place of a configured value if neither of them is null.
-  const theirs = [...ignore, ...warned, ...standingIn(schema, config, prior)].filter(
+  const theirs = [...ignore, ...warned, ...findPlaceholderSettings(schema, config, prior)].filter(
     (name) =>
       !isNull(config.get(name)!) &&
       (schema.attributes[name]?.writeOnly !== undefined || !isNull(prior.get(name)!)),
@@ -83,9 +83,13 @@ export function substituteOwned(
  * Returns the attributes whose desired value is the placeholder for the host's current content. `ignore_changes` passes
  * the placeholder back as if it were configured, and it must not overwrite the real content.
  */
-const standingIn = (schema: BlockSchema, wanted: Fields, prior: Fields): readonly string[] =>
+const findPlaceholderSettings = (
+  schema: BlockSchema,
+  wanted: ObjectFields,
+  prior: ObjectFields,
+): readonly string[] =>
   Object.keys(schema.attributes).filter(
-    (name) => isOtherContent(wanted.get(name)) && wanted.get(name)!.data === prior.get(name)?.data,
+    (name) => isContentPlaceholder(wanted.get(name)) && wanted.get(name)!.data === prior.get(name)?.data,
   );
 
 /**
@@ -95,19 +99,19 @@ const standingIn = (schema: BlockSchema, wanted: Fields, prior: Fields): readonl
  * @param updated the planned object, or undefined if the object is deleted
  * @param prior the stored object at the time of the plan
  */
-export function settingsOfOthers(
+export function findExternallyManagedSettings(
   schema: BlockSchema,
-  updated: Fields | undefined,
-  prior: Fields,
+  updated: ObjectFields | undefined,
+  prior: ObjectFields,
 ): ReadonlySet<string> {
   const planned = updated ?? prior;
-  const { mode, ignore } = ownershipOf(planned);
-  const unseen = updated === undefined ? [] : standingIn(schema, updated, prior);
-  const showsIntact = new Set(writeOnlySettings(schema).map(({ intact }) => intact));
-  const left = (name: string) => {
+  const { mode, ignore } = parseDriftPolicy(planned);
+  const unseen = updated === undefined ? [] : findPlaceholderSettings(schema, updated, prior);
+  const intactAttributes = new Set(writeOnlySettings(schema).map(({ intact }) => intact));
+  const isLeftAsObserved = (name: string) => {
     const value = planned.get(name)!;
     // An intact secret has not drifted, so it is not preserved: the apply may be about to rewrite it.
-    if (value.data === true && showsIntact.has(name)) return false;
+    if (value.data === true && intactAttributes.has(name)) return false;
     return mode === "warn" && !isNull(value) && valuesEqual(value, prior.get(name)!);
   };
   // An edit must be applied even if the attributes derived from it stay the same.
@@ -119,8 +123,11 @@ export function settingsOfOthers(
     // An unset setting cannot be ignored. For example, the hash of a file without `content` is derived from `source`
     // instead.
     const isIgnored = ignore.has(name) && (writeOnly !== undefined || !isNull(planned.get(name)!));
-    if (isIgnored || unseen.includes(name) || (isOwnable(schema, name) && left(name))) return [name];
-    return follows !== undefined && left(name) && !follows.some(isEdited) ? [name, ...follows] : [];
+    if (isIgnored || unseen.includes(name) || (isIgnorable(schema, name) && isLeftAsObserved(name)))
+      return [name];
+    return follows !== undefined && isLeftAsObserved(name) && !follows.some(isEdited)
+      ? [name, ...follows]
+      : [];
   });
   const following = attributesOf(schema).filter(([, { follows }]) =>
     follows?.some((name) => theirs.includes(name)),
@@ -136,18 +143,18 @@ const driftWarning = (name: string): Diagnostic =>
     { attribute: at(name) },
   );
 
-function driftedAndNotEdited(
+function findUneditedDrift(
   schema: BlockSchema,
-  config: Fields,
-  prior: Fields,
-  applied: Fields,
+  config: ObjectFields,
+  prior: ObjectFields,
+  applied: ObjectFields,
   rewritten: ReadonlySet<string>,
 ): readonly string[] {
   const isEdited = (name: string) => {
     if (schema.attributes[name]?.writeOnly !== undefined) return rewritten.has(name);
     const configured = config.get(name)!;
     const last = applied.get(name)!;
-    return !valuesEqual(configured, last) && !sameMeaning(schema.attributes[name]!, configured, last);
+    return !valuesEqual(configured, last) && !isEquivalentValue(schema.attributes[name]!, configured, last);
   };
   const drifted = attributesOf(schema)
     .filter(([name, { observed }]) => observed && !valuesEqual(applied.get(name)!, prior.get(name)!))
@@ -158,14 +165,14 @@ function driftedAndNotEdited(
 }
 
 /** Returns an error for each name in `drift.ignore` that cannot be ignored (D4). */
-export function checkIgnored(schema: BlockSchema, drift: Value | undefined): readonly Diagnostic[] {
+export function validateIgnoreList(schema: BlockSchema, drift: Value | undefined): readonly Diagnostic[] {
   const plain = drift === undefined ? null : toPlain(drift);
   const ignore = isPlainObject(plain) ? plain.ignore : null;
   if (!Array.isArray(ignore)) return [];
   return ignore
     .filter((name) => typeof name === "string")
     .flatMap((name, index) => {
-      const reason = notOwnable(schema, name);
+      const reason = explainNotIgnorable(schema, name);
       if (reason === undefined) return [];
       const location = [...at("drift", "ignore"), { index }];
       return [
@@ -184,16 +191,16 @@ export function checkIgnored(schema: BlockSchema, drift: Value | undefined): rea
     });
 }
 
-function notOwnable(schema: BlockSchema, name: string): string | undefined {
+function explainNotIgnorable(schema: BlockSchema, name: string): string | undefined {
   const reason = whyNotOwnable(schema, name);
   if (reason === undefined) return undefined;
-  const able = ownableSettings(schema);
-  const near = Object.hasOwn(schema.attributes, name) ? undefined : findClosestName(name, able);
+  const ignorable = ownableSettings(schema);
+  const near = Object.hasOwn(schema.attributes, name) ? undefined : findClosestName(name, ignorable);
   const choice =
-    able.length === 0
+    ignorable.length === 0
       ? "This kind has no settings that can be ignored."
-      : `The following settings can be ignored: ${able.join(", ")}.`;
+      : `The following settings can be ignored: ${ignorable.join(", ")}.`;
   return `${reason}${near === undefined ? "" : ` ${suggestName(near)}`} ${choice}`;
 }
 
-const isOwnable = (schema: BlockSchema, name: string): boolean => whyNotOwnable(schema, name) === undefined;
+const isIgnorable = (schema: BlockSchema, name: string): boolean => whyNotOwnable(schema, name) === undefined;

@@ -9,11 +9,11 @@ import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../value
 import { isWhollyKnown } from "../values/walk.ts";
 
 /** The attributes and blocks of an object, keyed by name. Every name in the schema is present. */
-export type Fields = ReadonlyMap<string, Value>;
+export type ObjectFields = ReadonlyMap<string, Value>;
 
 /** Returns the attributes and blocks of an object value, or undefined if the value is null. */
-export const fieldsOf = (object: Value): Fields | undefined =>
-  object.data instanceof Map ? (object.data as Fields) : undefined;
+export const getFields = (object: Value): ObjectFields | undefined =>
+  object.data instanceof Map ? (object.data as ObjectFields) : undefined;
 
 /**
  * Computes the proposed value of every attribute and block, following the rules of the plugin protocol:
@@ -27,32 +27,32 @@ export const fieldsOf = (object: Value): Fields | undefined =>
  * @param isOnAnotherHost whether the instance has moved to another host, which makes all unset computed attributes
  *   unknown
  */
-export function proposedFields(
+export function proposeFields(
   schema: BlockSchema,
-  config: Fields,
-  prior: Fields | undefined,
-  elsewhere = false,
+  config: ObjectFields,
+  prior: ObjectFields | undefined,
+  isOnAnotherHost = false,
 ): Map<string, Value> {
   const proposed = new Map<string, Value>();
   for (const [name, attribute] of attributesOf(schema)) {
-    proposed.set(name, proposedAttribute(attribute, config.get(name)!, prior?.get(name), elsewhere));
+    proposed.set(name, proposeAttribute(attribute, config.get(name)!, prior?.get(name), isOnAnotherHost));
   }
   for (const name of Object.keys(schema.blocks)) proposed.set(name, config.get(name)!);
   return proposed;
 }
 
-function proposedAttribute(
+function proposeAttribute(
   schema: AttributeSchema,
   config: Value,
   prior: Value | undefined,
-  elsewhere: boolean,
+  isOnAnotherHost: boolean,
 ): Value {
   if (schema.writeOnly !== undefined) return nullValue(schema.type);
   if (!isNull(config)) {
-    return prior !== undefined && sameMeaning(schema, config, prior) ? prior : config;
+    return prior !== undefined && isEquivalentValue(schema, config, prior) ? prior : config;
   }
   if (!schema.computed) return nullValue(schema.type);
-  return elsewhere ? unknownValue(schema.type) : (prior ?? unknownValue(schema.type));
+  return isOnAnotherHost ? unknownValue(schema.type) : (prior ?? unknownValue(schema.type));
 }
 
 /**
@@ -62,22 +62,22 @@ function proposedAttribute(
  * @param exact the exact identifier that `before` resolved to on the host, or undefined if there is none or it has
  *   changed
  */
-export function sameOnHost(
+export function isEquivalentOnHost(
   schema: AttributeSchema,
   before: Value,
   after: Value,
   exact: string | undefined,
 ): boolean {
-  const { default: standard, equivalent, fits } = schema;
+  const { default: defaultValue, equivalent, fits } = schema;
   if (!isWhollyKnown(before) || !isWhollyKnown(after)) return false;
-  const [old, now] = [toPlain(before) ?? standard ?? null, toPlain(after) ?? standard ?? null];
+  const [old, now] = [toPlain(before) ?? defaultValue ?? null, toPlain(after) ?? defaultValue ?? null];
   if (isDeepStrictEqual(old, now)) return true;
   if (old === null || now === null) return false;
   return equivalent?.(old, now) === true || (exact !== undefined && fits?.(now, exact) === true);
 }
 
 /** Checks whether two known, non-null values are equal according to the attribute's `equivalent` function. */
-export function sameMeaning(schema: AttributeSchema, a: Value, b: Value): boolean {
+export function isEquivalentValue(schema: AttributeSchema, a: Value, b: Value): boolean {
   if (schema.equivalent === undefined || isNull(a) || isNull(b)) return false;
   if (isUnknown(a) || isUnknown(b) || !isWhollyKnown(a) || !isWhollyKnown(b)) return false;
   return schema.equivalent(toPlain(a), toPlain(b));

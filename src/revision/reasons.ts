@@ -3,18 +3,18 @@
 import type { Path } from "../values/path.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import { isWhollyKnown } from "../values/walk.ts";
-import { type Comparison, topName } from "./comparison.ts";
+import { getRootName, type ObjectComparison } from "./comparison.ts";
 import type { DependencyChange, PropertyChange, Reason } from "./decision.ts";
 
 /** Groups the paths that force a replacement into `identity`, `triggers` and `cannot_update` reasons. */
 export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): readonly Reason[] {
-  const kindOf = (path: Path): Reason["kind"] => {
-    const name = topName(path);
+  const classifyPath = (path: Path): Reason["kind"] => {
+    const name = getRootName(path);
     if (schema.attributes[name]?.identity) return "identity";
     return name === "triggers" ? "triggers" : "cannot_update";
   };
-  const kinds = [...new Set(paths.map(kindOf))];
-  return kinds.map((kind) => ({ kind, paths: paths.filter((path) => kindOf(path) === kind) }));
+  const kinds = [...new Set(paths.map(classifyPath))];
+  return kinds.map((kind) => ({ kind, paths: paths.filter((path) => classifyPath(path) === kind) }));
 }
 
 /**
@@ -22,9 +22,12 @@ export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): rea
  * significant.
  */
 export function dependencyReasons(dependencies: readonly DependencyChange[]): readonly Reason[] {
-  const of = (action: DependencyChange["action"]) =>
+  const addressesWithAction = (action: DependencyChange["action"]) =>
     dependencies.filter((one) => one.action === action).map(({ address }) => address);
-  const kinds = { dependency_replaced: of("replace"), dependency_updated: of("update") } as const;
+  const kinds = {
+    dependency_replaced: addressesWithAction("replace"),
+    dependency_updated: addressesWithAction("update"),
+  } as const;
   return (["dependency_replaced", "dependency_updated"] as const)
     .filter((kind) => kinds[kind].length > 0)
     .map((kind) => ({ kind, dependencies: kinds[kind] }));
@@ -36,21 +39,21 @@ export function dependencyReasons(dependencies: readonly DependencyChange[]): re
  * @param unsettled whether an earlier update was interrupted
  */
 export function updateReasons(
-  { edits, editedInside, putBack }: Comparison,
+  { edits, indirectEdits: editedInside, revertedDrift: putBack }: ObjectComparison,
   unsettled: boolean,
 ): readonly Reason[] {
-  const triggers = edits.filter(({ path }) => topName(path) === "triggers");
-  const others = edits.filter(({ path }) => topName(path) !== "triggers");
+  const triggers = edits.filter(({ path }) => getRootName(path) === "triggers");
+  const others = edits.filter(({ path }) => getRootName(path) !== "triggers");
   const isUnknownEdit = ({ after }: PropertyChange) => after !== undefined && !isWhollyKnown(after);
   const reasons: Reason[] = [];
   const add = (kind: Reason["kind"], paths: readonly Path[]) => {
     if (paths.length > 0) reasons.push({ kind, paths });
   };
-  const pathsOf = (changes: readonly PropertyChange[]) => changes.map(({ path }) => path);
-  add("config", [...pathsOf(others.filter((edit) => !isUnknownEdit(edit))), ...editedInside]);
-  add("triggers", pathsOf(triggers));
-  add("unknown_input", pathsOf(others.filter(isUnknownEdit)));
-  add("drift", pathsOf(putBack));
+  const toPaths = (changes: readonly PropertyChange[]) => changes.map(({ path }) => path);
+  add("config", [...toPaths(others.filter((edit) => !isUnknownEdit(edit))), ...editedInside]);
+  add("triggers", toPaths(triggers));
+  add("unknown_input", toPaths(others.filter(isUnknownEdit)));
+  add("drift", toPaths(putBack));
   if (unsettled) reasons.push({ kind: "last_apply_failed" });
   return reasons;
 }
@@ -59,7 +62,7 @@ export function updateReasons(
  * Marks the reasons of an instance that has not been applied since its import, so that differences are not reported as
  * edits.
  */
-export const sinceImport = (reasons: readonly Reason[]): readonly Reason[] =>
+export const markAsImported = (reasons: readonly Reason[]): readonly Reason[] =>
   reasons.map((reason) =>
     reason.kind === "config" || reason.kind === "identity" ? { ...reason, imported: true } : reason,
   );

@@ -7,7 +7,7 @@ import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/pla
 import { type Attribute, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
 import { getPath, isWhollyKnown } from "../values/walk.ts";
-import { type Fields, sameOnHost } from "./proposal.ts";
+import { isEquivalentOnHost, type ObjectFields } from "./proposal.ts";
 
 /** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = AnyAttributes> = Name<S> | Path;
@@ -20,10 +20,10 @@ type Name<S> = keyof S & string;
 type KnownValue<A> = (A extends Attribute<infer T> ? T : never) | null;
 
 /** The type of the value that a name or path selects. A path may select a value of any type. */
-type Selected<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
+type SelectedValue<S, T> = T extends keyof S ? MaybeUnknown<KnownValue<S[T]>> : Plain;
 
 /** The type of the value that a name or path selects in a stored object, which never contains unknown values. */
-type SelectedStored<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
+type SelectedStoredValue<S, T> = T extends keyof S ? KnownValue<S[T]> : Plain;
 
 /** Thrown if a kind's `plan` hook performs an invalid operation. It indicates a bug in the kind. */
 class PlanLogicError extends Error {
@@ -44,10 +44,10 @@ export interface DiffOutcome {
 export interface DiffInstance {
   readonly type: string;
   readonly schema: BlockSchema;
-  readonly config: Fields;
-  readonly prior: Fields | undefined;
+  readonly config: ObjectFields;
+  readonly prior: ObjectFields | undefined;
   /** The object as it was last applied, which is `prior` without drift. */
-  readonly applied: Fields | undefined;
+  readonly applied: ObjectFields | undefined;
   /** The externally managed settings, for which `config` contains the observed values. */
   readonly theirs: ReadonlySet<string>;
   /** The exact identifiers that settings resolved to on the host at the last read. */
@@ -64,9 +64,9 @@ export interface DiffInstance {
 export class ResourceDiff<S = AnyAttributes> {
   readonly #type: string;
   readonly #schema: BlockSchema;
-  readonly #config: Fields;
-  readonly #prior: Fields | undefined;
-  readonly #applied: Fields | undefined;
+  readonly #config: ObjectFields;
+  readonly #prior: ObjectFields | undefined;
+  readonly #applied: ObjectFields | undefined;
   readonly #theirs: ReadonlySet<string>;
   readonly #exact: ReadonlyMap<string, string> | undefined;
   readonly #planned: Map<string, Value>;
@@ -99,23 +99,26 @@ export class ResourceDiff<S = AnyAttributes> {
   }
 
   /** Returns the planned value of an attribute. */
-  get<T extends AttributePath<S>>(target: T): Selected<S, T> {
-    return this.#plain(this.#planned, target) as Selected<S, T>;
+  get<T extends AttributePath<S>>(target: T): SelectedValue<S, T> {
+    return this.#plain(this.#planned, target) as SelectedValue<S, T>;
   }
 
   /** Returns the configured value of an attribute, or null if it is unset. */
-  config<T extends AttributePath<S>>(target: T): Selected<S, T> {
-    return this.#plain(this.#config, target) as Selected<S, T>;
+  config<T extends AttributePath<S>>(target: T): SelectedValue<S, T> {
+    return this.#plain(this.#config, target) as SelectedValue<S, T>;
   }
 
   /** Returns the refreshed value of an attribute, or null if there is no prior object. */
-  prior<T extends AttributePath<S>>(target: T): SelectedStored<S, T> {
-    return (this.#prior === undefined ? null : this.#plain(this.#prior, target)) as SelectedStored<S, T>;
+  prior<T extends AttributePath<S>>(target: T): SelectedStoredValue<S, T> {
+    return (this.#prior === undefined ? null : this.#plain(this.#prior, target)) as SelectedStoredValue<S, T>;
   }
 
   /** Returns the last applied value of an attribute, without drift, or null if there is no prior object. */
-  lastApplied<T extends AttributePath<S>>(target: T): SelectedStored<S, T> {
-    return (this.#applied === undefined ? null : this.#plain(this.#applied, target)) as SelectedStored<S, T>;
+  lastApplied<T extends AttributePath<S>>(target: T): SelectedStoredValue<S, T> {
+    return (this.#applied === undefined ? null : this.#plain(this.#applied, target)) as SelectedStoredValue<
+      S,
+      T
+    >;
   }
 
   /**
@@ -137,7 +140,7 @@ export class ResourceDiff<S = AnyAttributes> {
       this.#schema.attributes[name]!,
     ];
     const isAsApplied = before !== undefined && valuesEqual(before, this.#applied?.get(name) ?? before);
-    return !(isAsApplied && sameOnHost(attribute, before, after, this.#exact?.get(name)));
+    return !(isAsApplied && isEquivalentOnHost(attribute, before, after, this.#exact?.get(name)));
   }
 
   /** Checks whether the planned value is fully known. */
@@ -185,12 +188,12 @@ export class ResourceDiff<S = AnyAttributes> {
     return { planned: this.#planned, forced: this.#forced, diagnostics: this.#diagnostics };
   }
 
-  #plain(fields: Fields, target: AttributePath): Plain {
+  #plain(fields: ObjectFields, target: AttributePath): Plain {
     const value = this.#value(fields, toPath(target));
     return value === undefined ? null : toPlain(value);
   }
 
-  #value(fields: Fields, path: Path): Value | undefined {
+  #value(fields: ObjectFields, path: Path): Value | undefined {
     const [first, ...rest] = path;
     const name = first !== undefined && "attribute" in first ? first.attribute : undefined;
     const value = name === undefined ? undefined : fields.get(name);

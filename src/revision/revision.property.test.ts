@@ -15,7 +15,7 @@ import {
   stringMap,
 } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, Unknown, type Value } from "../values/value.ts";
-import { type DecidingKind, decide } from "./decide.ts";
+import { decide, type PlannableKind } from "./decide.ts";
 
 const text = { description: "" };
 const ssh = {
@@ -43,7 +43,7 @@ const schema: ResourceSchema = {
   },
   blocks: { ssh },
 };
-const step: DecidingKind = {
+const step: PlannableKind = {
   type: "conn3x_test",
   role: "step",
   schema,
@@ -54,7 +54,7 @@ const step: DecidingKind = {
 };
 
 /** The settings that a user configures for the test kind. */
-interface Configured {
+interface TestConfig {
   readonly content: string | null;
   readonly mode: string | null;
   readonly triggers: { readonly [name: string]: string } | null;
@@ -68,37 +68,37 @@ interface Configured {
   };
 }
 const word = fc.constantFrom("x", "y");
-const orNone = <T>(some: fc.Arbitrary<T>) => fc.option(some, { nil: null });
-const configured: fc.Arbitrary<Configured> = fc.record({
-  content: orNone(word),
-  mode: orNone(word),
-  triggers: orNone(fc.dictionary(word, word, { maxKeys: 2 })),
-  on_remove: orNone(word),
-  timeout: orNone(word),
+const orNull = <T>(some: fc.Arbitrary<T>) => fc.option(some, { nil: null });
+const configured: fc.Arbitrary<TestConfig> = fc.record({
+  content: orNull(word),
+  mode: orNull(word),
+  triggers: orNull(fc.dictionary(word, word, { maxKeys: 2 })),
+  on_remove: orNull(word),
+  timeout: orNull(word),
   ssh: fc.record({
     address: word,
-    port: orNone(fc.constantFrom(22, 23)),
-    user: orNone(word),
-    become: orNone(fc.boolean()),
+    port: orNull(fc.constantFrom(22, 23)),
+    user: orNull(word),
+    become: orNull(fc.boolean()),
   }),
 });
 
 const type = schemaType(schema);
 const object = (plain: PlainObject): Value =>
   fromPlain({ path: "/a", hash: null, revision: null, ...plain }, type);
-const plainOf = (config: Configured): PlainObject => ({ ...config, ssh: { ...config.ssh } });
+const toPlainConfig = (config: TestConfig): PlainObject => ({ ...config, ssh: { ...config.ssh } });
 /**
  * Returns the object that results from applying a configuration. `mode` is the host's value, which is used if none is
  * configured.
  */
-const applied = (config: Configured, mode: string): PlainObject => ({
-  ...plainOf(config),
+const applied = (config: TestConfig, mode: string): PlainObject => ({
+  ...toPlainConfig(config),
   mode: config.mode ?? mode,
   hash: `hash of ${config.content}`,
   revision: "r",
 });
 
-const decided = (config: PlainObject, prior: PlainObject, last: PlainObject, kind = step) => {
+const runDecide = (config: PlainObject, prior: PlainObject, last: PlainObject, kind = step) => {
   const { planned, decision } = decide(kind, {
     config: object(config),
     prior: object(prior),
@@ -110,7 +110,7 @@ const decided = (config: PlainObject, prior: PlainObject, last: PlainObject, kin
 
 /** Serialises the settings that affect the host (C3), so that they can be compared. */
 const effect = (
-  { content, triggers, ssh }: Pick<Configured, "content" | "triggers" | "ssh">,
+  { content, triggers, ssh }: Pick<TestConfig, "content" | "triggers" | "ssh">,
   mode: unknown,
 ): string =>
   JSON.stringify([
@@ -129,7 +129,7 @@ describe("a step's revision", () => {
         const prior = applied(before, found);
         const mode = now.mode ?? prior.mode;
         const isSame = effect(before, prior.mode) === effect(now, mode);
-        expect(decided(plainOf(now), prior, prior).isKept).toBe(isSame);
+        expect(runDecide(toPlainConfig(now), prior, prior).isKept).toBe(isSame);
       }),
       { numRuns: 300 },
     );
@@ -140,15 +140,15 @@ describe("a step's revision", () => {
       fc.property(
         configured,
         word,
-        orNone(word),
-        orNone(word),
-        orNone(word),
+        orNull(word),
+        orNull(word),
+        orNull(word),
         (before, found, on_remove, timeout, user) => {
           const prior = applied(before, found);
           const now = { ...before, on_remove, timeout, ssh: { ...before.ssh, user } };
           const isSame =
             on_remove === before.on_remove && timeout === before.timeout && user === before.ssh.user;
-          const { action, isKept } = decided(plainOf(now), prior, prior);
+          const { action, isKept } = runDecide(toPlainConfig(now), prior, prior);
           expect([action, isKept]).toEqual([isSame ? "none" : "update", true]);
         },
       ),
@@ -157,12 +157,12 @@ describe("a step's revision", () => {
 
   test("C11, X9: becomes unknown when drift is reverted, which is not reported as an edit", () => {
     fc.assert(
-      fc.property(configured, word, orNone(word), word, (config, found, content, mode) => {
+      fc.property(configured, word, orNull(word), word, (config, found, content, mode) => {
         const last = applied({ ...config, mode: config.mode ?? found }, found);
         const prior = { ...last, content, mode, hash: `hash of ${content}` };
         const hasDrifted = content !== last.content || mode !== last.mode;
-        const { action, isKept, decision } = decided(
-          plainOf({ ...config, mode: config.mode ?? found }),
+        const { action, isKept, decision } = runDecide(
+          toPlainConfig({ ...config, mode: config.mode ?? found }),
           prior,
           last,
         );
@@ -179,7 +179,7 @@ describe("a step's revision", () => {
         const last = applied(before, found);
         const prior = { ...applied(now, found), mode: now.mode ?? last.mode! };
         const isSame = effect(before, last.mode) === effect(now, prior.mode);
-        expect(decided(plainOf(now), prior, last).isKept).toBe(isSame);
+        expect(runDecide(toPlainConfig(now), prior, last).isKept).toBe(isSame);
       }),
       { numRuns: 300 },
     );
@@ -191,8 +191,9 @@ describe("a step's revision", () => {
       fc.property(configured, configured, configured, word, input, (before, now, seen, found, unknown) => {
         const last = applied(before, found);
         const prior = { ...applied({ ...before, content: seen.content, mode: seen.mode }, found) };
-        const config = unknown === "nothing" ? plainOf(now) : { ...plainOf(now), [unknown]: new Unknown() };
-        const { action, decision } = decided(config, prior, last);
+        const config =
+          unknown === "nothing" ? toPlainConfig(now) : { ...toPlainConfig(now), [unknown]: new Unknown() };
+        const { action, decision } = runDecide(config, prior, last);
         expect(decision.reasons.length > 0).toBe(action !== "none");
       }),
       { numRuns: 300 },
@@ -203,7 +204,11 @@ describe("a step's revision", () => {
     fc.assert(
       fc.property(configured, word, fc.constantFrom("content", "triggers"), (config, found, name) => {
         const prior = applied(config, found);
-        const { action, isKept } = decided({ ...plainOf(config), [name]: new Unknown() }, prior, prior);
+        const { action, isKept } = runDecide(
+          { ...toPlainConfig(config), [name]: new Unknown() },
+          prior,
+          prior,
+        );
         expect([action, isKept]).toEqual(["update", false]);
       }),
     );
@@ -213,7 +218,7 @@ describe("a step's revision", () => {
     fc.assert(
       fc.property(configured, (config) => {
         const { planned } = decide(step, {
-          config: object(plainOf(config)),
+          config: object(toPlainConfig(config)),
           prior: nullValue(type),
           lastApplied: nullValue(type),
         });
@@ -228,7 +233,7 @@ describe("a step's revision", () => {
         const last = applied({ ...config, mode: null }, found);
         const prior = { ...last, mode: changed };
         const { planned } = decide(step, {
-          config: object(plainOf({ ...config, mode: null })),
+          config: object(toPlainConfig({ ...config, mode: null })),
           prior: object(prior),
           lastApplied: object(last),
         });
@@ -250,7 +255,7 @@ describe("an action's revision", () => {
     },
     blocks: { ssh },
   };
-  const kind: DecidingKind = {
+  const kind: PlannableKind = {
     type: "conn3x_test_action",
     role: "action",
     schema: handler,

@@ -2,12 +2,12 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { fromPlain, type PlainObject } from "../values/plain.ts";
 import { type ResourceSchema, schemaType, string } from "../values/schema/schema.ts";
-import { fieldsOf } from "./proposal.ts";
-import { mintRevision, touchesHost } from "./revision.ts";
+import { getFields } from "./proposal.ts";
+import { generateRevision, touchesHost } from "./revision.ts";
 
-describe("mintRevision", () => {
+describe("generateRevision", () => {
   test("C1: returns unique strings of 16 random hexadecimal characters", () => {
-    const revisions = Array.from({ length: 2000 }, mintRevision);
+    const revisions = Array.from({ length: 2000 }, generateRevision);
     for (const revision of revisions) expect(revision).toMatch(/^[0-9a-f]{16}$/);
     expect(new Set(revisions).size).toBe(2000);
     for (let at = 0; at < 16; at++) expect(new Set(revisions.map((one) => one[at])).size).toBe(16);
@@ -31,7 +31,7 @@ describe("touchesHost", () => {
   };
   const word = fc.option(fc.constantFrom("x", "y"));
   const object: fc.Arbitrary<PlainObject> = fc.record(Object.fromEntries(names.map((name) => [name, word])));
-  const fields = (plain: PlainObject) => fieldsOf(fromPlain(plain, schemaType(schema)))!;
+  const fields = (plain: PlainObject) => getFields(fromPlain(plain, schemaType(schema)))!;
 
   test("C2, C3, C4: compares configured and computed attributes, except those that do not affect the host", () => {
     fc.assert(

@@ -4,19 +4,19 @@ import { valuesEqual } from "../values/equal.ts";
 import { absentBlock, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { isElements } from "../values/walk.ts";
-import { type Fields, fieldsOf } from "./proposal.ts";
+import { getFields, type ObjectFields } from "./proposal.ts";
 
 /**
  * Returns a new revision, which consists of 16 hexadecimal characters from the operating system's random number
  * generator.
  */
-export const mintRevision: () => string = customAlphabet("0123456789abcdef", 16);
+export const generateRevision: () => string = customAlphabet("0123456789abcdef", 16);
 
 /**
  * Checks whether two objects differ in any attribute that affects the host, including computed attributes (C2–C4).
  * Settings with `hostEffect: false` are ignored. An absent block is treated as a block whose settings are all unset.
  */
-export function touchesHost(schema: BlockSchema, before: Fields, after: Fields): boolean {
+export function touchesHost(schema: BlockSchema, before: ObjectFields, after: ObjectFields): boolean {
   for (const [name, attribute] of attributesOf(schema)) {
     if (name === "revision" || attribute.hostEffect === false) continue;
     if (!valuesEqual(before.get(name)!, after.get(name)!)) return true;
@@ -28,9 +28,9 @@ export function touchesHost(schema: BlockSchema, before: Fields, after: Fields):
 }
 
 function blockTouchesHost(schema: BlockSchema, before: Value, after: Value): boolean {
-  if (schema.repeated) return elementsTouchHost(schema, elementsOf(before), elementsOf(after));
-  const old = fieldsOf(before);
-  const now = fieldsOf(after);
+  if (schema.repeated) return elementsTouchHost(schema, getElements(before), getElements(after));
+  const old = getFields(before);
+  const now = getFields(after);
   if (old !== undefined && now !== undefined) return touchesHost(schema, old, now);
   const present = old ?? now;
   if (present === undefined) return false;
@@ -56,4 +56,4 @@ const elementsTouchHost = (
   );
 };
 
-const elementsOf = ({ data }: Value): readonly Value[] => (isElements(data) ? data : []);
+const getElements = ({ data }: Value): readonly Value[] => (isElements(data) ? data : []);

@@ -4,7 +4,7 @@ import { at } from "../values/path.ts";
 import { type BlockSchema, string } from "../values/schema/schema.ts";
 import { listOf, stringType } from "../values/type.ts";
 import { listValue, stringValue, Unknown, unknownValue } from "../values/value.ts";
-import { settingChanges } from "./setting-change.ts";
+import { toSettingChanges } from "./setting-change.ts";
 
 const text = { description: "" };
 const schema: BlockSchema = {
@@ -38,7 +38,7 @@ test("X3: passes changes to a kind as plain data", () => {
     after: listValue(stringType, [stringValue("a"), unknownValue(stringType)]),
   };
   expect(listOf(stringType).kind).toBe("list");
-  expect(settingChanges([changed("name"), added, later], schema)).toEqual([
+  expect(toSettingChanges([changed("name"), added, later], schema)).toEqual([
     { path: at("name"), before: "old-s3cret", after: "new-s3cret", unknown: false, sensitive: false },
     { path: at("name", 1), before: undefined, after: "b", unknown: false, sensitive: false },
     { path: at("name"), before: undefined, after: ["a", new Unknown()], unknown: true, sensitive: false },
@@ -55,7 +55,7 @@ test.each([
 ])(
   "X3, X11: a value that is sensitive %s is readable by the kind but never printed or serialised",
   (_, changes, sensitive) => {
-    const [change] = settingChanges(changes, schema, sensitive);
+    const [change] = toSettingChanges(changes, schema, sensitive);
     expect([change?.before, change?.after, change?.sensitive]).toEqual(["old-s3cret", "new-s3cret", true]);
     for (const shown of [
       JSON.stringify(change),
@@ -69,6 +69,6 @@ test.each([
 );
 
 test("X3: serialises values that are not sensitive", () => {
-  const [change] = settingChanges([changed("ssh", "user")], schema, [at("ssh", "password")]);
+  const [change] = toSettingChanges([changed("ssh", "user")], schema, [at("ssh", "password")]);
   expect(JSON.stringify(change)).toContain("new-s3cret");
 });

@@ -32,7 +32,7 @@ export interface SettingChange {
  *
  * @param sensitive the paths that are sensitive in addition to those that the schema marks
  */
-export function settingChanges(
+export function toSettingChanges(
   changes: readonly PropertyChange[],
   schema: BlockSchema,
   sensitive: readonly Path[] = [],
@@ -46,7 +46,7 @@ export function settingChanges(
       sensitive:
         isSensitive(schema, path) || sensitive.some((marked) => within(path, marked) || within(marked, path)),
     };
-    return change.sensitive ? hidden(change) : change;
+    return change.sensitive ? concealValues(change) : change;
   });
 }
 
@@ -65,7 +65,7 @@ function isSensitive(schema: BlockSchema, path: Path): boolean {
     : isSensitive(block, rest);
 }
 
-function hidden(change: SettingChange): SettingChange {
+function concealValues(change: SettingChange): SettingChange {
   const { path, before, after, unknown, sensitive } = change;
   const shown = () => ({ path: formatPath(path), unknown, sensitive });
   return Object.defineProperties({ path, unknown, sensitive } as SettingChange, {

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { type BlockSchema, string, stringList } from "../values/schema/schema.ts";
 import { listOf, stringType } from "../values/type.ts";
 import { listValue, nullValue, objectValue, stringValue, unknownValue, type Value } from "../values/value.ts";
-import type { Fields } from "./proposal.ts";
-import { changedSincePlan } from "./since-plan.ts";
+import type { ObjectFields } from "./proposal.ts";
+import { findChangesSincePlan } from "./since-plan.ts";
 
 const drift: BlockSchema = {
   description: "",
@@ -42,7 +42,7 @@ const object = (
   owner: string,
   revision: Value = stringValue("r"),
   block: Value = noDrift,
-): Fields =>
+): ObjectFields =>
   new Map([
     ["path", stringValue("/a")],
     ["mode", stringValue(mode)],
@@ -56,7 +56,7 @@ const letter = fc.constantFrom("x", "y", "z");
 test("P5: reports changes only if a value matches neither the prior nor the planned object", () => {
   fc.assert(
     fc.property(letter, letter, letter, letter, letter, letter, (m0, o0, m1, o1, m2, o2) => {
-      const found = changedSincePlan(schema, {
+      const found = findChangesSincePlan(schema, {
         prior: object(m0, o0),
         planned: object(m1, o1, unknownValue(stringType)),
         now: object(m2, o2),
@@ -70,17 +70,17 @@ test("P5: reports changes only if a value matches neither the prior nor the plan
 
 test("P5: accepts a missing object for a deletion but not for an update, and rejects a changed object", () => {
   const [prior, other] = [object("x", "x"), object("y", "x")];
-  expect(changedSincePlan(schema, { prior, planned: undefined, now: prior })).toBe(undefined);
-  expect(changedSincePlan(schema, { prior, planned: undefined, now: other })).toEqual(["mode"]);
-  expect(changedSincePlan(schema, { prior, planned: undefined, now: undefined })).toBe(undefined);
-  expect(changedSincePlan(schema, { prior, planned: other, now: undefined })).toEqual([]);
+  expect(findChangesSincePlan(schema, { prior, planned: undefined, now: prior })).toBe(undefined);
+  expect(findChangesSincePlan(schema, { prior, planned: undefined, now: other })).toEqual(["mode"]);
+  expect(findChangesSincePlan(schema, { prior, planned: undefined, now: undefined })).toBe(undefined);
+  expect(findChangesSincePlan(schema, { prior, planned: other, now: undefined })).toEqual([]);
 });
 
 test("D5: allows externally managed settings to change at any time", () => {
   fc.assert(
     fc.property(letter, letter, letter, (before, owned, wanted) => {
       const block = ignoring("mode");
-      const found = changedSincePlan(schema, {
+      const found = findChangesSincePlan(schema, {
         prior: object(before, "x", stringValue("r"), block),
         planned: object(before, wanted, unknownValue(stringType), block),
         now: object(owned, "x", stringValue("r"), block),
@@ -102,7 +102,7 @@ test.each([
       text: string({ optional: true, observed: true, description: "" }),
       hash: string({ computed: true, observed: true, follows: hashed ? ["text"] : [], description: "" }),
     };
-    const fields = (content: string, sum: string): Fields =>
+    const fields = (content: string, sum: string): ObjectFields =>
       new Map([
         ["text", stringValue(content)],
         ["hash", stringValue(sum)],
@@ -112,6 +112,6 @@ test.each([
       planned: fields("new\n", "new"),
       now: fields(text, hash),
     };
-    expect(changedSincePlan({ description: "", attributes, blocks: {} }, objects)).toEqual(moved);
+    expect(findChangesSincePlan({ description: "", attributes, blocks: {} }, objects)).toEqual(moved);
   },
 );

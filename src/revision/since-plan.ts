@@ -3,19 +3,19 @@
 import { valuesEqual } from "../values/equal.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
-import { contradiction } from "./agreement.ts";
-import { isOtherContent, standInFor } from "./other-content.ts";
-import { settingsOfOthers } from "./ownership.ts";
-import type { Fields } from "./proposal.ts";
+import { findContradiction } from "./agreement.ts";
+import { isContentPlaceholder, toContentPlaceholder } from "./other-content.ts";
+import { findExternallyManagedSettings } from "./ownership.ts";
+import type { ObjectFields } from "./proposal.ts";
 
 /** The versions of an object that are compared to detect changes since the plan. */
-export interface SincePlan {
+export interface PlanSnapshots {
   /** The object as it was read during planning. */
-  readonly prior: Fields;
+  readonly prior: ObjectFields;
   /** The planned object, or undefined if the object is deleted, including as part of a replacement. */
-  readonly planned: Fields | undefined;
+  readonly planned: ObjectFields | undefined;
   /** The current object, or undefined if it no longer exists on the host. */
-  readonly now: Fields | undefined;
+  readonly now: ObjectFields | undefined;
 }
 
 /**
@@ -25,34 +25,42 @@ export interface SincePlan {
  *
  * @returns undefined if the apply can proceed, or an empty list if the object is unexpectedly missing
  */
-export function changedSincePlan(
+export function findChangesSincePlan(
   schema: BlockSchema,
-  { prior, planned, now }: SincePlan,
+  { prior, planned, now }: PlanSnapshots,
 ): readonly string[] | undefined {
   if (now === undefined) return planned === undefined ? undefined : [];
-  const theirs = settingsOfOthers(schema, planned, prior);
-  const moved = [...now].filter(
+  const externallyManaged = findExternallyManagedSettings(schema, planned, prior);
+  const changed = [...now].filter(
     ([name, value]) =>
-      !theirs.has(name) && !schema.attributes[name]?.volatile && !valuesEqual(value, prior.get(name)!),
+      !externallyManaged.has(name) &&
+      !schema.attributes[name]?.volatile &&
+      !valuesEqual(value, prior.get(name)!),
   );
-  const isAsWanted = moved.every(
+  const isInDesiredState = changed.every(
     ([name, value]) =>
       planned !== undefined &&
       schema.attributes[name]?.observed === true &&
-      (contradiction(planned.get(name)!, value) === undefined || mayStandFor(schema, name, value, planned)),
+      (findContradiction(planned.get(name)!, value) === undefined ||
+        canPlaceholderMatchPlan(schema, name, value, planned)),
   );
-  return isAsWanted ? undefined : moved.map(([name]) => name);
+  return isInDesiredState ? undefined : changed.map(([name]) => name);
 }
 
 /**
  * Checks whether a content placeholder may represent the planned content. If the kind has a hash attribute, that
  * attribute is compared separately. Otherwise the sizes must match.
  */
-function mayStandFor({ attributes }: BlockSchema, name: string, found: Value, planned: Fields): boolean {
+function canPlaceholderMatchPlan(
+  { attributes }: BlockSchema,
+  name: string,
+  found: Value,
+  planned: ObjectFields,
+): boolean {
   const wanted = planned.get(name)!.data;
-  if (!isOtherContent(found) || typeof wanted !== "string") return false;
+  if (!isContentPlaceholder(found) || typeof wanted !== "string") return false;
   const hasHash = Object.values(attributes).some(
     ({ observed, follows }) => observed && follows?.includes(name),
   );
-  return hasHash || found.data === standInFor(Buffer.from(wanted));
+  return hasHash || found.data === toContentPlaceholder(Buffer.from(wanted));
 }

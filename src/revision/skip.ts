@@ -8,20 +8,21 @@ import { at } from "../values/path.ts";
 import { attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
-import type { Fields } from "./proposal.ts";
+import type { ObjectFields } from "./proposal.ts";
 
 /** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
-export function skips(config: Fields): boolean | undefined {
+export function isSkippedByCondition(config: ObjectFields): boolean | undefined {
   const when = config.get("when");
   if (when === undefined || isNull(when)) return false;
   return isUnknown(when) ? undefined : when.data === false;
 }
 
 /** Checks whether the last apply skipped a stored instance. */
-export const wasSkipped = (stored: Fields | undefined): boolean => stored?.get("skipped")?.data === true;
+export const wasSkipped = (stored: ObjectFields | undefined): boolean =>
+  stored?.get("skipped")?.data === true;
 
 /** Checks whether a stored instance has ever been applied to its host. */
-const wasApplied = (stored: Fields | undefined): boolean =>
+const wasApplied = (stored: ObjectFields | undefined): boolean =>
   stored !== undefined && (!wasSkipped(stored) || stored.get("applied")?.data === true);
 
 /**
@@ -29,10 +30,10 @@ const wasApplied = (stored: Fields | undefined): boolean =>
  * An instance that was already skipped keeps its revision. A newly skipped instance gets a new revision because its
  * object is removed from the host.
  */
-export function skippedFields(
+export function planSkippedFields(
   schema: BlockSchema,
-  config: Fields,
-  prior: Fields | undefined,
+  config: ObjectFields,
+  prior: ObjectFields | undefined,
 ): Map<string, Value> {
   const planned = new Map<string, Value>();
   for (const [name, attribute] of attributesOf(schema)) {
@@ -52,21 +53,25 @@ export function skippedFields(
 /**
  * Returns the paths of the settings that differ between two skipped objects. These differences only update the state.
  */
-export const differingPaths = (before: Fields, after: Fields) =>
+export const differingPaths = (before: ObjectFields, after: ObjectFields) =>
   [...after].filter(([name, value]) => !valuesEqual(value, before.get(name)!)).map(([name]) => at(name));
 
 /**
  * Sets the `skipped` and `applied` attributes in the planned object of an instance whose `when` condition is not false.
  * If the condition is unknown, all unset computed attributes except `id` become unknown.
  */
-export function planSkip(schema: BlockSchema, config: Fields, planned: Map<string, Value>): void {
+export function planSkipAttributes(
+  schema: BlockSchema,
+  config: ObjectFields,
+  planned: Map<string, Value>,
+): void {
   if (schema.attributes.skipped === undefined) return;
   // Without a `when` condition, both attributes stay null so that they do not clutter every plan.
-  const asked = !isNull(config.get("when")!);
-  const skip = skips(config);
+  const hasCondition = !isNull(config.get("when")!);
+  const skip = isSkippedByCondition(config);
   if (skip !== undefined) {
-    planned.set("skipped", asked ? boolValue(skip) : nullValue(boolType));
-    planned.set("applied", asked ? boolValue(!skip) : nullValue(boolType));
+    planned.set("skipped", hasCondition ? boolValue(skip) : nullValue(boolType));
+    planned.set("applied", hasCondition ? boolValue(!skip) : nullValue(boolType));
     return;
   }
   for (const [name, attribute] of attributesOf(schema)) {

@@ -2,17 +2,20 @@ import { expect, test } from "vitest";
 import { buildHostResourceSchema } from "../resources/framework/settings.ts";
 import { fromPlain } from "../values/plain.ts";
 import { bool, schemaType, string } from "../values/schema/schema.ts";
-import { settingsOfOthers } from "./ownership.ts";
-import { fieldsOf } from "./proposal.ts";
+import { findExternallyManagedSettings } from "./ownership.ts";
+import { getFields } from "./proposal.ts";
 
 const schema = buildHostResourceSchema("", {
   pattern: string({ required: true, description: "" }),
   matches: bool({ computed: true, observed: true, follows: ["pattern"], description: "" }),
 });
 const object = (pattern: string) =>
-  fieldsOf(fromPlain({ pattern, matches: true, drift: { mode: "warn" } }, schemaType(schema)))!;
+  getFields(fromPlain({ pattern, matches: true, drift: { mode: "warn" } }, schemaType(schema)))!;
 
 test("D1: preserves a setting in warn mode unless it is edited, even if its derived attribute is unchanged", () => {
-  expect([...settingsOfOthers(schema, object("a"), object("a"))]).toEqual(["matches", "pattern"]);
-  expect([...settingsOfOthers(schema, object("b"), object("a"))]).toEqual([]);
+  expect([...findExternallyManagedSettings(schema, object("a"), object("a"))]).toEqual([
+    "matches",
+    "pattern",
+  ]);
+  expect([...findExternallyManagedSettings(schema, object("b"), object("a"))]).toEqual([]);
 });

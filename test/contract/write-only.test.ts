@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { contradiction } from "../../src/revision/agreement.ts";
+import { findContradiction } from "../../src/revision/agreement.ts";
 import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
 import { asConfigured, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain.ts";
@@ -109,7 +109,7 @@ test("a value that differs when the plan is made again contradicts nothing (A2)"
   for (const edited of edits) plans.push(await driver().plan(made, edited));
   for (const first of plans)
     for (const second of plans)
-      expect(contradiction(withoutMode(first.planned), withoutMode(second.planned))).toBe(undefined);
+      expect(findContradiction(withoutMode(first.planned), withoutMode(second.planned))).toBe(undefined);
 });
 
 /** What differs between the plans besides the secret. */

@@ -19,9 +19,9 @@ import type {
 import { readConfiguration } from "../configuration/configuration.ts";
 import { selectionOf, toProject } from "../engine-requests.ts";
 import { shownJson } from "../json/value-json.ts";
-import { type Drifted, driftedOf, renderDrift } from "../render/drift.ts";
+import { type DriftedInstance, findDriftedInstances, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
-import { wasReached } from "../render/unread-hosts.ts";
+import { wereAllHostsReached } from "../render/unread-hosts.ts";
 import { poolOptions, withSessions } from "../sessions.ts";
 import { type Publish, withDocument } from "../terminal/document.ts";
 import { concealVariables } from "../terminal/host-log.ts";
@@ -61,12 +61,12 @@ async function showDrift(context: Context<DriftOption>, publish: Publish): Promi
     report(found.diagnostics);
     const { plan } = found;
     if (plan === undefined) return failed(terminal, json, all);
-    const drifted = driftedOf(plan.changes);
+    const drifted = findDriftedInstances(plan.changes);
     if (json) terminal.json(`${driftJson(plan, drifted, all, urnsIn(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
     if (drifted.length > 0) return 2;
-    return wasReached(plan) ? 0 : 3;
+    return wereAllHostsReached(plan) ? 0 : 3;
   });
 }
 
@@ -77,7 +77,7 @@ function failed(terminal: Context["terminal"], json: boolean, diagnostics: Plan[
 
 function driftJson(
   plan: Plan | undefined,
-  drifted: readonly Drifted[],
+  drifted: readonly DriftedInstance[],
   diagnostics: Plan["diagnostics"],
   urnOf: UrnOf,
 ): string {

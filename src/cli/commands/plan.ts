@@ -11,7 +11,7 @@ import { urnsIn } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
 import type { PlanModeOption, RunOption } from "../command-line/shared-options.ts";
-import { wasReached } from "../render/unread-hosts.ts";
+import { wereAllHostsReached } from "../render/unread-hosts.ts";
 import { withPlan } from "../run-session.ts";
 
 type PlanOption =
@@ -68,7 +68,7 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
       }
     }
     if (!options.flag("detailed-exitcode")) return 0;
-    return planHasChanges(plan) ? 2 : wasReached(plan) ? 0 : 3;
+    return planHasChanges(plan) ? 2 : wereAllHostsReached(plan) ? 0 : 3;
   });
 }
 

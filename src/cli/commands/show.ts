@@ -23,7 +23,7 @@ import type {
   StateOption,
 } from "../command-line/shared-options.ts";
 import { stateRequest } from "../engine-requests.ts";
-import { renderState, type ShownInstance } from "../render/state.ts";
+import { type DisplayedInstance, renderState } from "../render/state.ts";
 import { type Planning, withPlan } from "../run-session.ts";
 import { isDocument } from "../terminal/document.ts";
 import type { Terminal } from "../terminal/terminal.ts";
@@ -100,7 +100,7 @@ export function showInstances(
   instances: readonly StoredInstance[],
   { outputs }: Pick<StateFile, "outputs">,
 ): ExitCode {
-  const shown: ShownInstance[] = [];
+  const shown: DisplayedInstance[] = [];
   const problems: Diagnostic[] = [];
   for (const instance of instances) {
     const object = storedValue(instance);

@@ -2,7 +2,7 @@ import pico from "picocolors";
 import { expect, test } from "vitest";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
-import { driftedOf, driftSummary, renderDrift } from "./drift.ts";
+import { driftSummary, findDriftedInstances, renderDrift } from "./drift.ts";
 import { change, plan } from "./testing/planned.ts";
 
 const colors = pico.createColors(false);
@@ -25,7 +25,7 @@ const gone = change({
   decision: { action: "none", reasons: [{ kind: "gone" }] },
 });
 const same = change({ host: "web3", decision: { action: "none" } });
-const away = change({ host: "web4", unread: true, decision: { action: "none" } });
+const unreadChange = change({ host: "web4", unread: true, decision: { action: "none" } });
 
 test("shows expected and actual values, and groups hosts with identical drift in one row", () => {
   const drifted = plan([edited, gone, same, { ...edited, host: "web5" }]);
@@ -46,12 +46,12 @@ Drift: 3 instances on 3 of 4 hosts.
 });
 
 test("counts the instances that were read and names the unread hosts in the summary", () => {
-  const all = plan([edited, gone, same, away]);
-  expect(driftSummary(all, driftedOf(all.changes), colors)).toBe(
+  const all = plan([edited, gone, same, unreadChange]);
+  expect(driftSummary(all, findDriftedInstances(all.changes), colors)).toBe(
     "Drift: 2 instances on 2 of 4 hosts. 1 of 4 hosts was not read: web4.",
   );
   const handler = { ...same, host: "web4", role: "handler" } as const;
-  expect(driftSummary(plan([same, away, handler]), [], colors)).toBe(
+  expect(driftSummary(plan([same, unreadChange, handler]), [], colors)).toBe(
     "No drift found in 1 instance on 1 host. 1 of 2 hosts was not read: web4.",
   );
   const [read, other] = [true, false].map((known) =>

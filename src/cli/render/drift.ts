@@ -7,16 +7,23 @@ import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
-import { type DriftMode, ownershipOf } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
-import { driftBody } from "./circuits/drift-lines.ts";
-import { type Description, type Listing, unremarkable } from "./circuits/group.ts";
-import { coverageText } from "./circuits/scope.ts";
+import { type DriftMode, parseDriftPolicy } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
+import { renderDriftBody } from "./circuits/drift-lines.ts";
+import { type ChangeListing, describeUnchanged, type InstanceDescription } from "./circuits/group.ts";
+import { describeCoverage } from "./circuits/scope.ts";
 import { renderSections, type SectionOptions } from "./circuits/sections.ts";
-import { comparedOf, hostCount, hostsOf, onHosts, unreadHosts, unreadText } from "./unread-hosts.ts";
+import {
+  collectHosts,
+  describeUnreadHosts,
+  findUnreadHosts,
+  formatHostCount,
+  formatOnHosts,
+  selectComparedChanges,
+} from "./unread-hosts.ts";
 
 /** An instance whose object differs from the last applied state. */
-export interface Drifted {
+export interface DriftedInstance {
   readonly change: PlannedChange;
   /** Whether the object was deleted from the host. If so, `changes` is empty. */
   readonly gone: boolean;
@@ -29,36 +36,36 @@ export interface Drifted {
 }
 
 /** Returns the drifted instances among the changes of a `refresh-only` plan. */
-export const driftedOf = (changes: readonly PlannedChange[]): readonly Drifted[] =>
+export const findDriftedInstances = (changes: readonly PlannedChange[]): readonly DriftedInstance[] =>
   changes.flatMap((change) => {
     const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
     const missing = change.decision.reasons.some(({ kind }) => kind === "create");
     const { drift } = change.decision;
     return gone || missing || drift.length > 0
-      ? [{ change, gone, missing, mode: modeOf(change), changes: drift }]
+      ? [{ change, gone, missing, mode: getDriftMode(change), changes: drift }]
       : [];
   });
 
-function modeOf({ before }: PlannedChange): DriftMode {
-  const fields = fieldsOf(before);
-  return fields === undefined ? "enabled" : ownershipOf(fields).mode;
+function getDriftMode({ before }: PlannedChange): DriftMode {
+  const fields = getFields(before);
+  return fields === undefined ? "enabled" : parseDriftPolicy(fields).mode;
 }
 
 /** Renders the drifted instances of a `refresh-only` plan, followed by the summary line. */
 export function renderDrift(plan: Plan, options: SectionOptions): string {
-  const summary = driftSummary(plan, driftedOf(plan.changes), options.colors);
-  return `${renderSections(driftListing(plan.changes), options)}\n${wrapToString(summary, options.width)}\n`;
+  const summary = driftSummary(plan, findDriftedInstances(plan.changes), options.colors);
+  return `${renderSections(createDriftListing(plan.changes), options)}\n${wrapToString(summary, options.width)}\n`;
 }
 
-export const driftListing = (changes: readonly PlannedChange[]): Listing => ({
+export const createDriftListing = (changes: readonly PlannedChange[]): ChangeListing => ({
   changes,
   describe: describeDrift,
   verb: "drifted",
 });
 
-function describeDrift(change: PlannedChange, whole: boolean): Description {
-  const [drifted] = driftedOf([change]);
-  if (drifted === undefined) return unremarkable(change);
+function describeDrift(change: PlannedChange, expand: boolean): InstanceDescription {
+  const [drifted] = findDriftedInstances([change]);
+  if (drifted === undefined) return describeUnchanged(change);
   if (drifted.missing)
     return {
       state: "new",
@@ -68,19 +75,19 @@ function describeDrift(change: PlannedChange, whole: boolean): Description {
     };
   if (drifted.gone) return { state: "gone", why: "deleted outside Conn3x", body: [], besides: [] };
   const why = `changed outside Conn3x${drifted.mode === "warn" ? ' (not reverted because the drift mode is "warn")' : ""}`;
-  return { state: "drifted", why, body: driftBody(change, whole), besides: [] };
+  return { state: "drifted", why, body: renderDriftBody(change, expand), besides: [] };
 }
 
 /** Returns the summary line of a drift report, such as `Drift: 2 instances on 1 of 3 hosts.` */
-export function driftSummary(plan: Plan, drifted: readonly Drifted[], colors: Colors): string {
+export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], colors: Colors): string {
   const { changes } = plan;
-  const read = comparedOf(changes);
-  const all = hostsOf(changes).size;
+  const read = selectComparedChanges(changes);
+  const all = collectHosts(changes).size;
   const text =
     drifted.length === 0
-      ? `${colors.bold(colors.green("No drift"))} found in ${count(read.length, "instance")}${onHosts(hostsOf(read).size)}.`
-      : `${colors.bold("Drift:")} ${count(drifted.length, "instance")}${all === 0 ? "" : ` on ${hostsOf(drifted.map(({ change }) => change)).size} of ${hostCount(all)}`}.`;
-  return text + unreadText(unreadHosts(changes), all) + coverageText(plan);
+      ? `${colors.bold(colors.green("No drift"))} found in ${formatCount(read.length, "instance")}${formatOnHosts(collectHosts(read).size)}.`
+      : `${colors.bold("Drift:")} ${formatCount(drifted.length, "instance")}${all === 0 ? "" : ` on ${collectHosts(drifted.map(({ change }) => change)).size} of ${formatHostCount(all)}`}.`;
+  return text + describeUnreadHosts(findUnreadHosts(changes), all) + describeCoverage(plan);
 }
 
-const count = (number: number, what: string): string => `${number} ${what}${number === 1 ? "" : "s"}`;
+const formatCount = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`;

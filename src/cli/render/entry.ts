@@ -7,13 +7,13 @@ import type { Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull } from "../../values/value.ts";
 import { hiddenLine, type Line, type LineMark, line } from "./line.ts";
-import { type DiffStyle, differs, diffLines, entryDiffLines } from "./value-diff.ts";
-import { entriesOf, labels, type Spelling, valueLines } from "./value-lines.ts";
+import { type DiffStyle, diffLines, entryDiffLines, valuesDiffer } from "./value-diff.ts";
+import { createLabelFormatter, getEntries, type ValueFormatter, valueLines } from "./value-lines.ts";
 
 /** The attributes that are shown even if they are unchanged, because they identify the object. */
-const names: ReadonlySet<string> = new Set(["path", "name"]);
+const identifyingAttributes: ReadonlySet<string> = new Set(["path", "name"]);
 
-export const markOf = ({ action, createFirst }: Pick<Decision, "action" | "createFirst">): LineMark =>
+export const getActionMark = ({ action, createFirst }: Pick<Decision, "action" | "createFirst">): LineMark =>
   createFirst === true ? "+/-" : marks[action];
 
 const marks: Record<Action, LineMark> = { none: " ", create: "+", update: "~", replace: "-/+", delete: "-" };
@@ -21,10 +21,10 @@ const marks: Record<Action, LineMark> = { none: " ", create: "+", update: "~", r
 /**
  * Returns the lines of the block for a change, from `~ resource "conn3x_file" "web__config" {` to the closing brace.
  */
-export function blockLines(change: PlannedChange, spelling: Spelling): Line[] {
+export function renderResourceBlock(change: PlannedChange, formatter: ValueFormatter): Line[] {
   const { decision, before, after } = change;
   const style: DiffStyle = {
-    ...spelling,
+    ...formatter,
     requiresReplace: decision.requiresReplace,
     // If drift is the only cause, the comment above the block already reports it, so the attributes are not annotated.
     drifted: decision.edits.length === 0 ? [] : decision.drift.map(({ path }) => path),
@@ -33,10 +33,10 @@ export function blockLines(change: PlannedChange, spelling: Spelling): Line[] {
   if (decision.action === "none" && change.importing === undefined) return [];
   const inner =
     isNull(before) || isNull(after) || decision.action === "none"
-      ? wholeLines(change, style)
+      ? renderWholeObject(change, style)
       : changedLines(before, after, style);
   return [
-    line(0, markOf(decision), `resource "${change.type}" "${change.name}" {`),
+    line(0, getActionMark(decision), `resource "${change.type}" "${change.name}" {`),
     ...inner,
     line(0, " ", "}"),
   ];
@@ -46,7 +46,7 @@ export function blockLines(change: PlannedChange, spelling: Spelling): Line[] {
  * Returns a line for every non-null attribute of an object that is created, imported or deleted. The `ssh` block is
  * omitted because it only describes the connection and is the same for all steps of a circuit.
  */
-function wholeLines({ before, after, decision }: PlannedChange, style: DiffStyle): Line[] {
+function renderWholeObject({ before, after, decision }: PlannedChange, style: DiffStyle): Line[] {
   const [object, mark] =
     decision.action === "none"
       ? ([after, " "] as const)
@@ -60,35 +60,39 @@ function wholeLines({ before, after, decision }: PlannedChange, style: DiffStyle
 export function objectLines(
   object: Value,
   mark: "+" | "-" | " ",
-  spelling: Spelling,
+  formatter: ValueFormatter,
   shown: (name: string) => boolean = () => true,
 ): Line[] {
-  const set = [...entriesOf(object)].filter(([name, value]) => !isNull(value) && shown(name)).sort(byName);
+  const set = [...getEntries(object)]
+    .filter(([name, value]) => !isNull(value) && shown(name))
+    .sort(compareByName);
   const attributes = set.filter(([, value]) => !isBlock(value));
-  const label = labels(
+  const label = createLabelFormatter(
     attributes.map(([name]) => name),
     false,
-    spelling,
+    formatter,
   );
   const after = mark === "-" ? " -> null" : "";
-  const linesOf = (name: string, value: Value, before: string): Line[] =>
-    valueLines(value, { path: [{ attribute: name }], depth: 1, mark, before, after }, spelling);
+  const renderAttribute = (name: string, value: Value, before: string): Line[] =>
+    valueLines(value, { path: [{ attribute: name }], depth: 1, mark, before, after }, formatter);
   return [
-    ...attributes.flatMap(([name, value]) => linesOf(name, value, label(name))),
+    ...attributes.flatMap(([name, value]) => renderAttribute(name, value, label(name))),
     ...set
       .filter(([, value]) => isBlock(value))
-      .flatMap(([name, value]) => [line(1, " ", ""), ...linesOf(name, value, `${name} `)]),
+      .flatMap(([name, value]) => [line(1, " ", ""), ...renderAttribute(name, value, `${name} `)]),
   ];
 }
 
 function changedLines(before: Value, after: Value, style: DiffStyle): Line[] {
-  const [old, now] = [entriesOf(before), entriesOf(after)];
+  const [old, now] = [getEntries(before), getEntries(after)];
   const all = [...new Set([...old.keys(), ...now.keys()])].sort();
   const present = all.filter((name) => !isUnset(old.get(name)) || !isUnset(now.get(name)));
   const blocks = present.filter((name) => isBlock(now.get(name) ?? old.get(name)!));
   const attributes = present.filter((name) => !blocks.includes(name));
-  const shown = attributes.filter((name) => names.has(name) || differs(old.get(name), now.get(name)));
-  const label = labels(shown, false, style);
+  const shown = attributes.filter(
+    (name) => identifyingAttributes.has(name) || valuesDiffer(old.get(name), now.get(name)),
+  );
+  const label = createLabelFormatter(shown, false, style);
   const hidden = attributes.length - shown.length;
   return [
     ...shown.flatMap((name) => attributeLines(old.get(name), now.get(name), name, label(name), style)),
@@ -105,7 +109,7 @@ function attributeLines(
   style: DiffStyle,
 ): Line[] {
   const path: Path = [{ attribute: name }];
-  if (differs(old, now)) return diffLines(old, now, { path, depth: 1, label, end: "" }, style);
+  if (valuesDiffer(old, now)) return diffLines(old, now, { path, depth: 1, label, end: "" }, style);
   return valueLines(now!, { path, depth: 1, mark: " ", before: label, after: "" }, style);
 }
 
@@ -115,7 +119,7 @@ function blockDiffs(
   blocks: readonly string[],
   style: DiffStyle,
 ): Line[] {
-  const changed = blocks.filter((name) => differs(old.get(name), now.get(name)));
+  const changed = blocks.filter((name) => valuesDiffer(old.get(name), now.get(name)));
   const hidden = blocks.length - changed.length;
   const lines = changed.flatMap((name) => [
     line(1, " ", ""),
@@ -136,5 +140,5 @@ function blockDiff(old: Value | undefined, now: Value | undefined, name: string,
 /** Checks whether a value is a nested block. Schemas have no attributes of object type, so every object is a block. */
 const isBlock = ({ type }: Value): boolean => type.kind === "object";
 const isUnset = (value: Value | undefined): boolean => value === undefined || isNull(value);
-const byName = ([a]: readonly [string, Value], [b]: readonly [string, Value]): number =>
+const compareByName = ([a]: readonly [string, Value], [b]: readonly [string, Value]): number =>
   a < b ? -1 : a > b ? 1 : 0;

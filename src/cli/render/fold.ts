@@ -9,16 +9,22 @@ import { withKey } from "../../values/address.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { Path } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
-import { blockLines } from "./entry.ts";
-import { formerInstance } from "./former-instance.ts";
+import { renderResourceBlock } from "./entry.ts";
+import { instanceFromAddress } from "./former-instance.ts";
 import type { Line } from "./line.ts";
 import { describeChange, type ReasonNames } from "./reason.ts";
-import { stepsOfReplacement } from "./replace-steps.ts";
-import { differsText } from "./value-diff.ts";
-import { isHidden, knownAfterApply, oneLine, plainSpelling, type Spelling } from "./value-lines.ts";
+import { listReplacementSteps } from "./replace-steps.ts";
+import { differsByHostText } from "./value-diff.ts";
+import {
+  defaultFormatter,
+  formatSingleLine,
+  isHidden,
+  knownAfterApply,
+  type ValueFormatter,
+} from "./value-lines.ts";
 
 /** An entry of a plan in the `resources` format, which shows the same change on one or more hosts. */
-export interface Entry {
+export interface PlanEntry {
   /** The changes that the entry covers, in plan order. There is always at least one. */
   readonly changes: readonly PlannedChange[];
   /** The description of the action and its reason. */
@@ -30,7 +36,7 @@ export interface Entry {
   readonly block: readonly Line[];
 }
 
-const own: ReadonlySet<string> = new Set(["revision", "id", "triggers", "ssh"]);
+const perInstanceAttributes: ReadonlySet<string> = new Set(["revision", "id", "triggers", "ssh"]);
 
 /** The placeholder that replaces the host name in an entry for several hosts. */
 const hostPlaceholder = "HOST";
@@ -43,7 +49,7 @@ export interface FoldOptions {
 }
 
 /** The information about the whole plan that is needed to describe one change. */
-interface Descriptions extends FoldOptions {
+interface FoldContext extends FoldOptions {
   readonly becomes: ReasonNames["becomes"];
   readonly all: ReadonlyMap<string, PlannedChange>;
 }
@@ -52,48 +58,50 @@ interface Descriptions extends FoldOptions {
  * Groups changes into plan entries, ordered by their first instance. Unchanged instances are omitted unless they are
  * moved or imported.
  */
-export function foldChanges(changes: readonly PlannedChange[], options: FoldOptions): Entry[] {
+export function foldChanges(changes: readonly PlannedChange[], options: FoldOptions): PlanEntry[] {
   const acting = changes.filter(
     ({ decision, movedFrom, importing }) =>
       decision.action !== "none" || movedFrom !== undefined || importing !== undefined,
   );
   // A deposed object shares the address of its instance and precedes it, so the map keeps the current object.
   const all = new Map(changes.map((change) => [change.address, change]));
-  const descriptions = { ...options, all, becomes: outcomeOf(changes) };
+  const context = { ...options, all, becomes: createOutcomeLookup(changes) };
   const groups = new Map<string, PlannedChange[]>();
   for (const change of acting) {
     const key =
       options.expand || change.host === undefined
         ? `${change.address} ${change.deposed ?? ""}`
-        : foldKey(change, descriptions);
+        : foldKey(change, context);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [change]);
     else group.push(change);
   }
-  return [...groups.values()].map((group) => entry(group, descriptions));
+  return [...groups.values()].map((group) => createEntry(group, context));
 }
 
-function entry(changes: readonly PlannedChange[], descriptions: Descriptions): Entry {
+function createEntry(changes: readonly PlannedChange[], context: FoldContext): PlanEntry {
   const [first] = changes;
   const single = changes.length === 1;
-  const name = single ? String : namesOn(first!.host!, descriptions);
-  const { becomes } = descriptions;
+  const name = single ? String : createHostRelativeNamer(first!.host!, context);
+  const { becomes } = context;
   return {
     changes,
-    ...wordsFor(first!, { name, becomes }),
-    steps: stepsOf(first!, name, descriptions),
-    block: blockLines(
+    ...describeEntry(first!, { name, becomes }),
+    steps: getEntrySteps(first!, name, context),
+    block: renderResourceBlock(
       first!,
-      single ? plainSpelling : spellingFor(first!.host!, (path) => !allEqual(changes, path)),
+      single
+        ? defaultFormatter
+        : createFoldedFormatter(first!.host!, (path) => !areAllEqualAtPath(changes, path)),
     ),
   };
 }
 
 /** The maximum number of side effects that are listed for one entry. */
-const besidesShown = 40;
+const maxListedSideEffects = 40;
 
 /** Returns the reason and the notes for an entry. A move or an import is the reason only if nothing else changes. */
-function wordsFor(change: PlannedChange, names: ReasonNames): Pick<Entry, "reason" | "notes"> {
+function describeEntry(change: PlannedChange, names: ReasonNames): Pick<PlanEntry, "reason" | "notes"> {
   const { decision, movedFrom, importing } = change;
   const origins = [
     ...(movedFrom === undefined ? [] : [`moved from ${names.name(movedFrom)}`]),
@@ -101,9 +109,11 @@ function wordsFor(change: PlannedChange, names: ReasonNames): Pick<Entry, "reaso
   ];
   if (decision.action === "none") return { reason: `will be ${origins.join(" and ")}`, notes: [] };
   const { besides = [] } = decision;
-  const shown = besides.slice(0, besidesShown).map((text) => `  also ${text}`);
+  const shown = besides.slice(0, maxListedSideEffects).map((text) => `  also ${text}`);
   const more =
-    besides.length > besidesShown ? [`  and ${besides.length - besidesShown} more side effects`] : [];
+    besides.length > maxListedSideEffects
+      ? [`  and ${besides.length - maxListedSideEffects} more side effects`]
+      : [];
   const dataLoss = describeDataLoss(change);
   return {
     reason: describeChange(change, names),
@@ -116,20 +126,20 @@ function wordsFor(change: PlannedChange, names: ReasonNames): Pick<Entry, "reaso
   };
 }
 
-const stepsOf = (
+const getEntrySteps = (
   change: PlannedChange,
   name: ReasonNames["name"],
-  { replaceSteps, all }: Descriptions,
-): readonly string[] => (replaceSteps ? stepsOfReplacement(change, name, all) : []);
+  { replaceSteps, all }: FoldContext,
+): readonly string[] => (replaceSteps ? listReplacementSteps(change, name, all) : []);
 
 /** Returns a key that is equal for all changes that can share a plan entry. */
-function foldKey(change: PlannedChange, descriptions: Descriptions): string {
+function foldKey(change: PlannedChange, context: FoldContext): string {
   const host = change.host!;
-  const name = namesOn(host, descriptions);
-  const words = wordsFor(change, { name, becomes: descriptions.becomes });
-  const block = blockLines(
+  const name = createHostRelativeNamer(host, context);
+  const words = describeEntry(change, { name, becomes: context.becomes });
+  const block = renderResourceBlock(
     change,
-    spellingFor(host, () => true),
+    createFoldedFormatter(host, () => true),
   );
   return JSON.stringify([
     change.circuit,
@@ -139,60 +149,62 @@ function foldKey(change: PlannedChange, descriptions: Descriptions): string {
     change.role,
     change.deposed !== undefined,
     words,
-    stepsOf(change, name, descriptions),
+    getEntrySteps(change, name, context),
     block,
   ]);
 }
 
-function spellingFor(host: string, differsAt: (path: Path) => boolean): Spelling {
+function createFoldedFormatter(host: string, differsAt: (path: Path) => boolean): ValueFormatter {
   return {
     leaf: (value, path) => {
       const [first] = path;
-      const text = oneLine(value);
-      const masked = first !== undefined && "attribute" in first && own.has(first.attribute);
+      const text = formatSingleLine(value);
+      const masked =
+        first !== undefined && "attribute" in first && perInstanceAttributes.has(first.attribute);
       if (!masked || text === knownAfterApply || text === undefined || isHidden(value)) return text;
-      return differsAt(path) ? differsText : text;
+      return differsAt(path) ? differsByHostText : text;
     },
     key: (key) => (key.startsWith(`${host}/`) ? `${hostPlaceholder}${key.slice(host.length)}` : key),
   };
 }
 
-const allEqual = (changes: readonly PlannedChange[], path: Path): boolean =>
+const areAllEqualAtPath = (changes: readonly PlannedChange[], path: Path): boolean =>
   changes.every(
     (change) =>
-      sameAt(change.before, changes[0]!.before, path) && sameAt(change.after, changes[0]!.after, path),
+      isEqualAtPath(change.before, changes[0]!.before, path) &&
+      isEqualAtPath(change.after, changes[0]!.after, path),
   );
 
-function sameAt(a: PlannedChange["before"], b: PlannedChange["before"], path: Path): boolean {
+function isEqualAtPath(a: PlannedChange["before"], b: PlannedChange["before"], path: Path): boolean {
   const [inA, inB] = [getPath(a, path), getPath(b, path)];
   return inA === undefined || inB === undefined ? inA === inB : valuesEqual(inA, inB);
 }
 
 /** Quotes a key if it contains line breaks or other control characters. */
-const onOneLine = (key: string): string => (/[\p{Cc}\u2028\u2029]/u.test(key) ? quoted(key) : key);
+const quoteIfMultiLine = (key: string): string => (/[\p{Cc}\u2028\u2029]/u.test(key) ? quoted(key) : key);
 
 /**
  * Formats an instance address without its host. For example, `conn3x_file.web__config["web1"]` becomes
  * `conn3x_file.web__config`, and the key `["web1/curl"]` becomes ` (curl)`.
  */
-export function withoutHost({
+export function formatAddressWithoutHost({
   address,
   key,
   ownKey,
 }: Pick<PlannedChange, "address" | "key" | "ownKey">): string {
   const resource = address.slice(0, address.length - withKey("", key).length);
-  return ownKey === undefined ? resource : `${resource} (${onOneLine(ownKey)})`;
+  return ownKey === undefined ? resource : `${resource} (${quoteIfMultiLine(ownKey)})`;
 }
 
 /** Creates a function that formats addresses and omits the host for instances on the given host. */
-const namesOn =
-  (host: string, { all }: Descriptions): ReasonNames["name"] =>
+const createHostRelativeNamer =
+  (host: string, { all }: FoldContext): ReasonNames["name"] =>
   (address) => {
-    const instance = all.get(address) ?? formerInstance(address);
-    return instance?.host === host ? withoutHost(instance) : address;
+    const instance = all.get(address) ?? instanceFromAddress(address);
+    return instance?.host === host ? formatAddressWithoutHost(instance) : address;
   };
 
-function outcomeOf(changes: readonly PlannedChange[]): ReasonNames["becomes"] {
+function createOutcomeLookup(changes: readonly PlannedChange[]): ReasonNames["becomes"] {
   const actions = new Map(changes.map(({ address, decision }) => [address, decision.action]));
   const words = {
     none: "changed",

@@ -8,7 +8,7 @@ import { formatAddress, type InstanceAddress, parseAddress } from "../../values/
  * Derives the circuit, step and host from an address that is no longer in the configuration, such as the source of a
  * move. Returns undefined if the address is invalid.
  */
-export function formerInstance(
+export function instanceFromAddress(
   address: string,
 ): (InstanceSubject & Pick<InstanceAddress, "name" | "key">) | undefined {
   const parsed = parseAddress(address);

@@ -4,8 +4,8 @@ import { hostEventLine, hostEventText } from "./host-event.ts";
 
 const at = new Date("2026-01-02T03:04:05.678Z");
 const host = "web1";
-const asked = { host, kind: "asked", id: 3, request: "facts", text: "\nstat /srv\nls\n" } as const;
-const answered = { host, kind: "answered", id: 3, request: "facts", milliseconds: 20.5 } as const;
+const requestEvent = { host, kind: "asked", id: 3, request: "facts", text: "\nstat /srv\nls\n" } as const;
+const responseEvent = { host, kind: "answered", id: 3, request: "facts", milliseconds: 20.5 } as const;
 
 const events: readonly [HostEvent, string, string][] = [
   [
@@ -44,24 +44,24 @@ const events: readonly [HostEvent, string, string][] = [
     "failed to open channel: no more",
     "failed to open channel: no more",
   ],
-  [asked, "#3 facts:\n    stat /srv\n    ls", "#3 facts: stat /srv␊ls"],
+  [requestEvent, "#3 facts:\n    stat /srv\n    ls", "#3 facts: stat /srv␊ls"],
   [
-    { ...asked, purpose: "look at conn3x_file" },
+    { ...requestEvent, purpose: "look at conn3x_file" },
     "#3 facts to look at conn3x_file:\n    stat /srv\n    ls",
     "#3 facts to look at conn3x_file",
   ],
   [
-    { ...asked, request: "command", purpose: "run the command", text: "id" },
+    { ...requestEvent, request: "command", purpose: "run the command", text: "id" },
     "#3 command to run the command:\n    id",
     "#3 command to run the command: id",
   ],
   [
-    { ...answered, status: 1, stdout: "out\n", stderr: "bad\n" },
+    { ...responseEvent, status: 1, stdout: "out\n", stderr: "bad\n" },
     "#3 facts finished after 0.021 s, status 1\n  standard output:\n    out\n  standard error:\n    bad",
     "#3 facts finished after 0.021 s, status 1: bad",
   ],
   [
-    { ...answered, error: "it was lost" },
+    { ...responseEvent, error: "it was lost" },
     "#3 facts failed after 0.021 s\n    it was lost",
     "#3 facts failed after 0.021 s: it was lost",
   ],
@@ -73,14 +73,14 @@ test.each(events)("formats the event %j", (event, full, short) => {
 });
 
 describe("output from a host", () => {
-  const evil = { ...answered, status: 0, stdout: `\u001b[2J\u202e${"x".repeat(500)}` };
+  const maliciousEvent = { ...responseEvent, status: 0, stdout: `\u001b[2J\u202e${"x".repeat(500)}` };
   test("cannot inject terminal control sequences", () => {
-    for (const text of [hostEventLine(evil), hostEventText(evil, at)])
-      for (const steering of ["\u001b", "\u202e"]) expect(text).not.toContain(steering);
+    for (const text of [hostEventLine(maliciousEvent), hostEventText(maliciousEvent, at)])
+      for (const controlCharacter of ["\u001b", "\u202e"]) expect(text).not.toContain(controlCharacter);
     expect(hostEventLine({ host: "a\u001b\nb", kind: "disconnected" })).toBe("a␛␊b: disconnected\n");
   });
   test("is truncated to one line for -v but kept in full for -log", () => {
-    expect(hostEventLine(evil)).toMatch(/^.{100,200}…\n$/);
-    expect(hostEventText(evil, at)).toContain("x".repeat(500));
+    expect(hostEventLine(maliciousEvent)).toMatch(/^.{100,200}…\n$/);
+    expect(hostEventText(maliciousEvent, at)).toContain("x".repeat(500));
   });
 });

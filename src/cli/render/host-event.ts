@@ -3,7 +3,7 @@ import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { HostEvent, RequestEvent, ResponseEvent } from "../../host/ssh/index.ts";
 
 /** The maximum number of characters of a script or its output that a `-v` line shows. */
-const longestPart = 120;
+const maxExcerptLength = 120;
 
 /**
  * Formats an event as a timestamped `-log` entry that ends with a newline. Multi-line content is indented below the
@@ -17,31 +17,31 @@ export function hostEventText(event: HostEvent, at: Date): string {
 function fullLines(event: HostEvent): readonly string[] {
   switch (event.kind) {
     case "asked":
-      return [`${askedTitle(event)}:`, ...block(event.text)];
+      return [`${formatRequestTitle(event)}:`, ...indentBlock(event.text)];
     case "answered":
       return [
-        answeredTitle(event),
-        ...stream("standard output", event.stdout),
-        ...stream("standard error", event.stderr),
-        ...(event.error === undefined ? [] : block(event.error)),
+        formatResponseTitle(event),
+        ...formatStream("standard output", event.stdout),
+        ...formatStream("standard error", event.stderr),
+        ...(event.error === undefined ? [] : indentBlock(event.error)),
       ];
     default: {
-      const [first = "", ...more] = sanitizeText(sentence(event)).split("\n");
-      return [first, ...more.map(indented)];
+      const [first = "", ...more] = sanitizeText(describeConnectionEvent(event)).split("\n");
+      return [first, ...more.map(indentLine)];
     }
   }
 }
 
-const stream = (name: string, text: string | undefined): readonly string[] =>
-  text === undefined ? [] : [`  ${name}:`, ...block(text)];
+const formatStream = (name: string, text: string | undefined): readonly string[] =>
+  text === undefined ? [] : [`  ${name}:`, ...indentBlock(text)];
 
-const block = (text: string): readonly string[] =>
+const indentBlock = (text: string): readonly string[] =>
   sanitizeText(text)
     .replace(/^\n+|\n+$/g, "")
     .split("\n")
-    .map(indented);
+    .map(indentLine);
 
-const indented = (line: string): string => `    ${line}`;
+const indentLine = (line: string): string => `    ${line}`;
 
 /**
  * Formats an event as a `-v` line, such as `web1: #3 facts finished after 0.021 s, status 0`, followed by a newline.
@@ -66,33 +66,33 @@ function shortText(event: HostEvent): string {
     case "asked":
       // The purpose of a request is more informative than the first line of a built-in script.
       return event.purpose !== undefined && event.request !== "command"
-        ? sanitizeLine(askedTitle(event))
-        : `${sanitizeLine(askedTitle(event))}: ${part(event.text)}`;
+        ? sanitizeLine(formatRequestTitle(event))
+        : `${sanitizeLine(formatRequestTitle(event))}: ${truncateToLine(event.text)}`;
     case "answered": {
       const messages = event.error ?? event.stderr ?? event.stdout;
-      return `${answeredTitle(event)}${messages === undefined ? "" : `: ${part(messages)}`}`;
+      return `${formatResponseTitle(event)}${messages === undefined ? "" : `: ${truncateToLine(messages)}`}`;
     }
     default:
-      return part(sentence(event));
+      return truncateToLine(describeConnectionEvent(event));
   }
 }
 
 /** Escapes a string and truncates it to fit on one line. */
-function part(text: string): string {
+function truncateToLine(text: string): string {
   const line = sanitizeLine(text.trim());
-  return line.length > longestPart ? `${line.slice(0, longestPart - 1)}…` : line;
+  return line.length > maxExcerptLength ? `${line.slice(0, maxExcerptLength - 1)}…` : line;
 }
 
-const askedTitle = ({ id, request, purpose }: RequestEvent): string =>
+const formatRequestTitle = ({ id, request, purpose }: RequestEvent): string =>
   `#${id} ${request}${purpose === undefined ? "" : ` to ${sanitizeLine(purpose)}`}`;
 
-function answeredTitle({ id, request, milliseconds, status, error }: ResponseEvent): string {
+function formatResponseTitle({ id, request, milliseconds, status, error }: ResponseEvent): string {
   const outcome = error === undefined ? "finished" : "failed";
   const reported = status === undefined ? "" : `, status ${status}`;
-  return `#${id} ${request} ${outcome} after ${seconds(milliseconds)}${reported}`;
+  return `#${id} ${request} ${outcome} after ${formatSeconds(milliseconds)}${reported}`;
 }
 
-function sentence(event: Exclude<HostEvent, { readonly kind: "asked" | "answered" }>): string {
+function describeConnectionEvent(event: Exclude<HostEvent, { readonly kind: "asked" | "answered" }>): string {
   switch (event.kind) {
     case "connecting": {
       const { address, port, user, becomes } = event;
@@ -100,18 +100,18 @@ function sentence(event: Exclude<HostEvent, { readonly kind: "asked" | "answered
       return `connecting to ${address} port ${port} as ${user}${then}`;
     }
     case "connected":
-      return `logged in after ${seconds(event.milliseconds)}`;
+      return `logged in after ${formatSeconds(event.milliseconds)}`;
     case "not_connected":
-      return `login failed after ${seconds(event.milliseconds)}: ${event.error}`;
+      return `login failed after ${formatSeconds(event.milliseconds)}: ${event.error}`;
     case "disconnected":
       return event.error === undefined ? "disconnected" : `connection lost: ${event.error}`;
     case "login":
       return event.text;
     case "channel":
       return event.error === undefined
-        ? `channel opened after ${seconds(event.milliseconds)}: ${event.command}`
+        ? `channel opened after ${formatSeconds(event.milliseconds)}: ${event.command}`
         : `failed to open channel: ${event.error}`;
   }
 }
 
-const seconds = (milliseconds: number): string => `${(milliseconds / 1000).toFixed(3)} s`;
+const formatSeconds = (milliseconds: number): string => `${(milliseconds / 1000).toFixed(3)} s`;

@@ -26,13 +26,17 @@ export function hostOutputText(output: HostOutput, colors: Colors): string {
   const { host, status, stdout, stderr } = output;
   const { bold, green, red } = colors;
   if (output.skipped) return `${bold(`${sanitizeText(host)}:`)} unreachable, skipped\n`;
-  const without = output.mayHaveBegun ? "may have started, exit status unknown" : "not run";
+  const missingStatusText = output.mayHaveBegun ? "may have started, exit status unknown" : "not run";
   const outcome =
-    status === undefined ? red(without) : status === 0 ? green("done") : red(`exit status ${status}`);
-  return `${bold(`${sanitizeText(host)}:`)} ${outcome}\n${indented(stdout)}${indented(stderr)}`;
+    status === undefined
+      ? red(missingStatusText)
+      : status === 0
+        ? green("done")
+        : red(`exit status ${status}`);
+  return `${bold(`${sanitizeText(host)}:`)} ${outcome}\n${indentOutput(stdout)}${indentOutput(stderr)}`;
 }
 
-function indented(output: Buffer): string {
+function indentOutput(output: Buffer): string {
   const text = sanitizeText(output.toString("utf8"));
   return text === "" ? "" : `${text.replace(/\n$/, "").replace(/^/gm, "  ")}\n`;
 }

@@ -29,9 +29,9 @@ export function line(depth: number, mark: LineMark, written: string, note?: Note
 }
 
 /** Creates a line such as `# (3 unchanged attributes hidden)`. */
-export const hiddenLine = (depth: number, count: number, what: string): Line =>
+export const hiddenLine = (depth: number, count: number, noun: string): Line =>
   line(depth, " ", "", {
-    text: `# (${count} unchanged ${what}${count === 1 ? "" : "s"} hidden)`,
+    text: `# (${count} unchanged ${noun}${count === 1 ? "" : "s"} hidden)`,
     topic: "unchanged",
   });
 

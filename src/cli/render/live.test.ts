@@ -1,7 +1,7 @@
 import pico from "picocolors";
 import { describe, expect, test } from "vitest";
 import type { Event, EventSubject } from "../../engine/event.ts";
-import { LiveModel } from "./live.ts";
+import { LiveStatus } from "./live.ts";
 import { change, plan } from "./testing/planned.ts";
 
 const colors = pico.createColors(false);
@@ -11,36 +11,36 @@ const subject = (host: string, member = "config"): EventSubject => ({
   circuit: "web",
   member,
 });
-const began = (host: string, at: number, action: "create" | "delete" = "create"): Event => ({
+const startEvent = (host: string, at: number, action: "create" | "delete" = "create"): Event => ({
   kind: "apply_start",
   subject: subject(host),
   action,
   at,
 });
-const ended = (kind: "apply_complete" | "apply_errored", host: string, at: number): Event => ({
+const endEvent = (kind: "apply_complete" | "apply_errored", host: string, at: number): Event => ({
   kind,
   subject: subject(host),
   action: "create",
   at,
   elapsed: at,
 });
-const acting = (...hosts: string[]): LiveModel => {
-  const model = new LiveModel();
-  model.act(plan(hosts.map((host) => change({ host, decision: { action: "create" } }))));
+const applyingStatus = (...hosts: string[]): LiveStatus => {
+  const model = new LiveStatus();
+  model.startApply(plan(hosts.map((host) => change({ host, decision: { action: "create" } }))));
   return model;
 };
 
 /** Returns the status of a run with many hosts and some failures, which produces the longest possible heading. */
-function busyFleet(): LiveModel {
+function busyFleet(): LiveStatus {
   const hosts = Array.from({ length: 200 }, (_, i) => `h${i}`);
-  const model = acting(...hosts);
-  for (const host of hosts) model.event(began(host, 0));
-  for (const host of hosts.slice(0, 50)) model.event(ended("apply_complete", host, 1000));
-  for (const host of hosts.slice(50, 90)) model.event(ended("apply_errored", host, 1000));
+  const model = applyingStatus(...hosts);
+  for (const host of hosts) model.event(startEvent(host, 0));
+  for (const host of hosts.slice(0, 50)) model.event(endEvent("apply_complete", host, 1000));
+  for (const host of hosts.slice(50, 90)) model.event(endEvent("apply_errored", host, 1000));
   return model;
 }
 
-describe("LiveModel", () => {
+describe("LiveStatus", () => {
   test.each([80, 40, 10])("keeps every line within a terminal width of %i columns", (width) => {
     const lines = busyFleet().lines(100_000, width, colors);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(width);
@@ -59,7 +59,7 @@ describe("LiveModel", () => {
   });
 
   test("counts wide characters as two columns", () => {
-    const model = acting("a");
+    const model = applyingStatus("a");
     model.event({ kind: "apply_start", subject: subject("a", "設定ファイル"), action: "create", at: 0 });
     expect(model.lines(0, 16, colors)[1]).toBe("  web / 設定フ…");
   });
@@ -71,12 +71,12 @@ describe("LiveModel", () => {
   });
 
   test("shows nothing while no operation is running", () => {
-    expect(new LiveModel().lines(0, 80, colors)).toEqual([]);
-    expect(acting("a").lines(0, 80, colors)).toEqual([]);
+    expect(new LiveStatus().lines(0, 80, colors)).toEqual([]);
+    expect(applyingStatus("a").lines(0, 80, colors)).toEqual([]);
   });
 
   test("shows the number of completed reads", () => {
-    const model = new LiveModel();
+    const model = new LiveStatus();
     for (const host of ["a", "b"]) model.event({ kind: "refresh_start", subject: subject(host), at: 1000 });
     model.event({ kind: "refresh_complete", subject: subject("a"), at: 1500 });
     expect(model.lines(2000, 80, colors)).toEqual(["Reading the hosts: 1 of 2 done, 1.0s"]);
@@ -85,7 +85,7 @@ describe("LiveModel", () => {
   });
 
   test("names the hosts that are still being read after three seconds", () => {
-    const model = new LiveModel();
+    const model = new LiveStatus();
     for (const host of ["a", "b", "b"]) model.event({ kind: "refresh_start", subject: subject(host), at: 0 });
     for (const host of ["a", "b"]) model.event({ kind: "refresh_complete", subject: subject(host), at: 500 });
     expect(model.lines(2900, 80, colors)).toEqual(["Reading the hosts: 2 of 3 done, 2.9s"]);
@@ -94,10 +94,10 @@ describe("LiveModel", () => {
   });
 
   test("shows the number of finished, running and failed hosts", () => {
-    const model = acting("a", "b", "c");
-    for (const host of ["a", "b", "c"]) model.event(began(host, 0));
-    model.event(ended("apply_complete", "a", 1000));
-    model.event(ended("apply_errored", "b", 1000));
+    const model = applyingStatus("a", "b", "c");
+    for (const host of ["a", "b", "c"]) model.event(startEvent(host, 0));
+    model.event(endEvent("apply_complete", "a", 1000));
+    model.event(endEvent("apply_errored", "b", 1000));
     expect(model.lines(2000, 80, colors)).toEqual([
       "Hosts: 1 of 3 done, 1 running, 1 failed; steps: 2 of 3; 2.0s",
       "  web / config on c (2.0s)",
@@ -108,18 +108,18 @@ describe("LiveModel", () => {
   });
 
   test("counts the two halves of a replacement as one step", () => {
-    const model = new LiveModel();
-    model.act(plan([change({ host: "a", decision: { action: "replace" } })]));
-    model.event(began("a", 0, "delete"));
-    model.event({ ...ended("apply_complete", "a", 10), action: "delete" } as Event);
-    model.event(began("a", 10));
+    const model = new LiveStatus();
+    model.startApply(plan([change({ host: "a", decision: { action: "replace" } })]));
+    model.event(startEvent("a", 0, "delete"));
+    model.event({ ...endEvent("apply_complete", "a", 10), action: "delete" } as Event);
+    model.event(startEvent("a", 10));
     expect(model.lines(20, 80, colors)[0]).toContain("0 of 1 done, 1 running; steps: 0 of 1");
   });
 
   test("truncates long lines and shows the number of omitted steps", () => {
     const hosts = Array.from({ length: 11 }, (_, i) => `host-with-a-long-name-${i}`);
-    const model = acting(...hosts);
-    for (const host of hosts) model.event(began(host, 0));
+    const model = applyingStatus(...hosts);
+    for (const host of hosts) model.event(startEvent(host, 0));
     const lines = model.lines(0, 20, colors);
     expect(lines).toHaveLength(10);
     expect(lines[1]).toBe("  web / config on h…");

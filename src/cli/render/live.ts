@@ -6,16 +6,16 @@ import type { Colors } from "picocolors/types";
 import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Event, EventSubject, Plan } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
-import { seconds } from "./progress.ts";
-import { listed } from "./reason.ts";
+import { formatElapsed } from "./progress.ts";
+import { formatNameList } from "./reason.ts";
 
 /** The maximum number of running steps that are listed. */
-const mostLines = 8;
+const maxRunningLines = 8;
 /** The delay in milliseconds before the status shows the estimated remaining time and the names of slow hosts. */
-const settled = 3000;
+const detailDelayMs = 3000;
 
 /** Tracks the events of a run and renders its current status. Durations are based on the event timestamps. */
-export class LiveModel {
+export class LiveStatus {
   #reading = 0;
   #read = 0;
   /** The number of reads in progress on each host. */
@@ -30,7 +30,7 @@ export class LiveModel {
   #begun: number | undefined;
 
   /** Registers the changes of the plan that is about to be applied. */
-  act(plan: Plan): void {
+  startApply(plan: Plan): void {
     for (const { address, host = "", decision, deposed } of plan.changes) {
       if (decision.action === "none" || deposed !== undefined) continue;
       if (decision.action === "replace") this.#replaced.add(address);
@@ -97,43 +97,43 @@ export class LiveModel {
     const elapsed = this.#begun === undefined ? 0 : now - this.#begun;
     if (this.#total === 0) {
       if (this.#reading === this.#read) return [];
-      const text = `Reading the hosts: ${this.#read} of ${this.#reading} done, ${seconds(elapsed)}${this.#waitedFor(elapsed)}`;
-      return [fitting(text, width)];
+      const text = `Reading the hosts: ${this.#read} of ${this.#reading} done, ${formatElapsed(elapsed)}${this.#waitedFor(elapsed)}`;
+      return [truncateToWidth(text, width)];
     }
     if (this.#running.size === 0) return [];
     const hosts = [...this.#left];
     const done = hosts.filter(([host, left]) => left.size === 0 && !this.#failed.has(host)).length;
     const busy = new Set([...this.#running.values()].map(({ subject }) => subject.host));
     const [label, failed] = ["Hosts:", `${this.#failed.size} failed`];
-    const heading = `${label} ${done} of ${hosts.length} done, ${busy.size} running${this.#failed.size === 0 ? "" : `, ${failed}`}; steps: ${this.#done} of ${this.#total}; ${seconds(elapsed)}${this.#rest(elapsed)}`;
+    const heading = `${label} ${done} of ${hosts.length} done, ${busy.size} running${this.#failed.size === 0 ? "" : `, ${failed}`}; steps: ${this.#done} of ${this.#total}; ${formatElapsed(elapsed)}${this.#rest(elapsed)}`;
     const running = [...this.#running.values()].sort((a, b) => a.at - b.at);
-    const fitsAll = running.length <= Math.min(mostLines, room - 1);
-    const shown = fitsAll ? running : running.slice(0, Math.max(0, Math.min(mostLines, room - 2)));
+    const fitsAll = running.length <= Math.min(maxRunningLines, room - 1);
+    const shown = fitsAll ? running : running.slice(0, Math.max(0, Math.min(maxRunningLines, room - 2)));
     const more = running.length - shown.length;
     return [
       // The heading must not wrap, or its first line would never be erased. Colours are added after it is truncated.
-      fitting(heading, width).replace(label, colors.bold).replace(failed, colors.red),
-      ...shown.map(({ subject, at }) => fitting(runningText(subject, now - at), width)),
-      ...(more > 0 && shown.length > 0 ? [fitting(`  and ${more} more`, width)] : []),
+      truncateToWidth(heading, width).replace(label, colors.bold).replace(failed, colors.red),
+      ...shown.map(({ subject, at }) => truncateToWidth(runningText(subject, now - at), width)),
+      ...(more > 0 && shown.length > 0 ? [truncateToWidth(`  and ${more} more`, width)] : []),
     ];
   }
 
   /** Returns a suffix that names the hosts that are still being read. */
   #waitedFor(elapsed: number): string {
-    if (this.#unread.size === 0 || elapsed < settled) return "";
-    return sanitizeText(`; waiting for ${listed([...this.#unread.keys()])}`);
+    if (this.#unread.size === 0 || elapsed < detailDelayMs) return "";
+    return sanitizeText(`; waiting for ${formatNameList([...this.#unread.keys()])}`);
   }
 
   #rest(elapsed: number): string {
-    if (this.#done === 0 || elapsed < settled) return "";
-    return `, about ${seconds((elapsed / this.#done) * (this.#total - this.#done))} left`;
+    if (this.#done === 0 || elapsed < detailDelayMs) return "";
+    return `, about ${formatElapsed((elapsed / this.#done) * (this.#total - this.#done))} left`;
   }
 }
 
 const runningText = (subject: EventSubject, elapsed: number): string =>
-  sanitizeText(`  ${displayName(subject)} (${seconds(elapsed)})`);
+  sanitizeText(`  ${displayName(subject)} (${formatElapsed(elapsed)})`);
 
-function fitting(text: string, width: number): string {
+function truncateToWidth(text: string, width: number): string {
   if (displayWidth(text) <= width) return text;
   let start = "";
   for (const grapheme of graphemes(text)) {

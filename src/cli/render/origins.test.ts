@@ -7,24 +7,24 @@ import { parseTestConfiguration } from "../../engine/testing/configuration.ts";
 import { urnsIn } from "../../values/urn.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
-import { change, type Given, plan } from "./testing/planned.ts";
+import { type ChangeOptions, change, plan } from "./testing/planned.ts";
 
 const options = { colors: pico.createColors(false), width: 78, format: "resources" as const, expand: false };
-const file: Given = {
+const file: ChangeOptions = {
   before: { path: "/etc/a", mode: "0600" },
   after: { path: "/etc/a", mode: "0600" },
   decision: { action: "none" },
 };
-const edited: Given = {
+const edited: ChangeOptions = {
   ...file,
   after: { path: "/etc/a", mode: "0644" },
   decision: { action: "update", reasons: [{ kind: "config" }] },
 };
-const moved = (given: Given, host: string): PlannedChange => ({
+const moved = (given: ChangeOptions, host: string): PlannedChange => ({
   ...change({ ...given, host }),
   movedFrom: `module.old["x"].conn3x_file.web__conf["${host}"]`,
 });
-const imported = (given: Given, host: string): PlannedChange => ({
+const imported = (given: ChangeOptions, host: string): PlannedChange => ({
   ...change({ ...given, host }),
   importing: `ssh://${host}/etc/a`,
 });

@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest";
 import type { ApplyOutcome } from "../../engine/apply-outcome.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
 import { memberText } from "../../values/step-name.ts";
-import { dueHandlersText, outcomeSummary, renderOutcome } from "./outcome.ts";
-import { change, type Given, plan } from "./testing/planned.ts";
+import { outcomeSummary, renderOutcome, renderPendingHandlerAdvice } from "./outcome.ts";
+import { type ChangeOptions, change, plan } from "./testing/planned.ts";
 
 const colors = pico.createColors(false);
-const nothing: ApplyOutcome = {
+const emptyOutcome: ApplyOutcome = {
   created: 0,
   updated: 0,
   replaced: 0,
@@ -27,32 +27,32 @@ const changes = ["web1", "web2", "web3"].flatMap((host) => [
 
 describe("renderOutcome", () => {
   it("reports the number of completed changes", () => {
-    const done = { ...nothing, created: 2, updated: 1 };
+    const done = { ...emptyOutcome, created: 2, updated: 1 };
     expect(renderOutcome(plan(changes), done, { colors, width: 78 })).toBe(
       "\nApply complete! 2 created, 1 updated, 0 replaced, 0 deleted.\n",
     );
-    expect(renderOutcome(plan([]), { ...nothing, deleted: 1, kept: 2 }, { colors, width: 78 })).toContain(
-      "1 deleted, 2 left on the host.\n",
-    );
+    expect(
+      renderOutcome(plan([]), { ...emptyOutcome, deleted: 1, kept: 2 }, { colors, width: 78 }),
+    ).toContain("1 deleted, 2 left on the host.\n");
     const ran = change({ before: {}, decision: { action: "delete", keeps: "no_object" } });
-    expect(renderOutcome(plan([ran]), { ...nothing, kept: 2 }, { colors, width: 78 })).toContain(
+    expect(renderOutcome(plan([ran]), { ...emptyOutcome, kept: 2 }, { colors, width: 78 })).toContain(
       "0 deleted, 1 left on the host, 1 forgotten.\n",
     );
-    expect(renderOutcome(plan([], { mode: "destroy" }), nothing, { colors, width: 78 })).toContain(
+    expect(renderOutcome(plan([], { mode: "destroy" }), emptyOutcome, { colors, width: 78 })).toContain(
       "Destroy complete!",
     );
   });
 
   it("reports that handlers which did not run remain pending", () => {
     const due = "Handlers that did not run remain pending and will run during the next apply.";
-    const notDone = (address: string) => ({ ...nothing, notDone: [address] });
+    const notDone = (address: string) => ({ ...emptyOutcome, notDone: [address] });
     const of = (outcome: ApplyOutcome) => renderOutcome(plan(changes), outcome, { colors, width: 78 });
     expect(of(notDone('conn3x_service_action.web__reload["web1"]'))).toContain(due);
     expect(of(notDone('conn3x_file.web__site["web1"]'))).not.toContain(due);
   });
 
   const failed: ApplyOutcome = {
-    ...nothing,
+    ...emptyOutcome,
     created: 5,
     failed: [
       {
@@ -73,7 +73,7 @@ describe("renderOutcome", () => {
   it("distinguishes the instances of a step by their keys", () => {
     const keys = ["a", 'b "c"/d'];
     const apart: ApplyOutcome = {
-      ...nothing,
+      ...emptyOutcome,
       failed: keys.map((key) => ({
         address: `conn3x_file.web__config[${JSON.stringify(`web1/${key}`)}]`,
         host: "web1",
@@ -96,7 +96,7 @@ describe("renderOutcome", () => {
     });
     const blog = planned("blog", "later");
     const apart: ApplyOutcome = {
-      ...nothing,
+      ...emptyOutcome,
       failed: ["blog", "shop"].map((key) => ({
         address: inModule(key, "config"),
         host: "web1",
@@ -165,7 +165,7 @@ Apply incomplete: 2 failed, 3 not applied. 5 created, 0 updated, 0 replaced, 0 d
   });
 
   it("reports the number of unapplied changes after a stopped run", () => {
-    const stopped = { ...nothing, notDone: ['conn3x_file.web__config["web3"]'] };
+    const stopped = { ...emptyOutcome, notDone: ['conn3x_file.web__config["web3"]'] };
     expect(renderOutcome(plan(changes), stopped, { colors, width: 78 })).toBe(
       "\nApply stopped: 1 not applied. 0 created, 0 updated, 0 replaced, 0 deleted.\n",
     );
@@ -181,7 +181,9 @@ it.each([
   const step = change({ member: failed, decision: { action: "create" } });
   const handler = change({ member: due, kind: "service_action", decision: { action: "create" } });
   const dueHandlers = [{ step: step.address, handler: handler.address }];
-  expect(dueHandlersText(plan([step, handler]), { ...nothing, pendingHandlers: dueHandlers }, 200)).toBe(
+  expect(
+    renderPendingHandlerAdvice(plan([step, handler]), { ...emptyOutcome, pendingHandlers: dueHandlers }, 200),
+  ).toBe(
     `\nStep "${memberText(failed)}" failed before handler "reload" had run. If the step needs the handler, add depends_on = ${advice}\n`,
   );
 });
@@ -191,7 +193,7 @@ describe.each([
   ["normal", "update"],
   ["normal", "create"],
 ] as const)("the summary line when a host was not read (%s, %s)", (mode, action) => {
-  const unread = (member: string, decision: Given["decision"] = { action }) => ({
+  const unread = (member: string, decision: ChangeOptions["decision"] = { action }) => ({
     ...change({ host: "web2", member, unread: true, decision }),
     unreached: true,
   });
@@ -200,7 +202,7 @@ describe.each([
   const counts = (...others: readonly PlannedChange[]) =>
     outcomeSummary(
       plan([change({ decision: { action } }), failing, ...others], { mode }),
-      { ...nothing, failed },
+      { ...emptyOutcome, failed },
       {},
     ).counts;
 

@@ -13,19 +13,19 @@ import {
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memberText } from "../../values/step-name.ts";
-import { resultCounts } from "./circuits/counts.ts";
-import { type HostResults, hostResults } from "./circuits/host-results.ts";
-import type { Result } from "./circuits/results.ts";
-import { skippedText } from "./circuits/scope.ts";
-import { isOfNoObject } from "./plan.ts";
-import { listed } from "./reason.ts";
-import { hostsOf, leftUnreadText } from "./unread-hosts.ts";
+import { formatResultCounts } from "./circuits/counts.ts";
+import { type HostResults, summarizeHostResults } from "./circuits/host-results.ts";
+import type { ChangeResult } from "./circuits/results.ts";
+import { describeSkippedHosts } from "./circuits/scope.ts";
+import { hasNoHostObject } from "./plan.ts";
+import { formatNameList } from "./reason.ts";
+import { collectHosts, describeUnreadAfterApply } from "./unread-hosts.ts";
 
 export interface OutcomeOptions {
   readonly colors: Colors;
   readonly width: number;
   /** The result of each change. If it is omitted, the summary counts resource actions instead. */
-  readonly results?: readonly Result[];
+  readonly results?: readonly ChangeResult[];
   /** The format in which the plan was shown. Defaults to `circuits`. */
   readonly format?: "circuits" | "resources";
 }
@@ -34,10 +34,10 @@ export interface OutcomeOptions {
  * Counts the removed instances that had no object on a host. The engine counts them as kept, but the summary reports
  * them as forgotten.
  */
-function forgottenBy({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyOutcome): number {
+function countForgotten({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyOutcome): number {
   const left = new Set([...notDone, ...failed.map(({ address }) => address)]);
   const ended = changes.filter(
-    (change) => change.decision.action === "delete" && isOfNoObject(change) && !left.has(change.address),
+    (change) => change.decision.action === "delete" && hasNoHostObject(change) && !left.has(change.address),
   );
   return Math.min(ended.length, kept);
 }
@@ -50,11 +50,11 @@ export function renderOutcome(plan: Plan, outcome: ApplyOutcome, options: Outcom
   const summary = (options.results === undefined ? text : wrapToString(text, width)).replace(verdict, () =>
     colors.bold((isSuccess ? colors.green : colors.red)(verdict)),
   );
-  const hosts = hostResults(plan, options.results ?? [], width);
+  const hosts = summarizeHostResults(plan, options.results ?? [], width);
   const table = failureTable(plan, outcome, hosts.notStarted, width);
   const pending =
-    dueHandlersText(plan, outcome, width) +
-    wrapToString(pendingHandlers(plan, outcome, hosts.notStarted), width);
+    renderPendingHandlerAdvice(plan, outcome, width) +
+    wrapToString(renderPendingHandlerNotice(plan, outcome, hosts.notStarted), width);
   return `${hosts.table}${table === "" ? "" : `\n${table}`}${pending}\n${summary}\n`;
 }
 
@@ -77,11 +77,11 @@ export function outcomeSummary(
   const done =
     results === undefined || format === "resources"
       ? resourceCounts(plan, outcome)
-      : resultCounts(results, imported);
+      : formatResultCounts(results, imported);
   const changed =
     plan.mode === "refresh-only" ? "Nothing was changed on any host." : done + ignoredText(results ?? []);
-  const counts = changed + skippedText(plan.coverage);
-  const unread = leftUnreadText(plan, outcome);
+  const counts = changed + describeSkippedHosts(plan.coverage);
+  const unread = describeUnreadAfterApply(plan, outcome);
   const failure = (why: string) => ({ verdict: `${verb} ${why}`, isSuccess: false, counts: counts + unread });
   if (failed.length > 0)
     return failure(`incomplete: ${failed.length} failed, ${notDone.length} not applied.`);
@@ -93,7 +93,7 @@ export function outcomeSummary(
 
 function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
   const { created, updated, replaced, deleted, imported = 0 } = outcome;
-  const forgotten = forgottenBy(plan, outcome);
+  const forgotten = countForgotten(plan, outcome);
   const kept = (outcome.kept ?? 0) - forgotten;
   const counts = [
     ...(imported === 0 ? [] : [`${imported} imported`]),
@@ -108,11 +108,11 @@ function resourceCounts(plan: Plan, outcome: ApplyOutcome): string {
  * Returns a sentence such as ` 2 failures were ignored: warm on web1 and web2.`, or an empty string if no failure was
  * ignored.
  */
-function ignoredText(results: readonly Result[]): string {
+function ignoredText(results: readonly ChangeResult[]): string {
   const ignored = results.flatMap(({ status, change }) => (status === "ignored" ? [change] : []));
   if (ignored.length === 0) return "";
-  const steps = [...groupBy(ignored, (change) => membersOf([change]))].map(
-    ([step, changes]) => `${step} on ${listed([...hostsOf(changes)])}`,
+  const steps = [...groupBy(ignored, (change) => formatMemberList([change]))].map(
+    ([step, changes]) => `${step} on ${formatNameList([...collectHosts(changes)])}`,
   );
   return ` ${ignored.length} ${ignored.length === 1 ? "failure was" : "failures were"} ignored: ${sanitizeText(steps.join("; "))}.`;
 }
@@ -121,7 +121,7 @@ function ignoredText(results: readonly Result[]): string {
  * Suggests `depends_on` for steps that may have failed because a handler had not run yet. Each suggestion appears once
  * for all hosts.
  */
-export function dueHandlersText(
+export function renderPendingHandlerAdvice(
   { changes }: Plan,
   { pendingHandlers: dueHandlers = [] }: ApplyOutcome,
   width: number,
@@ -129,11 +129,13 @@ export function dueHandlersText(
   if (dueHandlers.length === 0) return "";
   const members = new Map(changes.map(({ address, member }) => [address, member]));
   const advice = dueHandlers.map(({ step, handler }) => {
-    const [ofStep, ofHandler] = [parseStepPath(members.get(step)!), parseStepPath(members.get(handler)!)];
-    const { name } = ofHandler.at(-1)!;
+    const [stepPath, handlerPath] = [parseStepPath(members.get(step)!), parseStepPath(members.get(handler)!)];
+    const { name } = handlerPath.at(-1)!;
     // A step in a module cannot refer to a handler of the calling circuit, so `depends_on` belongs on the module block.
     const where =
-      ofStep.length > ofHandler.length ? `module "${ofStep[ofHandler.length - 1]!.name}"` : "the step";
+      stepPath.length > handlerPath.length
+        ? `module "${stepPath[handlerPath.length - 1]!.name}"`
+        : "the step";
     return `Step "${memberText(members.get(step)!)}" failed before handler "${name}" had run. If the step needs the handler, add depends_on = [handler.${name}] to ${where}.`;
   });
   return `\n${[...new Set(advice)].flatMap((text) => wrap(text, width)).join("\n")}\n`;
@@ -143,7 +145,7 @@ export function dueHandlersText(
  * Returns a notice that handlers which did not run remain pending (C9), or an empty string if there are no such
  * handlers.
  */
-function pendingHandlers(
+function renderPendingHandlerNotice(
   { changes }: Plan,
   { failed, notDone }: ApplyOutcome,
   notStarted: HostResults["notStarted"],
@@ -159,14 +161,14 @@ function pendingHandlers(
   return pending ? "\nHandlers that did not run remain pending and will run during the next apply.\n" : "";
 }
 
-interface Row {
+interface FailureRow {
   readonly host: string;
   readonly step: string;
   readonly reason: string;
   readonly notDone: string;
 }
 
-const heading: Row = { host: "HOST", step: "STEP", reason: "REASON", notDone: "NOT APPLIED" };
+const heading: FailureRow = { host: "HOST", step: "STEP", reason: "REASON", notDone: "NOT APPLIED" };
 
 function failureTable(
   plan: Plan,
@@ -175,25 +177,27 @@ function failureTable(
   width: number,
 ): string {
   if (failed.length === 0) return "";
-  const orders = ordersOf(plan.changes);
+  const orders = getHostPositions(plan.changes);
   const inOrder = [...failed].sort((a, b) => (orders.get(a.host) ?? 0) - (orders.get(b.host) ?? 0));
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const missing = new Set(notDone);
   const missed = plan.changes.filter(({ address }) => missing.has(address));
   const reported = new Set<string | undefined>();
-  const rows = inOrder.map((instance): Row => {
+  const rows = inOrder.map((instance): FailureRow => {
     // The unapplied steps of a host are listed only once, in the row of its first failure.
     const first = !reported.has(instance.host);
     reported.add(instance.host);
-    return rowOf(
+    return createFailureRow(
       instance,
       changes.get(instance.address),
       first ? missed.filter(({ host }) => host === instance.host) : [],
     );
   });
-  const elsewhere = alsoNotDone(missed.filter(({ host }) => !reported.has(host) && !notStarted.has(host)));
+  const elsewhere = describeUnappliedElsewhere(
+    missed.filter(({ host }) => !reported.has(host) && !notStarted.has(host)),
+  );
   return (
-    layOut([heading, ...rows], width) +
+    layOutTable([heading, ...rows], width) +
     (elsewhere.length === 0 ? "" : `\n${wrapToString(elsewhere.join(""), width)}`)
   );
 }
@@ -202,7 +206,7 @@ function failureTable(
  * Returns the position of each host's first change in the plan. Failures occur in any order, so they are sorted by this
  * position.
  */
-function ordersOf(changes: readonly PlannedChange[]): ReadonlyMap<string | undefined, number> {
+function getHostPositions(changes: readonly PlannedChange[]): ReadonlyMap<string | undefined, number> {
   const orders = new Map<string | undefined, number>();
   for (const [i, { host }] of changes.entries()) if (!orders.has(host)) orders.set(host, i);
   return orders;
@@ -212,22 +216,23 @@ function ordersOf(changes: readonly PlannedChange[]): ReadonlyMap<string | undef
  * Lists the unapplied steps of hosts that had no failure themselves. Hosts with the same unapplied steps share one
  * line.
  */
-function alsoNotDone(missed: readonly PlannedChange[]): readonly string[] {
-  const ofHosts = groupBy(missed, ({ host }) => host);
-  const lacking = [...ofHosts].flatMap(([host, changes]) =>
-    host === undefined ? [] : [{ host: sanitizeText(host), members: membersOf(changes) }],
+function describeUnappliedElsewhere(missed: readonly PlannedChange[]): readonly string[] {
+  const changesByHost = groupBy(missed, ({ host }) => host);
+  const lacking = [...changesByHost].flatMap(([host, changes]) =>
+    host === undefined ? [] : [{ host: sanitizeText(host), members: formatMemberList(changes) }],
   );
-  const hostless = (ofHosts.get(undefined) ?? []).map(({ address }) => sanitizeText(address));
+  const hostless = (changesByHost.get(undefined) ?? []).map(({ address }) => sanitizeText(address));
   return [
     ...[...groupBy(lacking, ({ members }) => members)].map(
-      ([members, hosts]) => `Also not applied on ${listed(hosts.map(({ host }) => host))}: ${members}.\n`,
+      ([members, hosts]) =>
+        `Also not applied on ${formatNameList(hosts.map(({ host }) => host))}: ${members}.\n`,
     ),
-    ...(hostless.length === 0 ? [] : [`Also not applied: ${listed(hostless)}.\n`]),
+    ...(hostless.length === 0 ? [] : [`Also not applied: ${formatNameList(hostless)}.\n`]),
   ];
 }
 
-const membersOf = (changes: readonly PlannedChange[]): string =>
-  listed([
+const formatMemberList = (changes: readonly PlannedChange[]): string =>
+  formatNameList([
     ...new Set(
       changes.map(({ address, circuit, member }) =>
         member === undefined ? address : withModule(member, circuit),
@@ -235,17 +240,17 @@ const membersOf = (changes: readonly PlannedChange[]): string =>
     ),
   ]);
 
-const rowOf = (
+const createFailureRow = (
   { address, host, member, reason }: FailedInstance,
   change: PlannedChange | undefined,
   missed: readonly PlannedChange[],
-): Row => ({
+): FailureRow => ({
   host: sanitizeText(host ?? "-"),
   step: sanitizeText(
     member === undefined ? address : withModule(withKey(member, change?.ownKey), change?.circuit),
   ),
   reason: sanitizeText(reason).replaceAll("\n", " "),
-  notDone: missed.length === 0 ? "-" : membersOf(missed),
+  notDone: missed.length === 0 ? "-" : formatMemberList(missed),
 });
 
 /**
@@ -256,8 +261,9 @@ const withModule = (step: string, circuit = ""): string =>
   circuit.slice(0, circuit.lastIndexOf(".") + 1) + memberText(step);
 
 /** Formats the rows as a table. If the reasons do not fit into a column, each reason is wrapped below its row. */
-function layOut(rows: readonly Row[], width: number): string {
-  const widest = (column: keyof Row): number => Math.max(...rows.map((row) => displayWidth(row[column])));
+function layOutTable(rows: readonly FailureRow[], width: number): string {
+  const widest = (column: keyof FailureRow): number =>
+    Math.max(...rows.map((row) => displayWidth(row[column])));
   const [host, step, notDone] = [widest("host"), widest("step"), widest("notDone")];
   const room = width - 2 - host - 2 - step - 2 - 2 - notDone;
   const fits = widest("reason") <= room;

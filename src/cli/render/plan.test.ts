@@ -14,7 +14,7 @@ import {
   unknownValue,
 } from "../../values/value.ts";
 import { renderPlan } from "./plan.ts";
-import { change, type Given, plan } from "./testing/planned.ts";
+import { type ChangeOptions, change, plan } from "./testing/planned.ts";
 
 const options = {
   colors: pico.createColors(false),
@@ -27,12 +27,12 @@ const unknown = unknownValue(stringType);
 const secret = (text: string) => withMark(stringValue(text), "sensitive");
 
 /** Renders the entries of a plan without the legend. */
-function shown(changes: readonly Given[], expand = false): string {
+function renderEntries(changes: readonly ChangeOptions[], expand = false): string {
   const text = renderPlan(plan(changes.map(change)), { ...options, expand });
   return text.slice(text.indexOf("\n  # ") + 1);
 }
 
-const handler = (host: string, revision: string): Given => ({
+const handler = (host: string, revision: string): ChangeOptions => ({
   host,
   member: "reload",
   kind: "service_action",
@@ -45,7 +45,7 @@ const handler = (host: string, revision: string): Given => ({
   },
 });
 
-const driftedFile = (host: string, revision: string): Given => ({
+const driftedFile = (host: string, revision: string): ChangeOptions => ({
   host,
   before: { path: "/etc/a", mode: "0600", revision },
   after: { path: "/etc/a", mode: "0644", revision: unknown },
@@ -54,7 +54,9 @@ const driftedFile = (host: string, revision: string): Given => ({
 
 describe("renderPlan", () => {
   it("X8, X9: shows reverted drift and the handler that it triggers", () => {
-    expect(shown([driftedFile("web1", "9f86d081884c7d65"), handler("web1", "9f86d081884c7d65")])).toBe(
+    expect(
+      renderEntries([driftedFile("web1", "9f86d081884c7d65"), handler("web1", "9f86d081884c7d65")]),
+    ).toBe(
       `  # conn3x_file.web__config["web1"] changed outside Conn3x and will be reverted
   ~ resource "conn3x_file" "web__config" {
       ~ mode     = "0600" -> "0644"
@@ -83,7 +85,7 @@ Conn3x will perform the following actions, indicated with these symbols:
   });
 
   it("folds identical changes and lists their hosts", () => {
-    const text = shown([
+    const text = renderEntries([
       driftedFile("web1", "1111111111111111"),
       driftedFile("web2", "2222222222222222"),
       handler("web1", "1111111111111111"),
@@ -112,19 +114,19 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
   });
 
   it("does not count a host as changed if only its state is updated", () => {
-    const recorded: Given = {
+    const recorded: ChangeOptions = {
       host: "web2",
       before: { path: "/etc/a", on_remove: "keep", revision: "2222" },
       after: { path: "/etc/a", on_remove: "delete", revision: "2222" },
       decision: { action: "update", reasons: [{ kind: "config", paths: [at("on_remove")] }] },
     };
-    expect(shown([driftedFile("web1", "1111"), recorded])).toContain(
+    expect(renderEntries([driftedFile("web1", "1111"), recorded])).toContain(
       "2 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 2 hosts will change.",
     );
   });
 
   it("shows each host with -expand", () => {
-    const text = shown([driftedFile("web1", "1111"), driftedFile("web2", "2222")], true);
+    const text = renderEntries([driftedFile("web1", "1111"), driftedFile("web2", "2222")], true);
     expect(text.match(/^ {2}# .*$/gm)).toEqual([
       '  # conn3x_file.web__config["web1"] changed outside Conn3x and will be reverted',
       '  # conn3x_file.web__config["web2"] changed outside Conn3x and will be reverted',
@@ -133,15 +135,15 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
   });
 
   it("does not fold changes that differ in a setting", () => {
-    const other: Given = {
+    const other: ChangeOptions = {
       ...driftedFile("web2", "b"),
       before: { path: "/etc/a", mode: "0640", revision: "b" },
     };
-    expect(shown([driftedFile("web1", "a"), other]).match(/^ {2}# /gm)).toHaveLength(2);
+    expect(renderEntries([driftedFile("web1", "a"), other]).match(/^ {2}# /gm)).toHaveLength(2);
   });
 
   it("folds each for_each key of a step separately across hosts", () => {
-    const tool = (host: string, key: string): Given => ({
+    const tool = (host: string, key: string): ChangeOptions => ({
       host,
       member: "tools",
       kind: "package",
@@ -149,7 +151,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
       after: { name: key },
       decision: { action: "create", reasons: [{ kind: "create" }] },
     });
-    const text = shown([tool("a", "curl"), tool("b", "curl"), tool("a", "git"), tool("b", "git")]);
+    const text = renderEntries([tool("a", "curl"), tool("b", "curl"), tool("a", "git"), tool("b", "git")]);
     expect(text.match(/^ {2}# conn3x.*$/gm)).toEqual([
       "  # conn3x_package.web__tools (curl) on 2 hosts will be created",
       "  # conn3x_package.web__tools (git) on 2 hosts will be created",
@@ -157,14 +159,14 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
   });
 
   it("replaces the host name in the keys of a trigger map when folding", () => {
-    const keyed = (host: string): Given => ({
+    const keyed = (host: string): ChangeOptions => ({
       ...handler(host, "x"),
       before: {
         triggers: tupleValue([mapValue(stringType, new Map([[`${host}/curl`, stringValue(host)]]))]),
       },
       after: { triggers: tupleValue([mapValue(stringType, new Map([[`${host}/curl`, unknown]]))]) },
     });
-    expect(shown([keyed("a"), keyed("b")])).toContain(
+    expect(renderEntries([keyed("a"), keyed("b")])).toContain(
       `      ~ triggers = [  # forces replacement
           ~ {
               ~ "HOST/curl" = (differs by host) -> (known after apply)
@@ -176,7 +178,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
 
   it("shows only a count for hosts beyond the first 20", () => {
     const many = Array.from({ length: 25 }, (_, i) => driftedFile(`h${i}`, `r${i}`));
-    expect(shown(many)).toContain(
+    expect(renderEntries(many)).toContain(
       `  #   h0, h1, h2, h3, h4, h5, h6, h7, h8, h9, h10, h11, h12, h13, h14, h15,
   #   h16, h17, h18, h19 and 5 more (use -expand to list them)
 `,
@@ -184,7 +186,7 @@ Plan: 0 to create, 2 to update, 2 to replace, 0 to delete, 0 unchanged. 2 of 2 h
   });
 
   it("shows a new object without unset attributes, and its content as a heredoc", () => {
-    const text = shown([
+    const text = renderEntries([
       {
         after: {
           path: "/etc/motd",
@@ -229,7 +231,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("shows the attributes of a deleted object", () => {
-    const text = shown([
+    const text = renderEntries([
       {
         before: { path: "/etc/a", tags: listValue(stringType, [stringValue("a")]), content: "x\n" },
         decision: { action: "delete", reasons: [{ kind: "removed" }] },
@@ -254,7 +256,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     const numbered = Array.from({ length: 30 }, (_, i) => `line ${i + 1}`);
     const before = `${numbered.join("\n")}\n`;
     const after = before.replace("line 10\n", "line ten\n").replace("line 25\n", "");
-    const text = shown([
+    const text = renderEntries([
       {
         before: { content: before },
         after: { content: after },
@@ -289,7 +291,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("shows short content in full and reports a missing final newline", () => {
-    const text = shown([
+    const text = renderEntries([
       { before: { content: "a\nb\n" }, after: { content: "a\nb" }, decision: { action: "update" } },
     ]);
     expect(text).toContain(
@@ -304,7 +306,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("never shows sensitive values", () => {
-    const text = shown([
+    const text = renderEntries([
       {
         before: {
           content: secret("old-secret\n"),
@@ -328,7 +330,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("shows only the size of binary content", () => {
-    const text = shown([
+    const text = renderEntries([
       {
         before: { content: "\0\x01" },
         after: { content: `\0${"x".repeat(1234)}` },
@@ -339,7 +341,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("escapes terminal control sequences in content", () => {
-    const text = shown([
+    const text = renderEntries([
       { before: { content: "a\n" }, after: { content: "\x1b]0;x\n" }, decision: { action: "update" } },
     ]);
     expect(text).not.toContain("\x1b");
@@ -347,7 +349,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("distinguishes drift from configuration edits", () => {
-    const text = shown([
+    const text = renderEntries([
       {
         before: { content: "a", mode: "0600" },
         after: { content: "b", mode: "0644" },
@@ -376,7 +378,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
     const strings = (entries: Record<string, string>) =>
       mapValue(stringType, new Map(Object.entries(entries).map(([key, text]) => [key, stringValue(text)])));
     const list = (...texts: string[]) => listValue(stringType, texts.map(stringValue));
-    const text = shown([
+    const text = renderEntries([
       {
         before: {
           environment: strings({ A: "1", B: "2", LONG: "3" }),
@@ -422,7 +424,7 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("shows a list whose new value is unknown", () => {
-    const text = shown([
+    const text = renderEntries([
       {
         before: { groups: tupleValue([stringValue("a")]) },
         after: { groups: unknownValue(dynamicType) },
@@ -438,7 +440,11 @@ Plan: 1 to create, 0 to update, 0 to replace, 0 to delete, 0 unchanged. 1 of 1 h
   });
 
   it("reports that there are no changes", () => {
-    const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
+    const same: ChangeOptions = {
+      before: { path: "/a" },
+      after: { path: "/a" },
+      decision: { action: "none" },
+    };
     expect(renderPlan(plan([change(same), change({ ...same, host: "web2" })]), options)).toBe(`
 No changes. The hosts match the configuration.
 
@@ -447,26 +453,34 @@ Checked 2 instances on 2 hosts and found nothing to do.
   });
 
   it("does not claim that unread hosts match the configuration", () => {
-    const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
-    const away: Given = { ...same, host: "web2", unread: true };
-    expect(renderPlan(plan([change(same), change(away)]), options)).toBe(`
+    const same: ChangeOptions = {
+      before: { path: "/a" },
+      after: { path: "/a" },
+      decision: { action: "none" },
+    };
+    const unreadChange: ChangeOptions = { ...same, host: "web2", unread: true };
+    expect(renderPlan(plan([change(same), change(unreadChange)]), options)).toBe(`
 No changes. The hosts that were read match the configuration.
 
 Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read: web2.
 `);
-    expect(renderPlan(plan([change(away)]), options)).toBe(
+    expect(renderPlan(plan([change(unreadChange)]), options)).toBe(
       "\nNo changes. The state matches the configuration. No host was read, so drift was not checked.\n",
     );
     expect(renderPlan(plan([]), options)).toBe(
       "\nNo changes. The configuration does not manage any objects.\n",
     );
-    expect(shown([away, driftedFile("web1", "a")])).toContain(
+    expect(renderEntries([unreadChange, driftedFile("web1", "a")])).toContain(
       "1 unchanged. 1 of 2 hosts will change. 1 of 2 hosts was not read: web2.\n",
     );
   });
 
   it("omits the host count for resources outside circuits", () => {
-    const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
+    const same: ChangeOptions = {
+      before: { path: "/a" },
+      after: { path: "/a" },
+      decision: { action: "none" },
+    };
     const alone = { ...change(same), host: undefined };
     expect(renderPlan(plan([alone]), options)).toBe(
       "\nNo changes. The hosts match the configuration.\n\nChecked 1 instance and found nothing to do.\n",
@@ -477,50 +491,63 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read:
   });
 
   it("does not count the handlers of hosts that were not read", () => {
-    const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
+    const same: ChangeOptions = {
+      before: { path: "/a" },
+      after: { path: "/a" },
+      decision: { action: "none" },
+    };
     const handler = { ...same, member: "reload", kind: "service_action" };
-    const away: Given = { ...same, host: "web2", unread: true };
-    const changes = [change(same), change(handler), change(away), change({ ...handler, host: "web2" })];
+    const unreadChange: ChangeOptions = { ...same, host: "web2", unread: true };
+    const changes = [
+      change(same),
+      change(handler),
+      change(unreadChange),
+      change({ ...handler, host: "web2" }),
+    ];
     expect(renderPlan(plan(changes), options)).toContain(
       "Checked 2 instances on 1 host and found nothing to do. 1 of 2 hosts was not read: web2.\n",
     );
   });
 
   it("distinguishes a partly read host from an unread host", () => {
-    const same: Given = { before: { path: "/a" }, after: { path: "/a" }, decision: { action: "none" } };
-    const other: Given = { ...same, member: "other", unread: true };
+    const same: ChangeOptions = {
+      before: { path: "/a" },
+      after: { path: "/a" },
+      decision: { action: "none" },
+    };
+    const other: ChangeOptions = { ...same, member: "other", unread: true };
     expect(renderPlan(plan([change(same), change(other)]), options)).toBe(`
 No changes. The objects that were read match the configuration.
 
 Checked 1 instance on 1 host and found nothing to do. 1 of 1 host was only partly read: web1.
 `);
-    expect(shown([other, driftedFile("web1", "a"), { ...other, host: "web2" }])).toContain(
+    expect(renderEntries([other, driftedFile("web1", "a"), { ...other, host: "web2" }])).toContain(
       " 1 of 2 hosts was not read: web2. 1 of 2 hosts was only partly read: web1.\n",
     );
     // Handlers and completed commands read nothing from the host. Planning a new object does, because it checks whether
     // the object exists.
-    const handler: Given = { ...same, kind: "service_action" };
-    const made: Given = { after: { path: "/b" }, member: "made", decision: { action: "create" } };
-    const ran: Given = { ...same, kind: "command" };
-    expect(shown([other, handler, ran, driftedFile("web2", "a")])).toContain(
+    const handler: ChangeOptions = { ...same, kind: "service_action" };
+    const made: ChangeOptions = { after: { path: "/b" }, member: "made", decision: { action: "create" } };
+    const ran: ChangeOptions = { ...same, kind: "command" };
+    expect(renderEntries([other, handler, ran, driftedFile("web2", "a")])).toContain(
       " 1 of 2 hosts was not read: web1.\n",
     );
-    expect(shown([other, made])).toContain(" 1 of 1 host was only partly read: web1.\n");
-    expect(shown([other, { ...made, unread: true }])).toContain(" 1 of 1 host was not read: web1.\n");
+    expect(renderEntries([other, made])).toContain(" 1 of 1 host was only partly read: web1.\n");
+    expect(renderEntries([other, { ...made, unread: true }])).toContain(" 1 of 1 host was not read: web1.\n");
   });
 
   it("counts kept objects separately from deleted objects", () => {
-    const goes = (keeps?: "there_before" | "no_object"): Given => ({
+    const deletion = (keeps?: "there_before" | "no_object"): ChangeOptions => ({
       before: { path: "/a" },
       decision: { action: "delete", reasons: [{ kind: "destroy" }], ...(keeps ? { keeps } : {}) },
     });
-    const text = shown([goes("there_before"), { ...goes(), host: "web2" }]);
+    const text = renderEntries([deletion("there_before"), { ...deletion(), host: "web2" }]);
     expect(text).toContain(
       "will be removed from the state but left on the host (Conn3x did not create it)\n",
     );
     expect(text).toContain('["web2"] will be destroyed\n');
     expect(text).toContain("1 to delete, 1 to leave on the host, 0 unchanged.");
-    expect(shown([goes("no_object"), { ...goes(), host: "web2" }])).toContain(
+    expect(renderEntries([deletion("no_object"), { ...deletion(), host: "web2" }])).toContain(
       "1 to delete, 1 to forget, 0 unchanged.",
     );
   });

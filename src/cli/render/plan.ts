@@ -8,17 +8,24 @@ import type { Action } from "../../revision/decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
-import { countsText } from "./circuits/counts.ts";
-import { planListing } from "./circuits/group.ts";
-import { coverageText, rolloutsText } from "./circuits/scope.ts";
+import { renderPlanSummary } from "./circuits/counts.ts";
+import { createPlanListing } from "./circuits/group.ts";
+import { describeCoverage, renderRolloutOrder } from "./circuits/scope.ts";
 import { renderSections } from "./circuits/sections.ts";
-import { driftedOf, renderDrift } from "./drift.ts";
-import { markOf } from "./entry.ts";
-import { type Entry, foldChanges, withoutHost } from "./fold.ts";
+import { findDriftedInstances, renderDrift } from "./drift.ts";
+import { getActionMark } from "./entry.ts";
+import { foldChanges, formatAddressWithoutHost, type PlanEntry } from "./fold.ts";
 import { formatLine, type LineMark, markColor } from "./line.ts";
-import { comparedOf, hostCount, hostsOf, onHosts, unreadHosts, unreadText } from "./unread-hosts.ts";
-import { differs, diffLines } from "./value-diff.ts";
-import { labels, plainSpelling } from "./value-lines.ts";
+import {
+  collectHosts,
+  describeUnreadHosts,
+  findUnreadHosts,
+  formatHostCount,
+  formatOnHosts,
+  selectComparedChanges,
+} from "./unread-hosts.ts";
+import { diffLines, valuesDiffer } from "./value-diff.ts";
+import { createLabelFormatter, defaultFormatter } from "./value-lines.ts";
 
 export const planFormats = ["circuits", "resources", "markdown", "html"] as const;
 
@@ -37,30 +44,34 @@ export interface PlanOptions {
 }
 
 /** The maximum number of hosts that are listed by name for one entry. */
-const mostHosts = 20;
+const maxListedHosts = 20;
 
 /** Renders all planned changes, followed by the summary line and the changes to outputs. */
 export function renderPlan(plan: Plan, options: PlanOptions): string {
   if (plan.mode === "refresh-only") return renderRefreshOnly(plan, options);
   const outputs = renderOutputChanges(plan.outputs, options.colors);
-  if (isEmpty(plan))
+  if (isEmptyPlan(plan))
     return wrapToString(
-      noChanges(plan, options.colors),
+      renderNoChanges(plan, options.colors),
       options.format === "circuits" ? options.width : Infinity,
     );
-  const ofCircuits = options.format === "circuits" ? plan.changes.filter(isOfCircuit) : [];
-  const others = ofCircuits.length === 0 ? plan.changes : plan.changes.filter((each) => !isOfCircuit(each));
+  const circuitChanges = options.format === "circuits" ? plan.changes.filter(belongsToCircuit) : [];
+  const others =
+    circuitChanges.length === 0 ? plan.changes : plan.changes.filter((each) => !belongsToCircuit(each));
   const resources = renderResources(others, options);
-  const sections = renderSections(planListing(ofCircuits), options);
-  const last = options.format === "circuits" ? countsText(plan, options) : summary(plan, options.colors);
-  return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderReads(plan, options)}${rolloutsText(plan, options.width)}${last}\n${outputs}`;
+  const sections = renderSections(createPlanListing(circuitChanges), options);
+  const last =
+    options.format === "circuits"
+      ? renderPlanSummary(plan, options)
+      : renderResourceSummary(plan, options.colors);
+  return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderDeferredReads(plan, options)}${renderRolloutOrder(plan, options.width)}${last}\n${outputs}`;
 }
 
 /**
  * Renders a row with OpenTofu's `<=` symbol for each data source that is read during the apply. Returns an empty string
  * if there are none.
  */
-export function renderReads({ deferredReads = [] }: Plan, { colors, expand }: PlanOptions): string {
+export function renderDeferredReads({ deferredReads = [] }: Plan, { colors, expand }: PlanOptions): string {
   const sources = groupBy(deferredReads.toSorted(), (address) =>
     expand ? address : address.replace(lastKey, ""),
   );
@@ -77,23 +88,23 @@ const lastKey = /\[(?:\d+|"(?:[^"\\]|\\.)*")\]$/;
 export function renderResources(changes: readonly PlannedChange[], options: PlanOptions): string {
   const entries = foldChanges(changes, options);
   const shown = entries.map((entry) => `${renderEntry(entry, options)}\n\n`).join("");
-  return entries.length === 0 ? "" : `\n${legend(entries, options.colors)}\n${shown}`;
+  return entries.length === 0 ? "" : `\n${renderLegend(entries, options.colors)}\n${shown}`;
 }
 
 /** Checks whether a plan has no resource changes, moves, imports or output changes. */
-export const isEmpty = ({ changes, outputs }: Plan): boolean =>
-  changes.every(isQuiet) && !outputs.some(({ before, after }) => differs(before, after));
+export const isEmptyPlan = ({ changes, outputs }: Plan): boolean =>
+  changes.every(isNoOp) && !outputs.some(({ before, after }) => valuesDiffer(before, after));
 
-export const isOfCircuit = ({ circuit }: PlannedChange): boolean => circuit !== undefined;
+export const belongsToCircuit = ({ circuit }: PlannedChange): boolean => circuit !== undefined;
 
 /** Checks whether an instance is unchanged and is neither moved nor imported. */
-const isQuiet = ({ decision, movedFrom, importing }: PlannedChange): boolean =>
+const isNoOp = ({ decision, movedFrom, importing }: PlannedChange): boolean =>
   decision.action === "none" && movedFrom === undefined && importing === undefined;
 
 function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
   const drift = renderDrift(plan, options);
   const note = (text: string): string => `${wrapToString(text, options.width)}\n`;
-  if (driftedOf(plan.changes).length > 0)
+  if (findDriftedInstances(plan.changes).length > 0)
     return drift + note("A refresh records these changes in the state and does not modify any host.");
   // Without this note, -detailed-exitcode would exit with 2 for no visible reason.
   return plan.stateChanged
@@ -107,9 +118,9 @@ function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
 /**
  * Renders the "No changes" message. It only claims that the objects which were actually read match the configuration.
  */
-function noChanges(plan: Plan, colors: Colors): string {
+function renderNoChanges(plan: Plan, colors: Colors): string {
   const { changes, mode, isPartial } = plan;
-  const coverage = coverageText(plan);
+  const coverage = describeCoverage(plan);
   const heading = `\n${colors.bold(colors.green("No changes."))}`;
   if (changes.length === 0 && plan.coverage?.skipped !== undefined)
     return `\n${colors.bold("No host was read.")}${coverage}\n`;
@@ -117,25 +128,25 @@ function noChanges(plan: Plan, colors: Colors): string {
   if (changes.length === 0 && isPartial)
     return `${heading} No step or resource matches the selection.${coverage}\n`;
   if (changes.length === 0) return `${heading} The configuration does not manage any objects.\n`;
-  const [all, missing] = [hostsOf(changes), unreadHosts(changes)];
-  const read = comparedOf(changes);
-  const compared = `Checked ${instanceCount(read.length)}${onHosts(hostsOf(read).size)} and found nothing to do.${coverage}`;
-  const what = isPartial ? "The selected objects match" : "The hosts match";
-  if (read.length === changes.length) return `${heading} ${what} the configuration.\n\n${compared}\n`;
+  const [all, missing] = [collectHosts(changes), findUnreadHosts(changes)];
+  const read = selectComparedChanges(changes);
+  const compared = `Checked ${instanceCount(read.length)}${formatOnHosts(collectHosts(read).size)} and found nothing to do.${coverage}`;
+  const matchPhrase = isPartial ? "The selected objects match" : "The hosts match";
+  if (read.length === changes.length) return `${heading} ${matchPhrase} the configuration.\n\n${compared}\n`;
   if (read.length === 0)
     return `${heading} The state matches the configuration. No host was read, so drift was not checked.${coverage}\n`;
   const matching =
-    missing.inPart.length === 0
+    missing.partly.length === 0
       ? "The hosts that were read match the configuration."
       : "The objects that were read match the configuration.";
-  return `${heading} ${matching}\n\n${compared}${unreadText(missing, all.size)}\n`;
+  return `${heading} ${matching}\n\n${compared}${describeUnreadHosts(missing, all.size)}\n`;
 }
 
 const instanceCount = (count: number): string => `${count} ${count === 1 ? "instance" : "instances"}`;
 
 /** Returns the introduction of the resource blocks, with a legend of the marks that they use. */
-function legend(entries: readonly Entry[], colors: Colors): string {
-  const present = new Set(entries.map(({ changes }) => markOf(changes[0]!.decision)));
+function renderLegend(entries: readonly PlanEntry[], colors: Colors): string {
+  const present = new Set(entries.map(({ changes }) => getActionMark(changes[0]!.decision)));
   const words: readonly [LineMark, string][] = [
     ["+", "create"],
     ["~", "update in place"],
@@ -151,11 +162,11 @@ function legend(entries: readonly Entry[], colors: Colors): string {
     : `Conn3x will perform the following actions, indicated with these symbols:\n${marks.join("")}`;
 }
 
-function renderEntry(entry: Entry, { colors, width }: PlanOptions): string {
+function renderEntry(entry: PlanEntry, { colors, width }: PlanOptions): string {
   const { changes, reason, notes, steps, block } = entry;
   const [first] = changes;
   const subject = changes.length === 1 ? first!.address : groupName(changes);
-  const comment = `  ${colors.bold(`# ${sanitizeText(subject)}${whichObject(changes)}`)} ${sanitizeText(reason)}`;
+  const comment = `  ${colors.bold(`# ${sanitizeText(subject)}${formatDeposedSuffix(changes)}`)} ${sanitizeText(reason)}`;
   const origins = notes.map((note) => `  # ${sanitizeText(note)}`);
   const hosts = changes.length === 1 ? [] : hostLines(changes, width);
   const more = [...hosts, ...steps.map((step, i) => `#   ${i + 1}. ${sanitizeText(step)}`)];
@@ -167,7 +178,7 @@ function renderEntry(entry: Entry, { colors, width }: PlanOptions): string {
  * Returns a suffix such as ` (deposed object 6f5eb581)` for an object that is left over from a replacement, as OpenTofu
  * does.
  */
-function whichObject(changes: readonly PlannedChange[]): string {
+function formatDeposedSuffix(changes: readonly PlannedChange[]): string {
   const { deposed } = changes[0]!;
   if (deposed === undefined) return "";
   return changes.length === 1 ? ` (deposed object ${deposed})` : " (deposed objects)";
@@ -175,16 +186,16 @@ function whichObject(changes: readonly PlannedChange[]): string {
 
 /** Returns the name of a folded entry, such as `conn3x_package.web__tools (curl) on 3 hosts`. */
 function groupName(changes: readonly PlannedChange[]): string {
-  return `${withoutHost(changes[0]!)} on ${hostCount(hostsOf(changes).size)}`;
+  return `${formatAddressWithoutHost(changes[0]!)} on ${formatHostCount(collectHosts(changes).size)}`;
 }
 
 function hostLines(changes: readonly PlannedChange[], width: number): string[] {
   // A host can occur more than once, because an instance can have several deposed objects.
-  const hosts = [...hostsOf(changes)];
-  const more = hosts.length - mostHosts;
+  const hosts = [...collectHosts(changes)];
+  const more = hosts.length - maxListedHosts;
   const words = hosts
-    .slice(0, mostHosts)
-    .map((host, i) => (i === Math.min(hosts.length, mostHosts) - 1 ? host : `${host},`));
+    .slice(0, maxListedHosts)
+    .map((host, i) => (i === Math.min(hosts.length, maxListedHosts) - 1 ? host : `${host},`));
   if (more > 0) words.push(`and ${more} more (use -expand to list them)`);
   const lines: string[] = [];
   for (const word of words) {
@@ -196,45 +207,45 @@ function hostLines(changes: readonly PlannedChange[], width: number): string[] {
 }
 
 /** Returns the summary of `-format=resources`: `Plan: 0 to create, 1 to update, ... 1 of 20 hosts will change.` */
-function summary(plan: Plan, colors: Colors): string {
+function renderResourceSummary(plan: Plan, colors: Colors): string {
   const { changes } = plan;
   const count = (action: Action): number =>
     changes.filter(({ decision }) => decision.action === action).length;
-  const changing = hostsOf(changes.filter(changesHost)).size;
-  const all = hostsOf(changes).size;
-  const ending = changes.filter(({ decision }) => decision.action === "delete");
-  const nothing = ending.filter(isOfNoObject).length;
-  const kept = ending.filter(({ decision }) => decision.keeps !== undefined).length - nothing;
+  const changing = collectHosts(changes.filter(changesHost)).size;
+  const all = collectHosts(changes).size;
+  const deletions = changes.filter(({ decision }) => decision.action === "delete");
+  const forgotten = deletions.filter(hasNoHostObject).length;
+  const kept = deletions.filter(({ decision }) => decision.keeps !== undefined).length - forgotten;
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
   return (
     `${colors.bold("Plan:")} ${imported === 0 ? "" : `${imported} to import, `}${count("create")} to create, ${count("update")} to update, ${count("replace")} to replace, ` +
-    `${ending.length - kept - nothing} to delete, ${kept === 0 ? "" : `${kept} to leave on the host, `}${nothing === 0 ? "" : `${nothing} to forget, `}${count("none")} unchanged.` +
-    (all === 0 ? "" : ` ${changing} of ${hostCount(all)} will change.`) +
-    unreadText(unreadHosts(changes), all) +
-    coverageText(plan)
+    `${deletions.length - kept - forgotten} to delete, ${kept === 0 ? "" : `${kept} to leave on the host, `}${forgotten === 0 ? "" : `${forgotten} to forget, `}${count("none")} unchanged.` +
+    (all === 0 ? "" : ` ${changing} of ${formatHostCount(all)} will change.`) +
+    describeUnreadHosts(findUnreadHosts(changes), all) +
+    describeCoverage(plan)
   );
 }
 
 /** Checks whether a removed instance has no object on the host, as is the case for a command. */
-export const isOfNoObject = ({ decision }: PlannedChange): boolean => decision.keeps === "no_object";
+export const hasNoHostObject = ({ decision }: PlannedChange): boolean => decision.keeps === "no_object";
 
 /** Renders the "Changes to outputs" section. Returns an empty string if no output changes. */
 export function renderOutputChanges(outputs: readonly OutputChange[], colors: Colors): string {
-  const changed = outputs.filter(({ before, after }) => differs(before, after));
+  const changed = outputs.filter(({ before, after }) => valuesDiffer(before, after));
   if (changed.length === 0) return "";
-  const label = labels(
+  const label = createLabelFormatter(
     changed.map(({ name }) => name),
     false,
-    plainSpelling,
+    defaultFormatter,
   );
-  const style = { ...plainSpelling, requiresReplace: [], drifted: [] };
+  const style = { ...defaultFormatter, requiresReplace: [], drifted: [] };
   const lines = changed.flatMap(({ name, before, after, sensitive }) => {
     const position = { path: [{ attribute: name }], depth: 0, label: label(name), end: "" };
-    const [old, now] = sensitive ? [hide(before), hide(after)] : [before, after];
+    const [old, now] = sensitive ? [markSensitive(before), markSensitive(after)] : [before, after];
     return diffLines(old, now, position, style);
   });
   return `\nChanges to outputs:\n${lines.map((each) => formatLine(each, colors)).join("\n")}\n`;
 }
 
-const hide = (value: Value | undefined): Value | undefined =>
+const markSensitive = (value: Value | undefined): Value | undefined =>
   value === undefined ? undefined : withMark(value, "sensitive");

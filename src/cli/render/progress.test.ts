@@ -1,7 +1,7 @@
 import pico from "picocolors";
 import { describe, expect, it } from "vitest";
 import type { Event, EventSubject } from "../../engine/event.ts";
-import { type ProgressOptions, progressLine, seconds, stillLine } from "./progress.ts";
+import { formatElapsed, type ProgressOptions, progressLine, stillRunningLine } from "./progress.ts";
 
 const options = { colors: pico.createColors(false), live: false };
 const file = { address: 'conn3x_file.web__config["web1"]', host: "web1", circuit: "web", member: "config" };
@@ -9,9 +9,9 @@ const handler = { ...file, address: 'conn3x_service_action.web__reload["web1"]',
 const inner = { ...handler, address: `module.site["a.b"].module.größe[0].${handler.address}` };
 const [fileName, handlerName] = ["web / config on web1", "web / reload on web1"];
 
-describe("stillLine", () => {
+describe("stillRunningLine", () => {
   const reported = (subject: typeof file, action: "create" | "update" | "delete") =>
-    stillLine({ kind: "apply_start", subject, action, at: 0 }, 20_000, options);
+    stillRunningLine({ kind: "apply_start", subject, action, at: 0 }, 20_000, options);
 
   it("reports the running operation and its elapsed time", () => {
     expect(reported(file, "update")).toBe(`${fileName}: Still updating after 20s\n`);
@@ -21,7 +21,7 @@ describe("stillLine", () => {
   it("prints nothing for hidden operations or on an interactive terminal", () => {
     expect(reported(handler, "delete")).toBe(undefined);
     const begins = { kind: "apply_start", subject: file, action: "update", at: 0 } as const;
-    expect(stillLine(begins, 20_000, { ...options, live: true })).toBe(undefined);
+    expect(stillRunningLine(begins, 20_000, { ...options, live: true })).toBe(undefined);
   });
 });
 
@@ -107,7 +107,7 @@ describe("progressLine", () => {
   });
 });
 
-describe("seconds", () => {
+describe("formatElapsed", () => {
   it.each([
     [0, "0.0s"],
     [9949, "9.9s"],
@@ -115,6 +115,6 @@ describe("seconds", () => {
     [59_400, "59s"],
     [61_000, "1m01s"],
   ])("formats %i ms as %s", (elapsed, text) => {
-    expect(seconds(elapsed)).toBe(text);
+    expect(formatElapsed(elapsed)).toBe(text);
   });
 });

@@ -22,30 +22,34 @@ export interface ProgressOptions {
   readonly instances?: readonly EventSubject[];
 }
 
-type Acting = "create" | "update" | "delete";
+type ApplyAction = "create" | "update" | "delete";
 
-const beginning: Record<Acting, string> = {
+const startLabels: Record<ApplyAction, string> = {
   create: "Creating...",
   update: "Updating...",
   delete: "Deleting...",
 };
 /** The progress labels for an instance that is, or may be, removed only from the state. */
-const forgetting = { true: "Removing from state...", perhaps: "Removing..." } as const;
-const done: Record<Acting, string> = { create: "Created", update: "Updated", delete: "Deleted" };
+const forgetLabels = { true: "Removing from state...", perhaps: "Removing..." } as const;
+const completionLabels: Record<ApplyAction, string> = {
+  create: "Created",
+  update: "Updated",
+  delete: "Deleted",
+};
 
 /**
  * Returns the "Still ..." line for an operation that has been running for `elapsed` milliseconds, or undefined if the
  * operation is not shown.
  */
-export function stillLine(
+export function stillRunningLine(
   event: Extract<Event, { kind: "apply_start" }>,
   elapsed: number,
   options: ProgressOptions,
 ): string | undefined {
   const { live, effects } = options;
-  if (live || nothingToRun(event)) return undefined;
-  const doing = beginningText(event, effects).replace("...", "").toLowerCase();
-  return `${subjectText(event, options)} Still ${doing} after ${seconds(elapsed)}\n`;
+  if (live || isHandlerDeletion(event)) return undefined;
+  const doing = describeStart(event, effects).replace("...", "").toLowerCase();
+  return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}\n`;
 }
 
 /** Returns the progress line for an event, including the newline, or undefined if the event is not shown. */
@@ -57,13 +61,13 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
     case "diagnostic":
       return undefined;
     case "apply_start":
-      if (live || nothingToRun(event)) return undefined;
-      return `${subjectText(event, options)} ${beginningText(event, effects)}\n`;
+      if (live || isHandlerDeletion(event)) return undefined;
+      return `${subjectText(event, options)} ${describeStart(event, effects)}\n`;
     case "apply_complete":
-      if (nothingToRun(event)) return undefined;
-      return `${subjectText(event, options)} ${doneText(event, effects)} after ${seconds(event.elapsed)}\n`;
+      if (isHandlerDeletion(event)) return undefined;
+      return `${subjectText(event, options)} ${describeCompletion(event, effects)} after ${formatElapsed(event.elapsed)}\n`;
     case "apply_errored":
-      return `${subjectText(event, options)} ${colors.red("Failed")} after ${seconds(event.elapsed)}\n`;
+      return `${subjectText(event, options)} ${colors.red("Failed")} after ${formatElapsed(event.elapsed)}\n`;
     case "apply_skipped":
       return `${subjectText(event, options)} ${colors.yellow("Not applied:")} ${sanitizeText(skipReason(event.because, options))}\n`;
   }
@@ -92,7 +96,10 @@ function skipReason(because: string, options: ProgressOptions): string {
 type Effects = ProgressOptions["effects"];
 
 /** Returns the progress labels for steps whose planned effect is not accurately described by "Created" or "Updated". */
-function wordsOfPlan(event: Extract<Event, { kind: "apply_start" | "apply_complete" }>, effects: Effects) {
+function getEffectLabels(
+  event: Extract<Event, { kind: "apply_start" | "apply_complete" }>,
+  effects: Effects,
+) {
   if (isAction(event.subject) || event.action === "delete") return undefined;
   switch (effects?.get(event.subject.address)) {
     case "runs":
@@ -109,34 +116,34 @@ function wordsOfPlan(event: Extract<Event, { kind: "apply_start" | "apply_comple
   }
 }
 
-function beginningText(event: Extract<Event, { kind: "apply_start" }>, effects: Effects): string {
-  const words = wordsOfPlan(event, effects);
+function describeStart(event: Extract<Event, { kind: "apply_start" }>, effects: Effects): string {
+  const words = getEffectLabels(event, effects);
   if (words !== undefined) return words.beginning;
-  if (runs(event)) return "Running...";
+  if (isHandlerRun(event)) return "Running...";
   if (isAction(event.subject) && event.action === "create") return "Updating state...";
-  return event.kept === undefined ? beginning[event.action] : forgetting[`${event.kept}`];
+  return event.kept === undefined ? startLabels[event.action] : forgetLabels[`${event.kept}`];
 }
 
-function doneText(event: Extract<Event, { kind: "apply_complete" }>, effects: Effects): string {
+function describeCompletion(event: Extract<Event, { kind: "apply_complete" }>, effects: Effects): string {
   const { subject, action, kept = false, unchanged = false } = event;
   if (kept) return "Removed from state (kept on the host)";
   if (unchanged) return "Finished without changes";
-  if (!isAction(subject)) return wordsOfPlan(event, effects)?.done ?? done[action];
-  if (runs(event)) return "Ran";
+  if (!isAction(subject)) return getEffectLabels(event, effects)?.done ?? completionLabels[action];
+  if (isHandlerRun(event)) return "Ran";
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";
 }
 
 /** Checks whether an event deletes a handler's instance, which has no effect on the host (C9). */
-const nothingToRun = ({
+const isHandlerDeletion = ({
   subject,
   action,
 }: {
   readonly subject: EventSubject;
-  readonly action: Acting;
+  readonly action: ApplyAction;
 }): boolean => isAction(subject) && action === "delete";
 
 /** Checks whether an event runs a handler, as opposed to only updating its settings in the state. */
-const runs = ({
+const isHandlerRun = ({
   subject,
   action,
   runs = action === "create",
@@ -150,7 +157,7 @@ const isAction = ({ address }: EventSubject): boolean =>
   /^conn3x_\w+_action$/.test(parseAddress(address)?.type ?? "");
 
 /** Formats a duration in milliseconds as `1.2s`, `59s` or `1m01s`. */
-export function seconds(elapsed: number): string {
+export function formatElapsed(elapsed: number): string {
   if (elapsed < 9950) return `${(elapsed / 1000).toFixed(1)}s`;
   const whole = Math.round(elapsed / 1000);
   return whole < 60 ? `${whole}s` : `${Math.floor(whole / 60)}m${String(whole % 60).padStart(2, "0")}s`;
@@ -162,7 +169,7 @@ export function seconds(elapsed: number): string {
  *
  * @returns a predicate that must be called with every event, in order
  */
-export function repeatedSkips(): (event: Event) => boolean {
+export function createRepeatedSkipDetector(): (event: Event) => boolean {
   const reasons = new Set<string>();
   return (event) => {
     if (event.kind === "apply_errored") reasons.add(`${event.subject.address} failed`);

@@ -2,7 +2,7 @@ import { describe, expect, it, test } from "vitest";
 import type { Action, Decision, Reason } from "../../revision/decision.ts";
 import { at } from "../../values/path.ts";
 import { boolValue } from "../../values/value.ts";
-import { describeChange, listed } from "./reason.ts";
+import { describeChange, formatNameList } from "./reason.ts";
 import { change } from "./testing/planned.ts";
 
 const names = { name: String, becomes: (address: string) => (address === "made" ? "created" : "updated") };
@@ -88,8 +88,8 @@ describe("X8: describeChange", () => {
       ),
       "must be replaced because -replace was used; the old object stays on the host (Conn3x did not create it)",
     ],
-  ])("%s", (said, expected) => {
-    expect(said).toBe(expected);
+  ])("%s", (actual, expected) => {
+    expect(actual).toBe(expected);
   });
 
   it.each<[string, Action, boolean | undefined, boolean]>([
@@ -147,10 +147,10 @@ describe("X8: describeChange", () => {
   });
 });
 
-describe("listed", () => {
+describe("formatNameList", () => {
   it("abbreviates a list of more than four names", () => {
-    expect(listed(["a"])).toBe("a");
-    expect(listed(["a", "b", "c", "d"])).toBe("a, b, c and d");
-    expect(listed(["a", "b", "c", "d", "e"])).toBe("a, b, c and 2 more");
+    expect(formatNameList(["a"])).toBe("a");
+    expect(formatNameList(["a", "b", "c", "d"])).toBe("a, b, c and d");
+    expect(formatNameList(["a", "b", "c", "d", "e"])).toBe("a, b, c and 2 more");
   });
 });

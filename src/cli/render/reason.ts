@@ -1,6 +1,6 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
 import type { PlannedChange } from "../../engine/index.ts";
-import type { KeptBecause, Reason } from "../../revision/decision.ts";
+import type { KeepReason, Reason } from "../../revision/decision.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
@@ -12,13 +12,13 @@ export interface ReasonNames {
   readonly becomes: (address: string) => string;
 }
 
-interface Wording extends ReasonNames {
+interface ReasonContext extends ReasonNames {
   /** Whether the instance is imported in this run. */
   readonly isImport?: boolean;
 }
 
 /** The number of names that an abbreviated list shows before "and N more". */
-const mostNames = 3;
+const maxListedNames = 3;
 
 /** Returns the phrase that follows an instance's address, such as `will be created`. */
 export function describeChange(change: PlannedChange, names: ReasonNames): string {
@@ -27,19 +27,23 @@ export function describeChange(change: PlannedChange, names: ReasonNames): strin
   const skipping = change.decision.runs ? undefined : describeSkipping(change, names);
   if (skipping !== undefined) return skipping;
   if (change.role === "handler") return describeHandler(change, names);
-  if (action === "update" && has("drift") && !edited(reasons))
+  if (action === "update" && has("drift") && !hasNonDriftReason(reasons))
     return "changed outside Conn3x and will be reverted";
   if (action !== "delete" && has("gone"))
     return reasons.some(({ rebuilt }) => rebuilt)
       ? "will be recreated because its host was replaced by another machine"
       : "was deleted outside Conn3x and will be recreated";
   const outcome =
-    action === "delete" ? removal(change) : action === "create" ? creation(change) : outcomes[action];
-  const text = because(outcome, reasons, { ...names, isImport: change.importing !== undefined });
-  return action === "replace" ? `${text}${keptOld(change)}` : text;
+    action === "delete"
+      ? describeRemoval(change)
+      : action === "create"
+        ? describeCreation(change)
+        : actionPhrases[action];
+  const text = withReasons(outcome, reasons, { ...names, isImport: change.importing !== undefined });
+  return action === "replace" ? `${text}${describeKeptOldObject(change)}` : text;
 }
 
-export const whenIsFalse = 'its "when" condition is false';
+export const whenFalseReason = 'its "when" condition is false';
 
 /** Describes an instance that is skipped or was skipped until now. Returns undefined for any other instance. */
 function describeSkipping(
@@ -48,39 +52,41 @@ function describeSkipping(
 ): string | undefined {
   if (decision.action !== "create" && decision.action !== "update") return undefined;
   const [was, is] = [isSkipped(before), isSkipped(after)];
-  if (is && was) return because("is still skipped, but its state will be updated", decision.reasons, names);
+  if (is && was)
+    return withReasons("is still skipped, but its state will be updated", decision.reasons, names);
   if (is && decision.action === "create")
-    return `will be skipped because ${role === "handler" ? "no step notifies it on this host" : whenIsFalse}`;
+    return `will be skipped because ${role === "handler" ? "no step notifies it on this host" : whenFalseReason}`;
   const { keeps = "no_object" } = decision;
-  const kept = keeps === "no_object" ? "" : `; the object stays on the host (${keeping[keeps]})`;
-  if (is) return `will be treated as removed because ${whenIsFalse}${kept}`;
+  const kept = keeps === "no_object" ? "" : `; the object stays on the host (${keepReasonTexts[keeps]})`;
+  if (is) return `will be treated as removed because ${whenFalseReason}${kept}`;
   return was ? 'will no longer be skipped because its "when" condition is true' : undefined;
 }
 
 const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
-const outcomes = {
+const actionPhrases = {
   none: "will not change",
   create: "will be created",
   update: "will be updated",
   replace: "must be replaced",
 } as const;
 
-const edited = (reasons: readonly Reason[]): boolean => reasons.some(({ kind }) => kind !== "drift");
+const hasNonDriftReason = (reasons: readonly Reason[]): boolean =>
+  reasons.some(({ kind }) => kind !== "drift");
 
-function creation({ decision }: PlannedChange): string {
+function describeCreation({ decision }: PlannedChange): string {
   switch (decision.found) {
     case "as_wanted":
       return "already exists and will be adopted";
     case "different":
       return "already exists and will be adopted and updated";
     default:
-      return outcomes.create;
+      return actionPhrases.create;
   }
 }
 
 /** The explanations of why an object is left on its host, which the plan shows in parentheses. */
-export const keeping: Record<Exclude<KeptBecause, "no_object">, string> = {
+export const keepReasonTexts: Record<Exclude<KeepReason, "no_object">, string> = {
   on_remove: 'on_remove = "keep"',
   default: 'set on_remove = "delete" to remove it',
   there_before: "Conn3x did not create it",
@@ -91,15 +97,15 @@ export const keeping: Record<Exclude<KeptBecause, "no_object">, string> = {
   forgotten: 'a "removed" block keeps it',
 };
 
-const keptOld = ({ decision: { keeps } }: PlannedChange): string =>
+const describeKeptOldObject = ({ decision: { keeps } }: PlannedChange): string =>
   keeps === undefined || keeps === "no_object"
     ? ""
-    : `; the old object stays on the host (${keeping[keeps]})`;
+    : `; the old object stays on the host (${keepReasonTexts[keeps]})`;
 
-function removal({ decision }: PlannedChange): string {
+function describeRemoval({ decision }: PlannedChange): string {
   if (decision.keeps === "no_object") return "will be removed from the state (no effect on the host)";
   if (decision.keeps !== undefined)
-    return `will be removed from the state but left on the host (${keeping[decision.keeps]})`;
+    return `will be removed from the state but left on the host (${keepReasonTexts[decision.keeps]})`;
   return decision.reasons.some(({ kind }) => kind === "destroy") ? "will be destroyed" : "will be deleted";
 }
 
@@ -112,21 +118,21 @@ function describeHandler({ decision }: PlannedChange, names: ReasonNames): strin
   if (runs) return "will run because a step that notified it was removed";
   switch (action) {
     case "create":
-      return because(isFirst(reasons) ? "will run for the first time" : "will run", reasons, names);
+      return withReasons(isFirstRun(reasons) ? "will run for the first time" : "will run", reasons, names);
     case "replace":
-      return because("will run", reasons, names);
+      return withReasons("will run", reasons, names);
     case "update":
-      return because("will be updated without running", reasons, names);
+      return withReasons("will be updated without running", reasons, names);
     case "delete":
-      return because("will be removed from the state without running", reasons, names);
+      return withReasons("will be removed from the state without running", reasons, names);
     case "none":
-      return outcomes.none;
+      return actionPhrases.none;
   }
 }
 
-const isFirst = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "create");
+const isFirstRun = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "create");
 
-function because(outcome: string, reasons: readonly Reason[], names: Wording): string {
+function withReasons(outcome: string, reasons: readonly Reason[], names: ReasonContext): string {
   const describeTriggers = (dependencies: readonly string[]): string =>
     dependencies.length === 0 ? "its triggers changed" : dependencyClause(dependencies, names);
   const clauses = new Set(
@@ -135,7 +141,7 @@ function because(outcome: string, reasons: readonly Reason[], names: Wording): s
         describeReason(names.isImport ? { ...reason, imported: true } : reason, describeTriggers) ?? [],
     ),
   );
-  return clauses.size === 0 ? outcome : `${outcome} because ${listed([...clauses])}`;
+  return clauses.size === 0 ? outcome : `${outcome} because ${formatNameList([...clauses])}`;
 }
 
 /**
@@ -153,7 +159,7 @@ export function describeReason(
       return undefined;
     case "config":
     case "identity":
-      if (imported) return `${settings(paths, "differs", "differ")} from the imported object`;
+      if (imported) return `${formatSettingsWithVerb(paths, "differs", "differ")} from the imported object`;
       return paths.length === 0
         ? "its configuration changed"
         : `${pathList(paths)} changed in the configuration`;
@@ -180,7 +186,7 @@ export function describeReason(
     case "host_removed":
       return "its host is no longer in the circuit";
     case "unknown_input":
-      return `${paths.length === 0 ? "an input is" : settings(paths, "is", "are")} known only after apply`;
+      return `${paths.length === 0 ? "an input is" : formatSettingsWithVerb(paths, "is", "are")} known only after apply`;
   }
 }
 
@@ -190,24 +196,24 @@ function dependencyClause(addresses: readonly string[], { name, becomes }: Reaso
     const outcome = becomes(address);
     outcomes.set(outcome, (outcomes.get(outcome) ?? new Set()).add(name(address)));
   }
-  const clauses = [...outcomes].map(([outcome, named]) => `${listed([...named])} will be ${outcome}`);
-  return listed(clauses);
+  const clauses = [...outcomes].map(([outcome, named]) => `${formatNameList([...named])} will be ${outcome}`);
+  return formatNameList(clauses);
 }
 
-function settings(paths: readonly Path[], one: string, several: string): string {
+function formatSettingsWithVerb(paths: readonly Path[], one: string, several: string): string {
   if (paths.length === 0) return `its configuration ${one}`;
   return `${pathList(paths)} ${paths.length === 1 ? one : several}`;
 }
 
-const pathList = (paths: readonly Path[]): string => `its ${listed(paths.map(formatPath))}`;
+const pathList = (paths: readonly Path[]): string => `its ${formatNameList(paths.map(formatPath))}`;
 
 /**
  * Formats names as an English list, such as `a and b` or `a, b and c`. Long lists are abbreviated, as in
  * `a, b, c and 4 more`.
  */
-export function listed(names: readonly string[]): string {
-  if (names.length > mostNames + 1) {
-    return `${names.slice(0, mostNames).join(", ")} and ${names.length - mostNames} more`;
+export function formatNameList(names: readonly string[]): string {
+  if (names.length > maxListedNames + 1) {
+    return `${names.slice(0, maxListedNames).join(", ")} and ${names.length - maxListedNames} more`;
   }
   return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }

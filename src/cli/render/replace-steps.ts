@@ -11,7 +11,7 @@ import type { PlannedChange } from "../../engine/index.ts";
  * @param name returns the display name for an address
  * @param all the changes of the plan, keyed by address
  */
-export function stepsOfReplacement(
+export function listReplacementSteps(
   { decision, role, dependants = [] }: PlannedChange,
   name: (address: string) => string,
   all: ReadonlyMap<string, PlannedChange>,
@@ -20,20 +20,20 @@ export function stepsOfReplacement(
   if (decision.action !== "replace" || role === "handler") return [];
   const changing = dependants.flatMap((address) => all.get(address) ?? []);
   const replaced = changing.filter((change) => isReplaced(change) && change.role !== "handler");
-  const endsOf = (first: boolean) =>
+  const listDeletions = (first: boolean) =>
     replaced
       .filter((change) => (change.decision.createFirst === true) !== first)
       .map(({ address }) => `delete the old object of ${name(address)}`);
-  const made = changing.map((change) => `${verbOf(change)} ${name(change.address)}`);
+  const dependantSteps = changing.map((change) => `${getActionVerb(change)} ${name(change.address)}`);
   const end = `${decision.keeps === undefined ? "delete" : "forget"} the old object`;
   return decision.createFirst === true
-    ? [...endsOf(true), "create the new object", ...made, ...endsOf(false), end]
-    : [...endsOf(true), end, "create the new object", ...made];
+    ? [...listDeletions(true), "create the new object", ...dependantSteps, ...listDeletions(false), end]
+    : [...listDeletions(true), end, "create the new object", ...dependantSteps];
 }
 
 const isReplaced = ({ decision }: PlannedChange): boolean => decision.action === "replace";
 
-function verbOf({ role, decision: { action, runs } }: PlannedChange): string {
+function getActionVerb({ role, decision: { action, runs } }: PlannedChange): string {
   if (role === "handler") return action === "update" && !runs ? "update (without running)" : "run";
   return action === "replace" ? "create the new object of" : action;
 }

@@ -9,13 +9,13 @@ import { urnsIn } from "../../values/urn.ts";
 import { unknownValue } from "../../values/value.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
-import { change, type Given, plan } from "./testing/planned.ts";
+import { type ChangeOptions, change, plan } from "./testing/planned.ts";
 
 const unknown = unknownValue(stringType);
 const nothingConfigured = parseTestConfiguration("");
 const colors = pico.createColors(false);
 
-const replaced = (host: string, createFirst: boolean): Given => ({
+const replaced = (host: string, createFirst: boolean): ChangeOptions => ({
   host,
   before: { path: "/a" },
   after: { path: "/b" },
@@ -26,14 +26,14 @@ const replaced = (host: string, createFirst: boolean): Given => ({
     ...(createFirst ? { createFirst } : {}),
   },
 });
-const updated = (host: string): Given => ({
+const updated = (host: string): ChangeOptions => ({
   host,
   member: "note",
   before: { path: "/n", content: "/a" },
   after: { path: "/n", content: "/b" },
   decision: { action: "update", reasons: [{ kind: "config", paths: [at("content")] }] },
 });
-const handler = (host: string): Given => ({
+const handler = (host: string): ChangeOptions => ({
   host,
   member: "reload",
   kind: "service_action",

@@ -8,20 +8,20 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { countSentences } from "./circuits/counts.ts";
-import { type Description, type Listing, planListing } from "./circuits/group.ts";
-import { appearances } from "./circuits/marks.ts";
-import type { Result } from "./circuits/results.ts";
-import { rolloutsText } from "./circuits/scope.ts";
-import { driftedOf, driftListing, driftSummary } from "./drift.ts";
+import { formatPlanCounts } from "./circuits/counts.ts";
+import { type ChangeListing, createPlanListing, type InstanceDescription } from "./circuits/group.ts";
+import { stateAppearances } from "./circuits/marks.ts";
+import type { ChangeResult } from "./circuits/results.ts";
+import { renderRolloutOrder } from "./circuits/scope.ts";
+import { createDriftListing, driftSummary, findDriftedInstances } from "./drift.ts";
 import { line } from "./line.ts";
-import { dueHandlersText, outcomeSummary } from "./outcome.ts";
+import { outcomeSummary, renderPendingHandlerAdvice } from "./outcome.ts";
 import {
-  isEmpty,
-  isOfCircuit,
+  belongsToCircuit,
+  isEmptyPlan,
+  renderDeferredReads,
   renderOutputChanges,
   renderPlan,
-  renderReads,
   renderResources,
 } from "./plan.ts";
 
@@ -30,13 +30,13 @@ export interface RunReport {
   readonly title: string;
   /** The summary line, as it is printed at the end of the terminal output. */
   readonly summary: string;
-  readonly listing: Listing;
+  readonly listing: ChangeListing;
   /** Sections of preformatted text, worded as on a terminal. */
-  readonly appendices: readonly Appendix[];
+  readonly appendices: readonly ReportAppendix[];
 }
 
 /** A titled block of preformatted text in a report. */
-export interface Appendix {
+export interface ReportAppendix {
   readonly title: string;
   readonly text: string;
   /** Whether the appendix reports an error. */
@@ -52,17 +52,17 @@ export const plainStyle = {
 export function planReport(plan: Plan): RunReport {
   if (plan.mode === "refresh-only") return driftReport(plan);
   const options = { ...plainStyle, format: "circuits" } as const;
-  const summary = isEmpty(plan)
+  const summary = isEmptyPlan(plan)
     ? renderPlan(plan, options)
-    : `${countSentences(plan).replace(/^./, (first) => first.toUpperCase())} ${rolloutsText(plan, options.width)}`;
-  const others = plan.changes.filter((change) => !isOfCircuit(change));
+    : `${formatPlanCounts(plan).replace(/^./, (first) => first.toUpperCase())} ${renderRolloutOrder(plan, options.width)}`;
+  const others = plan.changes.filter((change) => !belongsToCircuit(change));
   return {
     title: plan.mode === "destroy" ? "Conn3x destroy plan" : "Conn3x plan",
     summary: summary.trim().replace(/\n+/g, " "),
-    listing: planListing(plan.changes.filter(isOfCircuit)),
+    listing: createPlanListing(plan.changes.filter(belongsToCircuit)),
     appendices: [
       { title: "Resources outside circuits", text: renderResources(others, options).trim() },
-      { title: "Data sources", text: renderReads(plan, options).trimEnd() },
+      { title: "Data sources", text: renderDeferredReads(plan, options).trimEnd() },
       { title: "Outputs", text: renderOutputChanges(plan.outputs, options.colors).trim() },
     ].filter(({ text }) => text !== ""),
   };
@@ -70,17 +70,17 @@ export function planReport(plan: Plan): RunReport {
 
 const driftReport = (plan: Plan): RunReport => ({
   title: "Conn3x drift",
-  summary: driftSummary(plan, driftedOf(plan.changes), plainStyle.colors),
-  listing: driftListing(plan.changes),
+  summary: driftSummary(plan, findDriftedInstances(plan.changes), plainStyle.colors),
+  listing: createDriftListing(plan.changes),
   appendices: [],
 });
 
-export function applyReport(plan: Plan, outcome: ApplyOutcome, results: readonly Result[]): RunReport {
+export function applyReport(plan: Plan, outcome: ApplyOutcome, results: readonly ChangeResult[]): RunReport {
   const { verdict, counts } = outcomeSummary(plan, outcome, { results });
   const summary = `${verdict} ${counts}`;
   if (plan.mode === "refresh-only") return { ...driftReport(plan), title: "Conn3x refresh", summary };
   const title = plan.mode === "destroy" ? "Conn3x destroy" : "Conn3x apply";
-  const advice = dueHandlersText(plan, outcome, plainStyle.width).trim();
+  const advice = renderPendingHandlerAdvice(plan, outcome, plainStyle.width).trim();
   const appendices = advice === "" ? [] : [{ title: "Pending handlers", text: advice }];
   return { title, summary, listing: resultListing(plan, outcome, results), appendices };
 }
@@ -92,25 +92,29 @@ export function applyReport(plan: Plan, outcome: ApplyOutcome, results: readonly
 export const failureReport = (): RunReport => ({
   title: "Conn3x",
   summary: "The run ended before a plan was created. Nothing was changed.",
-  listing: planListing([]),
+  listing: createPlanListing([]),
   appendices: [],
 });
 
 /** Creates a listing of the applied plan. Changes that did not go as planned show their actual result. */
-function resultListing({ changes }: Plan, outcome: ApplyOutcome, results: readonly Result[]): Listing {
-  const planned = planListing(changes, "past");
+function resultListing(
+  { changes }: Plan,
+  outcome: ApplyOutcome,
+  results: readonly ChangeResult[],
+): ChangeListing {
+  const planned = createPlanListing(changes, "past");
   const byChange = new Map(results.map((result) => [result.change, result]));
   const reasons = new Map(outcome.failed.map(({ address, reason }) => [address, `failed: ${reason}`]));
   const problems = groupBy(outcome.diagnostics, ({ address }) => address);
-  const describe = (change: PlannedChange, whole: boolean): Description => {
+  const describe = (change: PlannedChange, expand: boolean): InstanceDescription => {
     const { status, effect } = byChange.get(change)!;
-    const description = planned.describe(change, whole);
+    const description = planned.describe(change, expand);
     const state = status === "done" ? effect : status;
     if (state === description.state || description.state === "unread") return description;
     const hasFailed = status === "failed" || status === "ignored";
     const text = hasFailed ? (problems.get(change.address) ?? []).map(diagnosticText).join("\n\n") : "";
     const body = text === "" ? [] : text.split("\n").map((each) => line(0, " ", each));
-    return { state, why: reasons.get(change.address) ?? appearances[state].label, body, besides: [] };
+    return { state, why: reasons.get(change.address) ?? stateAppearances[state].label, body, besides: [] };
   };
   return { changes, describe, verb: "changed", isApplied: true };
 }
@@ -122,7 +126,7 @@ export const diagnosticText = (diagnostic: Diagnostic): string =>
   renderDiagnostic(diagnostic, { ...plainStyle, width: 100 }).trim();
 
 /** Converts diagnostics to report appendices, with errors before warnings. */
-export const diagnosticAppendices = (diagnostics: readonly Diagnostic[]): readonly Appendix[] =>
+export const diagnosticAppendices = (diagnostics: readonly Diagnostic[]): readonly ReportAppendix[] =>
   diagnostics
     .toSorted((a, b) => Number(b.severity === "error") - Number(a.severity === "error"))
     .map((diagnostic) => {

@@ -6,10 +6,10 @@ import { showValue } from "../../values/show.ts";
 import type { Value } from "../../values/value.ts";
 import { objectLines } from "./entry.ts";
 import { formatLine, line } from "./line.ts";
-import { isHidden, plainSpelling } from "./value-lines.ts";
+import { defaultFormatter, isHidden } from "./value-lines.ts";
 
 /** The fields of a stored instance that are needed to display it. */
-export interface ShownInstance {
+export interface DisplayedInstance {
   /** The resource address, such as `conn3x_file.web__config["web1"]`. */
   readonly address: string;
   /** The display name, such as `web / config on web1`. Resources outside circuits have no title. */
@@ -24,7 +24,7 @@ export interface ShownInstance {
 }
 
 export function renderState(
-  instances: readonly ShownInstance[],
+  instances: readonly DisplayedInstance[],
   outputs: ReadonlyMap<string, Value>,
   colors: Colors,
 ): string {
@@ -33,7 +33,7 @@ export function renderState(
   const blocks = instances.map(({ address, title, type, name, tainted, deposed, object }) => {
     const lines = [
       line(0, " ", `resource "${type}" "${name}" {`),
-      ...objectLines(object, " ", plainSpelling),
+      ...objectLines(object, " ", defaultFormatter),
       line(0, " ", "}"),
     ];
     // Unlike a plan, the state output has no column for change symbols.

@@ -3,16 +3,19 @@ import { structuredPatch } from "diff";
 import { type Line, type LineMark, line } from "./line.ts";
 
 /** The number of unchanged lines that are shown around each change. */
-const context = 3;
+const contextLines = 3;
 /** The maximum number of changed lines in a diff. Larger diffs are slow to compute and too long to be useful. */
-const mostEdits = 4000;
+const maxEditedLines = 4000;
 
 /**
  * Returns the unified diff from `before` to `after`, or undefined if too many lines differ. The hunk header
  * (`@@ -12,7 +12,8 @@`) is omitted if a single hunk covers the whole text.
  */
 export function textDiff(before: string, after: string, depth: number): Line[] | undefined {
-  const patch = structuredPatch("", "", before, after, "", "", { context, maxEditLength: mostEdits });
+  const patch = structuredPatch("", "", before, after, "", "", {
+    context: contextLines,
+    maxEditLength: maxEditedLines,
+  });
   if (patch === undefined) return undefined;
   const { hunks } = patch;
   const whole =
@@ -21,7 +24,9 @@ export function textDiff(before: string, after: string, depth: number): Line[] |
     ...(whole
       ? []
       : [line(depth, " ", `@@ -${hunk.oldStart},${hunk.oldLines} +${hunk.newStart},${hunk.newLines} @@`)]),
-    ...hunk.lines.map((text) => line(depth, markOf(text), text.startsWith("\\") ? text : shownLine(text))),
+    ...hunk.lines.map((text) =>
+      line(depth, parseLineMark(text), text.startsWith("\\") ? text : revealTrailingWhitespace(text)),
+    ),
   ]);
 }
 
@@ -29,15 +34,15 @@ export function textDiff(before: string, after: string, depth: number): Line[] |
  * Removes the mark from a diff line and makes trailing whitespace visible in a changed line, because it may be the only
  * difference.
  */
-function shownLine(marked: string): string {
+function revealTrailingWhitespace(marked: string): string {
   const text = marked.slice(1);
-  const end = markOf(marked) === " " ? text.length : text.trimEnd().length;
+  const end = parseLineMark(marked) === " " ? text.length : text.trimEnd().length;
   return (
     text.slice(0, end) + text.slice(end).replaceAll(" ", "␣").replaceAll("\t", "␉").replaceAll("\r", "␍")
   );
 }
 
-const markOf = (text: string): LineMark =>
+const parseLineMark = (text: string): LineMark =>
   text.startsWith("+") || text.startsWith("-") ? (text[0] as "+" | "-") : " ";
 
 function lineCount(text: string): number {

@@ -8,22 +8,22 @@ import { kinds } from "../../resources/index.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { compareText } from "../../values/set-order.ts";
 import { isNull } from "../../values/value.ts";
-import { listed } from "./reason.ts";
+import { formatNameList } from "./reason.ts";
 
 /** The sorted names of the hosts that were not completely read. */
 export interface UnreadHosts {
   /** The hosts on which no managed object was read. */
-  readonly wholly: readonly string[];
+  readonly entirely: readonly string[];
   /** The hosts on which only some managed objects were read. */
-  readonly inPart: readonly string[];
+  readonly partly: readonly string[];
 }
 
-export function unreadHosts(changes: readonly PlannedChange[]): UnreadHosts {
-  const read = hostsOf(changes.filter(isRead));
-  const unread = [...hostsOf(changes.filter((change) => change.unread))].sort(compareText);
+export function findUnreadHosts(changes: readonly PlannedChange[]): UnreadHosts {
+  const read = collectHosts(changes.filter(isRead));
+  const unread = [...collectHosts(changes.filter((change) => change.unread))].sort(compareText);
   return {
-    wholly: unread.filter((host) => !read.has(host)),
-    inPart: unread.filter((host) => read.has(host)),
+    entirely: unread.filter((host) => !read.has(host)),
+    partly: unread.filter((host) => read.has(host)),
   };
 }
 
@@ -31,8 +31,8 @@ export function unreadHosts(changes: readonly PlannedChange[]): UnreadHosts {
  * Returns the instances that were compared with their hosts. Handlers are never marked as unread, so they are excluded
  * by host.
  */
-export function comparedOf(changes: readonly PlannedChange[]): readonly PlannedChange[] {
-  const absent = new Set(unreadHosts(changes).wholly);
+export function selectComparedChanges(changes: readonly PlannedChange[]): readonly PlannedChange[] {
+  const absent = new Set(findUnreadHosts(changes).entirely);
   return changes.filter(({ unread, host = "" }) => !unread && !absent.has(host));
 }
 
@@ -40,23 +40,23 @@ export function comparedOf(changes: readonly PlannedChange[]): readonly PlannedC
  * Checks whether planning reached every host that it needed to read. An unreachable host may differ from the
  * configuration.
  */
-export const wasReached = ({ changes }: Pick<Plan, "changes">): boolean =>
+export const wereAllHostsReached = ({ changes }: Pick<Plan, "changes">): boolean =>
   !changes.some(({ unreached }) => unreached);
 
 /**
  * Checks whether every host was reached by the end of the apply. A host that the apply changed counts as reached even
  * if planning could not read it.
  */
-export const nothingLeftUnread = (plan: Pick<Plan, "changes">, outcome: ApplyOutcome): boolean =>
-  leftUnread(plan, outcome).length === 0;
+export const wereAllHostsReachedByApply = (plan: Pick<Plan, "changes">, outcome: ApplyOutcome): boolean =>
+  findUnreadAfterApply(plan, outcome).length === 0;
 
-function leftUnread(
+function findUnreadAfterApply(
   { changes }: Pick<Plan, "changes">,
   { confirmed, failed, notDone }: ApplyOutcome,
 ): readonly PlannedChange[] {
   const missed = new Set([...notDone, ...failed.map(({ address }) => address)]);
   // Changes that only affect the state do not contact the host, so they do not prove that it was reached.
-  const reached = hostsOf(
+  const reached = collectHosts(
     changes.filter(
       (change) => changesHost(change) && change.decision.keeps === undefined && !missed.has(change.address),
     ),
@@ -72,9 +72,9 @@ function leftUnread(
  * Returns a sentence such as ` 1 of 2 hosts was not read: web2.` for the hosts that are still unread after an apply, or
  * an empty string.
  */
-export function leftUnreadText(plan: Pick<Plan, "changes">, outcome: ApplyOutcome): string {
-  const wholly = [...hostsOf(leftUnread(plan, outcome))].sort(compareText);
-  return unreadText({ wholly, inPart: [] }, hostsOf(plan.changes).size);
+export function describeUnreadAfterApply(plan: Pick<Plan, "changes">, outcome: ApplyOutcome): string {
+  const wholly = [...collectHosts(findUnreadAfterApply(plan, outcome))].sort(compareText);
+  return describeUnreadHosts({ entirely: wholly, partly: [] }, collectHosts(plan.changes).size);
 }
 
 /**
@@ -82,31 +82,36 @@ export function leftUnreadText(plan: Pick<Plan, "changes">, outcome: ApplyOutcom
  * counts as read because planning checks whether it already exists.
  */
 const isRead = ({ unread, type, role, before, decision }: PlannedChange): boolean =>
-  !unread && role !== "handler" && (decision.action === "create" || !isNull(before)) && isFound(type);
+  !unread &&
+  role !== "handler" &&
+  (decision.action === "create" || !isNull(before)) &&
+  isObservableType(type);
 
 /** Checks whether resources of a type have attributes that are read from the host. */
-function isFound(type: string): boolean {
+function isObservableType(type: string): boolean {
   const kind = kinds.get(type);
   return kind === undefined || isObservable(kind.schema);
 }
 
 /** Returns a sentence such as ` 1 of 2 hosts was not read: web2.`, or an empty string if all hosts were read. */
-export function unreadText({ wholly, inPart }: UnreadHosts, all: number): string {
-  return sentence(wholly, all, "not read") + sentence(inPart, all, "only partly read");
+export function describeUnreadHosts({ entirely: wholly, partly: inPart }: UnreadHosts, all: number): string {
+  return (
+    formatUnreadSentence(wholly, all, "not read") + formatUnreadSentence(inPart, all, "only partly read")
+  );
 }
 
-const sentence = (hosts: readonly string[], all: number, how: string): string =>
+const formatUnreadSentence = (hosts: readonly string[], all: number, how: string): string =>
   hosts.length === 0
     ? ""
-    : ` ${hosts.length} of ${hostCount(all)} ${hosts.length === 1 ? "was" : "were"} ${how}: ${listed(hosts)}.`;
+    : ` ${hosts.length} of ${formatHostCount(all)} ${hosts.length === 1 ? "was" : "were"} ${how}: ${formatNameList(hosts)}.`;
 
-export const hostsOf = (changes: readonly PlannedChange[]): Set<string> =>
+export const collectHosts = (changes: readonly PlannedChange[]): Set<string> =>
   new Set(changes.flatMap(({ host }) => (host === undefined ? [] : [host])));
 
 /**
  * Returns a suffix such as ` on 3 hosts`. It is empty for a count of zero, which occurs if all resources are outside
  * circuits.
  */
-export const onHosts = (count: number): string => (count === 0 ? "" : ` on ${hostCount(count)}`);
+export const formatOnHosts = (count: number): string => (count === 0 ? "" : ` on ${formatHostCount(count)}`);
 
-export const hostCount = (count: number): string => `${count} ${count === 1 ? "host" : "hosts"}`;
+export const formatHostCount = (count: number): string => `${count} ${count === 1 ? "host" : "hosts"}`;

@@ -14,9 +14,9 @@ import {
   type Value,
 } from "../../values/value.ts";
 import { diffLines } from "./value-diff.ts";
-import { plainSpelling } from "./value-lines.ts";
+import { defaultFormatter } from "./value-lines.ts";
 
-const style = { ...plainSpelling, requiresReplace: [], drifted: [] };
+const style = { ...defaultFormatter, requiresReplace: [], drifted: [] };
 const place = { path: [{ attribute: "x" }], depth: 1, label: "x = ", end: "" };
 const lines = (before: Value | undefined, after: Value | undefined) => diffLines(before, after, place, style);
 

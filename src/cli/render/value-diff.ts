@@ -10,21 +10,21 @@ import { isElements, isEntries } from "../../values/walk.ts";
 import { hiddenLine, type Line, type LineMark, line, type Note } from "./line.ts";
 import { textDiff } from "./text-diff.ts";
 import {
-  entriesOf,
-  type Frame,
+  createLabelFormatter,
+  getEntries,
   isHidden,
   isMap,
   isMultiLine,
   knownAfterApply,
-  labels,
-  type Spelling,
   sensitiveText,
-  stepTo,
+  toPathStep,
+  type ValueFormatter,
+  type ValueFrame,
   valueLines,
 } from "./value-lines.ts";
 
 /** The value formatter for a diff, together with the paths that get an annotation. */
-export interface DiffStyle extends Spelling {
+export interface DiffStyle extends ValueFormatter {
   /** The paths that are annotated with "forces replacement". */
   readonly requiresReplace: readonly Path[];
   /** The paths that are annotated with "changed outside Conn3x". */
@@ -32,10 +32,10 @@ export interface DiffStyle extends Spelling {
 }
 
 /** The placeholder for a value that differs between the hosts of a folded entry. */
-export const differsText = "(differs by host)";
+export const differsByHostText = "(differs by host)";
 
 /** The position of a value in a diff: its path, its indentation level and the text around it. */
-export interface Position {
+export interface DiffPosition {
   readonly path: Path;
   readonly depth: number;
   /** The prefix of the value, such as `name = `. It is empty for a list element. */
@@ -53,22 +53,22 @@ export interface Position {
 export function diffLines(
   before: Value | undefined,
   after: Value | undefined,
-  position: Position,
+  position: DiffPosition,
   style: DiffStyle,
 ): Line[] {
-  if (!differs(before, after)) return [];
+  if (!valuesDiffer(before, after)) return [];
   if (before === undefined || isNull(before))
-    return valueLines(after!, frame(position, "+", "", style), style);
+    return valueLines(after!, createFrame(position, "+", "", style), style);
   if (after === undefined || isNull(after)) {
     const arrow = position.label === "" ? "" : " -> null";
-    return valueLines(before, frame(position, "-", arrow, style), style);
+    return valueLines(before, createFrame(position, "-", arrow, style), style);
   }
   if (isHidden(before) || isHidden(after)) return [changeLine(sensitiveText, position, style)];
-  if (isUnknown(after)) return becomesUnknown(before, position, style);
+  if (isUnknown(after)) return renderChangeToUnknown(before, position, style);
   if (isElements(before.data) && isElements(after.data))
     return listLines(before.data, after.data, position, style);
   if (isEntries(before.data) && isEntries(after.data)) {
-    return bracketed(
+    return wrapInBrackets(
       "{",
       "}",
       entryDiffLines(before, after, position.path, position.depth + 1, style),
@@ -80,7 +80,7 @@ export function diffLines(
 }
 
 /** Checks whether two values differ. A null attribute is considered equal to a missing attribute. */
-export function differs(before: Value | undefined, after: Value | undefined): boolean {
+export function valuesDiffer(before: Value | undefined, after: Value | undefined): boolean {
   if (before === undefined || isNull(before)) return after !== undefined && !isNull(after);
   return after === undefined || !valuesEqual(before, after);
 }
@@ -96,13 +96,13 @@ export function entryDiffLines(
   depth: number,
   style: DiffStyle,
 ): Line[] {
-  const [old, now] = [entriesOf(before), entriesOf(after)];
+  const [old, now] = [getEntries(before), getEntries(after)];
   const all = [...new Set([...old.keys(), ...now.keys()])].sort();
   const names = all.filter((name) => isMap(after) || isSet(old.get(name)) || isSet(now.get(name)));
-  const differing = names.filter((name) => differs(old.get(name), now.get(name)));
-  const label = labels(differing, isMap(after), style);
+  const differing = names.filter((name) => valuesDiffer(old.get(name), now.get(name)));
+  const label = createLabelFormatter(differing, isMap(after), style);
   const lines = differing.flatMap((name) => {
-    const position = { path: [...path, stepTo(after, name)], depth, label: label(name), end: "" };
+    const position = { path: [...path, toPathStep(after, name)], depth, label: label(name), end: "" };
     return diffLines(old.get(name), now.get(name), position, style);
   });
   const unchanged = names.length - differing.length;
@@ -113,10 +113,14 @@ export function entryDiffLines(
 
 const isSet = (value: Value | undefined): boolean => value !== undefined && !isNull(value);
 
-function becomesUnknown(before: Value, position: Position, style: DiffStyle): Line[] {
+function renderChangeToUnknown(before: Value, position: DiffPosition, style: DiffStyle): Line[] {
   const short = style.leaf(before, position.path);
   if (short !== undefined) return [changeLine(`${short} -> ${knownAfterApply}`, position, style)];
-  const [first, ...rest] = valueLines(before, frame(position, "-", ` -> ${knownAfterApply}`, style), style);
+  const [first, ...rest] = valueLines(
+    before,
+    createFrame(position, "-", ` -> ${knownAfterApply}`, style),
+    style,
+  );
   return [{ ...first!, mark: "~" }, ...rest];
 }
 
@@ -124,7 +128,7 @@ function becomesUnknown(before: Value, position: Position, style: DiffStyle): Li
 function listLines(
   before: readonly Value[],
   after: readonly Value[],
-  position: Position,
+  position: DiffPosition,
   style: DiffStyle,
 ): Line[] {
   const depth = position.depth + 1;
@@ -142,21 +146,22 @@ function listLines(
     return [only.note === undefined ? inline : { ...inline, note: only.note }];
   }
   if (unchanged > 0) lines.push(hiddenLine(depth, unchanged, "element"));
-  return bracketed("[", "]", lines, position, style);
+  return wrapInBrackets("[", "]", lines, position, style);
 }
 
 /** Returns the diff lines for two scalars, or for two values whose types cannot be compared element by element. */
-function changedLeaf(before: Value, after: Value, position: Position, style: DiffStyle): Line[] {
+function changedLeaf(before: Value, after: Value, position: DiffPosition, style: DiffStyle): Line[] {
   const [old, now] = [style.leaf(before, position.path), style.leaf(after, position.path)];
-  if (old === differsText && now === differsText) return [changeLine(differsText, position, style)];
+  if (old === differsByHostText && now === differsByHostText)
+    return [changeLine(differsByHostText, position, style)];
   if (old !== undefined && now !== undefined) return [changeLine(`${old} -> ${now}`, position, style)];
   if (typeof before.data === "string" && typeof after.data === "string") {
     const hunks = textHunks(before.data, after.data, position.depth + 1);
-    if (hunks !== undefined) return bracketed("<<-EOT", "EOT", hunks, position, style);
+    if (hunks !== undefined) return wrapInBrackets("<<-EOT", "EOT", hunks, position, style);
   }
   return [
-    ...valueLines(before, frame(position, "-", "", style), style),
-    ...valueLines(after, frame(position, "+", "", style), style),
+    ...valueLines(before, createFrame(position, "-", "", style), style),
+    ...valueLines(after, createFrame(position, "+", "", style), style),
   ];
 }
 
@@ -165,36 +170,41 @@ function textHunks(before: string, after: string, depth: number): Line[] | undef
   return isBinary(before) || isBinary(after) ? undefined : textDiff(before, after, depth);
 }
 
-const bracketed = (
+const wrapInBrackets = (
   open: string,
   close: string,
   inner: readonly Line[],
-  position: Position,
+  position: DiffPosition,
   style: DiffStyle,
 ): Line[] => [
-  line(position.depth, "~", `${position.label}${open}`, noteFor(position.path, style)),
+  line(position.depth, "~", `${position.label}${open}`, createChangeNote(position.path, style)),
   ...inner,
   line(position.depth, " ", `${close}${position.end}`),
 ];
 
-const changeLine = (text: string, position: Position, style: DiffStyle): Line =>
-  line(position.depth, "~", `${position.label}${text}${position.end}`, noteFor(position.path, style));
+const changeLine = (text: string, position: DiffPosition, style: DiffStyle): Line =>
+  line(
+    position.depth,
+    "~",
+    `${position.label}${text}${position.end}`,
+    createChangeNote(position.path, style),
+  );
 
-const frame = (
-  { path, depth, label, end }: Position,
+const createFrame = (
+  { path, depth, label, end }: DiffPosition,
   mark: LineMark,
   after: string,
   style: DiffStyle,
-): Frame => ({
+): ValueFrame => ({
   path,
   depth,
   mark,
   before: label,
   after: `${after}${end}`,
-  note: noteFor(path, style),
+  note: createChangeNote(path, style),
 });
 
-function noteFor(path: Path, { requiresReplace, drifted }: DiffStyle): Note | undefined {
+function createChangeNote(path: Path, { requiresReplace, drifted }: DiffStyle): Note | undefined {
   const forcesReplacement = requiresReplace.some((position) => pathEquals(position, path));
   const notes = forcesReplacement ? ["forces replacement"] : [];
   if (path.length === 1 && drifted.some((position) => within(position, path)))

@@ -15,7 +15,7 @@ export const sensitiveText = "(sensitive value)";
  * The functions that format scalar values and map keys. A folded entry uses them to mask values that differ between
  * hosts.
  */
-export interface Spelling {
+export interface ValueFormatter {
   /** Formats a value on one line, or returns undefined if the value needs several lines. */
   readonly leaf: (value: Value, path: Path) => string | undefined;
   readonly key: (key: string) => string;
@@ -25,7 +25,7 @@ export interface Spelling {
  * The position and mark of a rendered value, with the text before its first line (`name = `) and after its last line
  * (` -> null` or `,`).
  */
-export interface Frame {
+export interface ValueFrame {
   readonly path: Path;
   readonly depth: number;
   readonly mark: LineMark;
@@ -50,7 +50,7 @@ function byteText(bytes: number): string {
 }
 
 /** Formats a value on one line. Returns undefined for non-empty collections and multi-line strings. */
-export function oneLine(value: Value): string | undefined {
+export function formatSingleLine(value: Value): string | undefined {
   if (isHidden(value)) return isMarked(value, "sensitive") ? sensitiveText : "(ephemeral value)";
   if (isUnknown(value)) return knownAfterApply;
   const { data } = value;
@@ -66,12 +66,12 @@ function stringText(text: string): string | undefined {
   return isMultiLine(text) ? undefined : JSON.stringify(text);
 }
 
-export const plainSpelling: Spelling = { leaf: oneLine, key: String };
+export const defaultFormatter: ValueFormatter = { leaf: formatSingleLine, key: String };
 
 /** Returns the lines that show a complete value, using the mark of the frame. */
-export function valueLines(value: Value, frame: Frame, spelling: Spelling): Line[] {
+export function valueLines(value: Value, frame: ValueFrame, formatter: ValueFormatter): Line[] {
   const { depth, mark, before, after, note, path } = frame;
-  const short = spelling.leaf(value, path);
+  const short = formatter.leaf(value, path);
   if (short !== undefined) return [line(depth, mark, `${before}${short}${after}`, note)];
   const { data } = value;
   if (typeof data === "string") {
@@ -79,7 +79,7 @@ export function valueLines(value: Value, frame: Frame, spelling: Spelling): Line
     return [line(depth, mark, `${before}<<-EOT`, note), ...text, line(depth, " ", `EOT${after}`)];
   }
   const [open, close] = isElements(data) ? ["[", "]"] : ["{", "}"];
-  const inner = isElements(data) ? elementLines(data, frame, spelling) : entryLines(value, frame, spelling);
+  const inner = isElements(data) ? elementLines(data, frame, formatter) : entryLines(value, frame, formatter);
   return [line(depth, mark, `${before}${open}`, note), ...inner, line(depth, " ", `${close}${after}`)];
 }
 
@@ -90,47 +90,51 @@ function heredocLines(text: string, depth: number): Line[] {
   return ended ? lines : [...lines, line(depth, " ", "\\ No newline at end of file")];
 }
 
-function elementLines(elements: readonly Value[], { path, depth, mark }: Frame, spelling: Spelling): Line[] {
+function elementLines(
+  elements: readonly Value[],
+  { path, depth, mark }: ValueFrame,
+  formatter: ValueFormatter,
+): Line[] {
   return elements.flatMap((element, index) =>
     valueLines(
       element,
       { path: [...path, { index }], depth: depth + 1, mark, before: "", after: "," },
-      spelling,
+      formatter,
     ),
   );
 }
 
-function entryLines(value: Value, { path, depth, mark }: Frame, spelling: Spelling): Line[] {
-  const entries = entriesOf(value);
+function entryLines(value: Value, { path, depth, mark }: ValueFrame, formatter: ValueFormatter): Line[] {
+  const entries = getEntries(value);
   // A null attribute is unset and therefore omitted, but a null value in a map is a real entry.
   const names = [...entries.keys()].filter((name) => isMap(value) || !isNull(entries.get(name)!)).sort();
-  const label = labels(names, isMap(value), spelling);
+  const label = createLabelFormatter(names, isMap(value), formatter);
   return names.flatMap((name) =>
     valueLines(
       entries.get(name)!,
-      { path: [...path, stepTo(value, name)], depth: depth + 1, mark, before: label(name), after: "" },
-      spelling,
+      { path: [...path, toPathStep(value, name)], depth: depth + 1, mark, before: label(name), after: "" },
+      formatter,
     ),
   );
 }
 
-export const entriesOf = ({ data }: Value): ReadonlyMap<string, Value> =>
+export const getEntries = ({ data }: Value): ReadonlyMap<string, Value> =>
   isEntries(data) ? data : new Map();
 
 export const isMap = ({ type }: Value): boolean => type.kind === "map";
 
 /** Returns the path step that selects a name: a key for a map, or an attribute for an object. */
-export const stepTo = (value: Value, name: string): PathStep =>
+export const toPathStep = (value: Value, name: string): PathStep =>
   isMap(value) ? { key: name } : { attribute: name };
 
 /**
  * Creates a function that formats `name = ` labels, padded so that the equals signs of all `names` are aligned. Pass
  * `quoted` for map keys.
  */
-export function labels(
+export function createLabelFormatter(
   names: readonly string[],
   quoted: boolean,
-  { key }: Spelling,
+  { key }: ValueFormatter,
 ): (name: string) => string {
   const spell = (name: string): string => {
     const text = key(name);

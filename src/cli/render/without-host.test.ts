@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { withoutHost } from "./fold.ts";
-import { formerInstance } from "./former-instance.ts";
+import { formatAddressWithoutHost } from "./fold.ts";
+import { instanceFromAddress } from "./former-instance.ts";
 
 test.each([
   ['conn3x_file.web__a["h1"]', "conn3x_file.web__a"],
   ['conn3x_file.web__a["h1/sp ace"]', "conn3x_file.web__a (sp ace)"],
   ['conn3x_file.web__a["h1/two\\nlines"]', 'conn3x_file.web__a ("two\\nlines")'],
 ])("formats %s on one line without its host", (address, expected) => {
-  expect(withoutHost(formerInstance(address)!)).toBe(expected);
+  expect(formatAddressWithoutHost(instanceFromAddress(address)!)).toBe(expected);
 });

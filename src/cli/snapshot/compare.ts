@@ -9,7 +9,7 @@ import { at } from "../../values/path.ts";
 import { schemaMarks, sensitiveIn, withFollowing } from "../../values/schema/sensitive-parts.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import { entriesOf } from "../render/value-lines.ts";
+import { getEntries } from "../render/value-lines.ts";
 
 export interface Difference {
   readonly address: string;
@@ -58,7 +58,7 @@ const contentHashes = ["sha256", "source_sha256", "files"];
 
 function differingSettings(type: string, before: Value, after: Value): Difference["sides"] {
   const schema = providerSchema.resources.get(type);
-  const [old, now] = [entriesOf(before), entriesOf(after)];
+  const [old, now] = [getEntries(before), getEntries(after)];
   const hasSource = typeof now.get("source")?.data === "string";
   const names = [...now.keys()].filter((name) => {
     const [a, b] = [old.get(name), now.get(name)!];
@@ -77,7 +77,7 @@ function differingSettings(type: string, before: Value, after: Value): Differenc
     ...(schema === undefined ? [] : sensitiveIn({ schema, sensitive: schemaMarks(schema) }, object)),
   ]);
   const side = (object: Value): Value => {
-    const entries = entriesOf(
+    const entries = getEntries(
       markPaths(object, schema === undefined ? marked : withFollowing(schema, marked)),
     );
     return objectValue(new Map([...entries].filter(([name]) => names.includes(name))));

@@ -11,11 +11,11 @@ import { lineAt } from "../json/ui-line.ts";
 import { shownJson } from "../json/value-json.ts";
 import { formatLine, line } from "../render/line.ts";
 import { entryDiffLines } from "../render/value-diff.ts";
-import { plainSpelling } from "../render/value-lines.ts";
+import { defaultFormatter } from "../render/value-lines.ts";
 import type { Comparison, Difference } from "./compare.ts";
 
 const marks = { added: "+", changed: "~", removed: "-" } as const;
-const style = { ...plainSpelling, requiresReplace: [], drifted: [] };
+const style = { ...defaultFormatter, requiresReplace: [], drifted: [] };
 const mostHosts = 10;
 
 /** Equal differences of a step are shown once for all of their hosts. */

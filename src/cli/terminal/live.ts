@@ -2,7 +2,7 @@
  * @module Draws the progress of a run at the bottom of a terminal, while everything else scrolls above it.
  */
 import type { EventSink, Plan } from "../../engine/index.ts";
-import { LiveModel } from "../render/live.ts";
+import { LiveStatus } from "../render/live.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Milliseconds between drawings. */
@@ -31,7 +31,7 @@ export function openLive(terminal: Terminal): Live {
 }
 
 function drawing(terminal: Terminal): Live {
-  const model = new LiveModel();
+  const model = new LiveStatus();
   let drawn = 0;
   const clear = (): void => {
     if (drawn > 0) terminal.data(clearing(drawn));
@@ -67,7 +67,7 @@ function drawing(terminal: Terminal): Live {
       },
     },
     events: (event) => model.event(event),
-    act: (plan) => model.act(plan),
+    act: (plan) => model.startApply(plan),
     close: () => {
       clearInterval(timer);
       clear();

@@ -17,10 +17,15 @@ import type { Context } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
 import type { SessionOption } from "../command-line/shared-options.ts";
 import { uiLines } from "../json/ui-lines.ts";
-import { ApplyRecord } from "../render/circuits/results.ts";
+import { ApplyRecorder } from "../render/circuits/results.ts";
 import { renderOutcome } from "../render/outcome.ts";
 import { renderPlan } from "../render/plan.ts";
-import { type ProgressOptions, progressLine, repeatedSkips, stillLine } from "../render/progress.ts";
+import {
+  createRepeatedSkipDetector,
+  type ProgressOptions,
+  progressLine,
+  stillRunningLine,
+} from "../render/progress.ts";
 import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
 import type { Publish } from "./document.ts";
@@ -54,10 +59,10 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
   const { terminal } = live;
   const compact = options.flag("compact-warnings");
   const report = createReporter(terminal, { compact });
-  const record = new ApplyRecord();
+  const record = new ApplyRecorder();
   const effects = new Map<string, Effect>();
   let progress: ProgressOptions = { ...terminal, effects, format: shownFormat(options) };
-  const isRepetition = repeatedSkips();
+  const isRepetition = createRepeatedSkipDetector();
   let reading = false;
   let spoke = false;
   const print = (line: string | undefined): void => {
@@ -67,7 +72,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
     terminal.out(spoke ? `\n${shown}` : shown);
     spoke = false;
   };
-  const still = reportStillRunning((event, elapsed) => print(stillLine(event, elapsed, progress)));
+  const still = reportStillRunning((event, elapsed) => print(stillRunningLine(event, elapsed, progress)));
   return {
     report,
     terminal,

@@ -3,7 +3,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";
 import { type Context, getSession, toDiagnostic } from "../context.ts";
@@ -34,7 +34,7 @@ export async function applyResource(context: Context, request: ApplyRequest): Pr
     const plannedPrivate = extractRemovedPrivateData(request.plannedPrivate);
     return removeStep(context, kind, { ...request, plannedPrivate });
   }
-  const skipped = wasSkipped(fieldsOf(request.planned));
+  const skipped = wasSkipped(getFields(request.planned));
   return skipped ? applySkipped(context, kind, request) : applyStep(context, kind, request);
 }
 
@@ -60,7 +60,7 @@ async function applyAction(
   try {
     const plain = plainObject(planned);
     const hasToRun = isNull(prior)
-      ? !wasSkipped(fieldsOf(planned))
+      ? !wasSkipped(getFields(planned))
       : needsFinalRun(plainObject(prior), plain);
     if (hasToRun) await runAction(context, kind, request, warnings);
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });

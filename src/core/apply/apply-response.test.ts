@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { mintRevision } from "../../revision/revision.ts";
+import { generateRevision } from "../../revision/revision.ts";
 import { stringType } from "../../values/type.ts";
 import { objectValue, stringValue, unknownValue, type Value } from "../../values/value.ts";
 import { assignRevision } from "./apply-response.ts";
@@ -21,7 +21,7 @@ test("C5: generates a revision only if the planned revision is unknown, and chan
       const planned = revision ?? unknownValue(stringType);
       const object = objectValue(new Map([...entries, ["revision", planned]]));
       const results = [0, 1].map(
-        () => assignRevision(object, mintRevision).data as ReadonlyMap<string, Value>,
+        () => assignRevision(object, generateRevision).data as ReadonlyMap<string, Value>,
       );
       for (const fields of results)
         expect([...fields].filter(([name]) => name !== "revision")).toEqual(entries);

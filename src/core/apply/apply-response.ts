@@ -1,7 +1,7 @@
 /** @module Builds the parts of an apply response that are the same for all kinds. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, stringValue, Unknown, type Value } from "../../values/value.ts";
@@ -44,4 +44,4 @@ export const resolveId = (kind: Kind, plain: PlainObject): Plain =>
   plain.id instanceof Unknown ? kind.id.of(plain) : plain.id!;
 
 /** Returns the `ssh` block of an object. */
-export const getSshBlock = (object: Value): Value | undefined => fieldsOf(object)!.get("ssh");
+export const getSshBlock = (object: Value): Value | undefined => getFields(object)!.get("ssh");

@@ -1,7 +1,7 @@
 /** @module Applies an instance whose `when` condition is false. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";
@@ -19,7 +19,7 @@ export async function applySkipped(
 ): Promise<ApplyResponse> {
   const { planned, prior } = request;
   const removed =
-    isNull(prior) || wasSkipped(fieldsOf(prior)) ? undefined : await removeStep(context, kind, request);
+    isNull(prior) || wasSkipped(getFields(prior)) ? undefined : await removeStep(context, kind, request);
   if (removed !== undefined && hasErrors(removed.diagnostics)) return removed;
   const plain = plainObject(planned);
   const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });

@@ -2,8 +2,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { ownershipOf, settingsOfOthers } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { type PlainObject, plainEntries } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";
@@ -273,10 +273,11 @@ function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): Privat
     readAt: _readAt,
     ...data
   } = decodePrivate(kind.schema, request.plannedPrivate);
-  const planned = fieldsOf(request.planned)!;
-  const prior = fieldsOf(request.prior);
-  if (prior === undefined || ownershipOf(planned).mode !== "warn") return { ...data, applied: new Map() };
-  const left = settingsOfOthers(kind.schema, planned, prior);
+  const planned = getFields(request.planned)!;
+  const prior = getFields(request.prior);
+  if (prior === undefined || parseDriftPolicy(planned).mode !== "warn")
+    return { ...data, applied: new Map() };
+  const left = findExternallyManagedSettings(kind.schema, planned, prior);
   return { ...data, applied: new Map([...data.applied].filter(([name]) => left.has(name))) };
 }
 
@@ -301,7 +302,7 @@ async function mayExistOnHost(work: StepApply): Promise<boolean> {
  * advisory values from the configuration.
  */
 function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): PlainObject {
-  const known = plainEntries(fieldsOf(planned)!, (value, name) =>
+  const known = plainEntries(getFields(planned)!, (value, name) =>
     isWhollyKnown(value) ? plainField(value, name) : null,
   );
   return withAdvisorySettings(kind, withWriteOnly(kind.schema, known, config), config);
@@ -310,7 +311,7 @@ function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): 
 /** Returns the planned object with its unknown values replaced by the values observed after the apply. */
 function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcome }: ConvergeResult): Value {
   const plain = plainObject(planned);
-  const filled = plainEntries(fieldsOf(planned)!, (value, name) => {
+  const filled = plainEntries(getFields(planned)!, (value, name) => {
     if (name === "id") return resolveId(kind, plain);
     if (!isUnknown(value) || name === "revision") return plain[name]!;
     return (kind.schema.attributes[name]?.observed ? observed[name] : outcome?.attributes[name]) ?? null;
@@ -320,7 +321,7 @@ function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcom
 
 /** Returns the revision to store: the prior revision if the apply did not change the host, and otherwise a new one. */
 function nextRevision(context: Context, { prior }: ApplyRequest, { outcome }: ConvergeResult): string {
-  const before = isNull(prior) || wasSkipped(fieldsOf(prior)) ? null : plainObject(prior).revision;
+  const before = isNull(prior) || wasSkipped(getFields(prior)) ? null : plainObject(prior).revision;
   return outcome?.changed === false && typeof before === "string" ? before : context.mintRevision();
 }
 
@@ -334,7 +335,7 @@ function partialCreateResponse(
   data: PrivateData,
   { diagnostics }: ApplyResponse,
 ): ApplyResponse {
-  const entries = [...fieldsOf(request.planned)!].map(([name, value]) => [
+  const entries = [...getFields(request.planned)!].map(([name, value]) => [
     name,
     isWhollyKnown(value) || name === "revision" ? value : nullValue(value.type),
   ]);

@@ -5,8 +5,8 @@ import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { OperationOutcome } from "../../resources/framework/kind.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
-import { settingsOfOthers } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { findExternallyManagedSettings } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
@@ -28,7 +28,7 @@ import { determineUpdateChanges } from "./update-changes.ts";
 import { verifyObject } from "./verify-object.ts";
 
 /** Checks whether a request creates its object, because the instance is new or was skipped until now. */
-export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || wasSkipped(fieldsOf(prior));
+export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || wasSkipped(getFields(prior));
 
 /**
  * Returns the names of the externally managed settings of an existing object, whose values on the host are preserved.
@@ -36,7 +36,7 @@ export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || w
 export const getIgnoredSettings = (
   kind: AnyStepKind,
   { planned, prior }: ApplyRequest,
-): ReadonlySet<string> => settingsOfOthers(kind.schema, fieldsOf(planned)!, fieldsOf(prior)!);
+): ReadonlySet<string> => findExternallyManagedSettings(kind.schema, getFields(planned)!, getFields(prior)!);
 
 /** The inputs and progress of applying one step to one host. */
 export interface StepApply {

@@ -3,7 +3,7 @@
  * the current values of advisory settings (`StepKind.advice`), and the planned removals.
  */
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";
@@ -37,7 +37,7 @@ export const listExplicitSettings = (
 ): readonly string[] =>
   explicitOnly.filter(
     (name) =>
-      !isNull(fieldsOf(config)!.get(name)!) ||
+      !isNull(getFields(config)!.get(name)!) ||
       (prior !== undefined && prior[name] !== null && prior[name] === after[name]),
   );
 
@@ -50,7 +50,7 @@ export function withAdvisorySettings(
   object: PlainObject,
   config: Value,
 ): PlainObject {
-  const fields = fieldsOf(config);
+  const fields = getFields(config);
   if (advice.length === 0 || fields === undefined) return object;
   return { ...object, ...Object.fromEntries(advice.map((name) => [name, toPlain(fields.get(name)!)])) };
 }

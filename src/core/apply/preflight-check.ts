@@ -9,8 +9,8 @@
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
-import { changedSincePlan } from "../../revision/since-plan.ts";
+import { getFields } from "../../revision/proposal.ts";
+import { findChangesSincePlan } from "../../revision/since-plan.ts";
 import { isNull } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { type Context, Failure } from "../context.ts";
@@ -47,10 +47,10 @@ export async function assertUnchangedSincePlan(
   );
   // A read error is reported later, by the apply itself.
   if (hasErrors(diagnostics)) return;
-  const differing = changedSincePlan(kind.schema, {
-    prior: fieldsOf(prior)!,
-    planned: fieldsOf(planned),
-    now: fieldsOf(state),
+  const differing = findChangesSincePlan(kind.schema, {
+    prior: getFields(prior)!,
+    planned: getFields(planned),
+    now: getFields(state),
   });
   if (differing === undefined) return;
   // Another instance may have started to write during the read.

@@ -5,7 +5,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { keptResponse } from "../../resources/framework/operation.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type Context, getSession } from "../context.ts";
@@ -35,7 +35,7 @@ export async function removeStep(
   kind: AnyStepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
-  if (wasSkipped(fieldsOf(request.prior))) return deletedResponse(request);
+  if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
   if (request.keepsObject) return { ...deletedResponse(request), kept: true };
   const prior = plainObject(request.prior);
   const data = decodePrivate(kind.schema, request.plannedPrivate);

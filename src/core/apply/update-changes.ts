@@ -1,10 +1,10 @@
 /** @module Determines the changes that caused an update, which a kind receives when it chooses its operations (X5). */
 import type { Kind } from "../../resources/framework/kind.ts";
 import { compareObjects } from "../../revision/comparison.ts";
-import type { Changing } from "../../revision/decide.ts";
-import { settingsOfOthers } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
-import { settingChanges } from "../../revision/setting-change.ts";
+import type { ChangeContext } from "../../revision/decide.ts";
+import { findExternallyManagedSettings } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
+import { toSettingChanges } from "../../revision/setting-change.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import type { SlowHasher } from "../stored/slow-hash.ts";
@@ -18,21 +18,21 @@ export async function determineUpdateChanges(
   hashes: SlowHasher,
   kind: Pick<Kind, "schema">,
   { update, config, prior, planned, plannedPrivate }: ApplyRequest,
-): Promise<Changing> {
+): Promise<ChangeContext> {
   const { schema } = kind;
   if (update !== undefined) {
     const { changes, dependencies, sensitivePaths } = update;
-    return { changes: settingChanges(changes, schema, sensitivePaths), dependencies };
+    return { changes: toSettingChanges(changes, schema, sensitivePaths), dependencies };
   }
-  const [now, before] = [fieldsOf(planned)!, fieldsOf(prior)!];
+  const [now, before] = [getFields(planned)!, getFields(prior)!];
   const data = decodePrivate(schema, plannedPrivate);
   const { edits } = compareObjects(schema, {
-    config: fieldsOf(config)!,
+    config: getFields(config)!,
     prior: before,
-    applied: fieldsOf(lastApplied(prior, data))!,
+    applied: getFields(lastApplied(prior, data))!,
     planned: now,
-    theirs: settingsOfOthers(schema, now, before),
+    theirs: findExternallyManagedSettings(schema, now, before),
     writeOnlyEdits: await writeOnlyEdits(hashes, kind, config, data),
   });
-  return { changes: settingChanges(edits, schema), dependencies: [] };
+  return { changes: toSettingChanges(edits, schema), dependencies: [] };
 }

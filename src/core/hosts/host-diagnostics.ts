@@ -7,7 +7,7 @@ import {
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type ProviderLogins, resolveConfiguredLogin } from "./configured-login.ts";
@@ -151,7 +151,7 @@ export function withBecomeAdvice(
 ): ApplyResponse {
   if (!response.diagnostics.some(isPermissionError)) return response;
   const object = isNull(request.planned) ? request.prior : request.planned;
-  const login = resolveConfiguredLogin(logins, request.login ?? fieldsOf(object)?.get("ssh"));
+  const login = resolveConfiguredLogin(logins, request.login ?? getFields(object)?.get("ssh"));
   if ("problem" in login || login.become || login.user === "root") return response;
   const advice =
     "The operation ran as the login user. If it requires root privileges, set become = true in the ssh block.";

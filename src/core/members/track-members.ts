@@ -10,7 +10,7 @@ import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isSameSet } from "../../resources/framework/string-sets.ts";
 import { kinds } from "../../resources/index.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -37,7 +37,7 @@ const getRegistry = ({ context, session, kind }: MemberScope) =>
  * Returns the list members that an object declares, or an empty list while the settings that identify them are unknown.
  */
 function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly string[] {
-  const fields = fieldsOf(object);
+  const fields = getFields(object);
   if (members === undefined || fields === undefined || wasSkipped(fields)) return [];
   return id.from.every((name) => isWhollyKnown(fields.get(name)!))
     ? members.declared(plainObject(object))

@@ -3,7 +3,7 @@
  * object, which keeps the search for conflicts linear.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-key.ts";
@@ -85,7 +85,7 @@ function createObjectCompactor(): (object: Value) => Value {
     return known ?? value;
   };
   return (object) => {
-    const fields = fieldsOf(object);
+    const fields = getFields(object);
     if (fields === undefined) return object;
     const kept = [...fields].map(([name, value]): readonly [string, Value] => {
       if (isNull(value)) return [name, intern(nulls, name, value)];

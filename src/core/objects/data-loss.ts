@@ -3,7 +3,7 @@
  * and the provider's warnings use the same text.
  */
 import { kinds } from "../../resources/index.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../objects.ts";
@@ -35,7 +35,7 @@ export function describeDataLoss(change: ObjectChange): string | undefined {
   const isRemoved = removes !== "no" && removalDeletesData(type, before);
   if (isRemoved && removes === "yes") return loss;
   if (decision.deletesData) {
-    const state = fieldsOf(after)?.get("state");
+    const state = getFields(after)?.get("state");
     return state !== undefined && isUnknown(state) ? `${loss} if state turns out to be "absent"` : loss;
   }
   return isRemoved ? `${loss} if when turns out to be false` : undefined;
@@ -43,4 +43,4 @@ export function describeDataLoss(change: ObjectChange): string | undefined {
 
 /** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
 export const hasIdentityError = (stored: Value): boolean =>
-  typeof fieldsOf(stored)?.get("identity_error")?.data === "string";
+  typeof getFields(stored)?.get("identity_error")?.data === "string";

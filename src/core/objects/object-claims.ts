@@ -7,9 +7,9 @@
  */
 import { getJumpPathKey } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
-import type { KeptBecause } from "../../revision/decision.ts";
-import { fieldsOf, sameOnHost } from "../../revision/proposal.ts";
-import { skips } from "../../revision/skip.ts";
+import type { KeepReason } from "../../revision/decision.ts";
+import { getFields, isEquivalentOnHost } from "../../revision/proposal.ts";
+import { isSkippedByCondition } from "../../revision/skip.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import { attributesOf } from "../../values/schema/schema.ts";
@@ -38,7 +38,7 @@ export interface Retention {
    * if its replacement only changes the spelling of an object with data, or is created before the old object is deleted.
    */
   readonly holder: string;
-  readonly keeps: Extract<KeptBecause, "shared" | "same_object" | "managed_contents">;
+  readonly keeps: Extract<KeepReason, "shared" | "same_object" | "managed_contents">;
 }
 
 /** An index of declared objects and removals, which may be added in any order. */
@@ -186,7 +186,7 @@ function identityKeys(object: ManagedObject): readonly string[] {
 
 function equivalentIdentities(object: ManagedObject): readonly string[] {
   const equivalent = kinds.get(object.type.name)?.id?.equivalent;
-  if (equivalent === undefined || typeof fieldsOf(object.planned)?.get("id")?.data !== "string") return [];
+  if (equivalent === undefined || typeof getFields(object.planned)?.get("id")?.data !== "string") return [];
   const id = equivalent(plainObject(object.planned));
   return id === undefined ? [] : possibleIdentities(withId(object, id));
 }
@@ -213,7 +213,7 @@ const treeKey = (path: string, { host }: PathClaim): string => `tree ${path} ${h
 const withAncestors = (path: string): readonly string[] =>
   [...path.matchAll(/(?<=.)(?:\/|$)/g)].map(({ index }) => path.slice(0, index));
 
-const field = ({ planned }: ManagedObject, name: string): Value => fieldsOf(planned)!.get(name)!;
+const field = ({ planned }: ManagedObject, name: string): Value => getFields(planned)!.get(name)!;
 
 /**
  * Checks whether two objects differ in an identifying setting that is not part of their ID, such as the `engine` of a
@@ -227,15 +227,15 @@ function differsOutsideId(a: ManagedObject, b: ManagedObject): boolean {
     const values = [field(a, name), field(b, name)] as const;
     const isSet = (value: Value) =>
       isWhollyKnown(value) && (!isNull(value) || attribute.default !== undefined);
-    return values.every(isSet) && !sameOnHost(attribute, ...values, undefined);
+    return values.every(isSet) && !isEquivalentOnHost(attribute, ...values, undefined);
   });
 }
 
 /** Returns the configuration with the `id` that a plan would give it; undefined if that is unknown or `when` is false. */
 export function configuredWithId(type: string, config: Value): Value | undefined {
   const id = kinds.get(type)?.id;
-  const fields = fieldsOf(config)!;
-  if (id === undefined || skips(fields) === true) return undefined;
+  const fields = getFields(config)!;
+  if (id === undefined || isSkippedByCondition(fields) === true) return undefined;
   if (!id.from.every((name) => isWhollyKnown(fields.get(name)!))) return undefined;
   return setPath(config, at("id"), () => stringValue(id.of(plainObject(config))));
 }

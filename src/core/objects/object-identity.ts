@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import { fieldsOf, sameMeaning } from "../../revision/proposal.ts";
+import { getFields, isEquivalentValue } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { MarkedPath } from "../../values/marks.ts";
@@ -45,7 +45,7 @@ function getObjectNames({
   planned,
   realNames,
 }: InstanceObject): readonly ObjectName[] {
-  const fields = fieldsOf(planned);
+  const fields = getFields(planned);
   const endpoint = fields && getEndpoint(fields.get("ssh"));
   const id = fields?.get("id")?.data;
   const isObject = Object.values(schema.attributes).some(({ identity }) => identity) || isSingleton(schema);
@@ -71,7 +71,7 @@ export const getIdentities = (held: InstanceObject): readonly string[] =>
  */
 export function possibleIdentities({ type, planned, realNames }: InstanceObject): readonly string[] {
   const written = getIdentities({ type, planned });
-  const id = fieldsOf(planned)?.get("id")?.data;
+  const id = getFields(planned)?.get("id")?.data;
   if (realNames === undefined || typeof id !== "string") return written;
   const alias = realNames[aliasKey(id)];
   return [
@@ -126,7 +126,7 @@ export function withProvisionalId(
   config: Value,
   marks: readonly MarkedPath[],
 ): Value | undefined {
-  const fields = fieldsOf(config);
+  const fields = getFields(config);
   const names = schema.attributes.id?.reveals ?? [];
   const parts = names.map((name) => fields?.get(name));
   const when = fields?.get("when");
@@ -224,14 +224,14 @@ function wantedValue(
 ): Value | undefined {
   if (!(wanted ?? enforcedSettings(schema, planned)).has(name)) return undefined;
   const attribute = schema.attributes[name]!;
-  const value = fieldsOf(planned)?.get(name);
+  const value = getFields(planned)?.get(name);
   if (value === undefined || !isWhollyKnown(value)) return undefined;
   if (!isNull(value)) return value;
   return attribute.default === undefined ? undefined : fromPlain(attribute.default, attribute.type);
 }
 
 function isEquivalent(attribute: AttributeSchema, one: Value, other: Value): boolean {
-  if (valuesEqual(one, other) || sameMeaning(attribute, one, other)) return true;
+  if (valuesEqual(one, other) || isEquivalentValue(attribute, one, other)) return true;
   const [a, b] = [one.data, other.data];
   const { fits } = attribute;
   return fits !== undefined && typeof a === "string" && typeof b === "string" && (fits(a, b) || fits(b, a));

@@ -5,7 +5,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { type Endpoint, formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -113,7 +113,7 @@ export const describePath = ({ written }: PathClaim, other: PathClaim): string =
 
 /** Returns the value of a setting, or undefined if any part of it is unknown. */
 export function knownSetting(planned: Value, name: string): Plain | undefined {
-  const value = fieldsOf(planned)?.get(name);
+  const value = getFields(planned)?.get(name);
   return value !== undefined && isWhollyKnown(value) ? toPlain(value) : undefined;
 }
 
@@ -158,7 +158,7 @@ function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathSetting 
 export function getPathClaims(holder: PlannedInstance): readonly PathClaim[] {
   const { type, planned, realNames } = holder;
   const occupying = getPathSettings(type.schema);
-  const fields = occupying.length === 0 ? undefined : fieldsOf(planned);
+  const fields = occupying.length === 0 ? undefined : getFields(planned);
   if (fields === undefined || isSkipped(planned)) return [];
   const known = (name: string) => knownSetting(planned, name);
   const ssh = getPath(planned, at("ssh"));

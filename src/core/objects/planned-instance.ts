@@ -2,8 +2,8 @@
 
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import { ownershipOf } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { parseDriftPolicy } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
 import { attributesOf, type ResourceSchema } from "../../values/schema/schema.ts";
@@ -51,9 +51,9 @@ const settingSetCache = new WeakMap<ResourceSchema, Map<string, ReadonlySet<stri
  * a default, and the attributes derived from them. Externally managed settings are excluded.
  */
 export function enforcedSettings(schema: ResourceSchema, config: Value): ReadonlySet<string> {
-  const fields = fieldsOf(config);
+  const fields = getFields(config);
   if (fields === undefined) return new Set();
-  const { mode, ignore } = ownershipOf(fields);
+  const { mode, ignore } = parseDriftPolicy(fields);
   if (mode !== "enabled") return new Set();
   const isEnforced = (name: string): boolean => {
     const value = fields.get(name);

@@ -1,9 +1,9 @@
 /**
  * @module Determines whether a planned change ends an instance's management of its stored object.
  */
-import type { Decision, KeptBecause } from "../../revision/decision.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
-import { skips, wasSkipped } from "../../revision/skip.ts";
+import type { Decision, KeepReason } from "../../revision/decision.ts";
+import { getFields } from "../../revision/proposal.ts";
+import { isSkippedByCondition, wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
@@ -28,22 +28,22 @@ export interface ObjectChange {
  */
 export function removesObject({ decision, before, after }: ObjectChange): "yes" | "possibly" | "no" {
   const { action } = decision;
-  if (action === "none" || isNull(before) || wasSkipped(fieldsOf(before))) return "no";
+  if (action === "none" || isNull(before) || wasSkipped(getFields(before))) return "no";
   if (action === "delete" || action === "replace") return "yes";
-  const planned = fieldsOf(after);
+  const planned = getFields(after);
   if (planned?.has("skipped") !== true) return "no";
-  const skipped = skips(planned);
+  const skipped = isSkippedByCondition(planned);
   return skipped === undefined ? "possibly" : skipped ? "yes" : "no";
 }
 
 /** Returns the decision for a removal that leaves its object on the host, without the side effects of deleting it. */
 export function keepObject(
   { decision, after }: Pick<ObjectChange, "decision" | "after">,
-  keeps: KeptBecause,
+  keeps: KeepReason,
 ): Decision {
   const { besides: _, ...withoutSideEffects } = decision;
   // A replacement, or an update whose `when` is unknown, also lists the side effects of the planned object.
-  const onlyRemoves = decision.action === "delete" || wasSkipped(fieldsOf(after));
+  const onlyRemoves = decision.action === "delete" || wasSkipped(getFields(after));
   return { ...(onlyRemoves ? withoutSideEffects : decision), keeps };
 }
 
@@ -55,7 +55,7 @@ export function getKeepReason(
   kind: AnyStepKind,
   prior: PlainObject,
   { existedBefore, added = [] }: PrivateData,
-): KeptBecause | undefined {
+): KeepReason | undefined {
   // Kinds without `on_remove`, such as commands and facts, have no object to delete.
   if (prior.on_remove === undefined) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";

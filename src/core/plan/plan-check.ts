@@ -19,8 +19,8 @@ import {
   ensureUnsafePathReported,
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
-import type { Outcome } from "../../revision/decide.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import type { DecisionResult } from "../../revision/decide.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { containsHidden, withMark } from "../../values/marks.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
@@ -44,7 +44,7 @@ import {
 } from "./plan-check-result.ts";
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
-export interface CheckedPlan extends Outcome {
+export interface CheckedPlan extends DecisionResult {
   /** The configured object in the plan's request. */
   readonly config: Value;
   readonly local: LocalFiles;
@@ -68,7 +68,7 @@ export async function checkPlan(
   const host = getHostIdentity(session);
   const instance = `${kind.type} ${JSON.stringify(object.id)}`;
   context.plannedChanges.add(host, instance);
-  if (wasSkipped(fieldsOf(planned))) return emptyCheckResult;
+  if (wasSkipped(getFields(planned))) return emptyCheckResult;
   if (context.failedSessions.has(session)) return { diagnostics: [], unseen: true };
   if (kind.role === "action") {
     // A replacement is checked in its second plan, which plans the new object as a create.
@@ -79,7 +79,7 @@ export async function checkPlan(
   if (object.id instanceof Unknown) return checkPrivilegeEscalation(context, session);
   context.plannedChanges.recordRemovals(host, kind.type, kind.removedNames?.(object) ?? []);
   context.plannedChanges.provide(host, kind.type, kind.provides?.(object) ?? []);
-  const isEnabledNow = wasSkipped(fieldsOf(prior)) && !(object.when instanceof Unknown);
+  const isEnabledNow = wasSkipped(getFields(prior)) && !(object.when instanceof Unknown);
   const creating = (decision.action === "create" || isEnabledNow) && readsHost(kind);
   const isNew = readsHost(kind) && isNewObject(decision.action, prior, object);
   const needs = kind.needs?.(object, local) ?? [];
@@ -141,9 +141,13 @@ export async function checkPlan(
  * Checks whether an instance starts to manage an object: the instance is new, its `when` was false, or its identity has
  * changed.
  */
-const isNewObject = (action: Outcome["decision"]["action"], prior: Value, { id }: PlainObject): boolean =>
+const isNewObject = (
+  action: DecisionResult["decision"]["action"],
+  prior: Value,
+  { id }: PlainObject,
+): boolean =>
   action === "create" ||
-  wasSkipped(fieldsOf(prior)) ||
+  wasSkipped(getFields(prior)) ||
   (action === "replace" && plainObject(prior).id !== id);
 
 async function checkAction(
@@ -169,7 +173,7 @@ export async function findExistingObject(
   const session = tryGetSession(context, planned);
   if (session === undefined || "diagnostics" in session || context.failedSessions.has(session)) return {};
   const object = withWriteOnly(kind.schema, plainObject(planned), config);
-  const hasHostObject = kind.role !== "action" && readsHost(kind) && !wasSkipped(fieldsOf(planned));
+  const hasHostObject = kind.role !== "action" && readsHost(kind) && !wasSkipped(getFields(planned));
   if (!hasHostObject || object.id instanceof Unknown) return {};
   try {
     const found = await context.facts.read(session, kind, object, "in_place");
@@ -287,7 +291,7 @@ function existingObject(kind: AnyStepKind, planned: Value, observed: PlainObject
  */
 function tryGetSession(context: Context, planned: Value): Session | PlanCheckResult | undefined {
   try {
-    return getSession(context, fieldsOf(planned)!.get("ssh"));
+    return getSession(context, getFields(planned)!.get("ssh"));
   } catch (error) {
     if (error instanceof UnknownLoginFailure) return undefined;
     if (error instanceof Failure) return { diagnostics: [error.diagnostic] };

@@ -7,11 +7,11 @@ import { hasEndpointChanged } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
-import { type DecisionInput, decide, decideDelete, type Outcome } from "../../revision/decide.ts";
+import { type DecisionInput, type DecisionResult, decide, decideDelete } from "../../revision/decide.ts";
 import type { Decision } from "../../revision/decision.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { skips, wasSkipped } from "../../revision/skip.ts";
+import { isSkippedByCondition, wasSkipped } from "../../revision/skip.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/kind-inputs.ts";
@@ -91,9 +91,11 @@ export async function planResource(context: Context, request: PlanRequest): Prom
  */
 function getKeepDecision(kind: Kind, { config, prior, priorPrivate }: PlanRequest, { action }: Decision) {
   const ends =
-    action === "delete" || action === "replace" || (action === "update" && skips(fieldsOf(config)!));
+    action === "delete" ||
+    action === "replace" ||
+    (action === "update" && isSkippedByCondition(getFields(config)!));
   if (!ends || kind.role === "action") return {};
-  if (wasSkipped(fieldsOf(prior))) return {};
+  if (wasSkipped(getFields(prior))) return {};
   const keeps = getKeepReason(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate));
   return keeps === undefined ? {} : { keeps };
 }
@@ -102,11 +104,11 @@ function getKeepDecision(kind: Kind, { config, prior, priorPrivate }: PlanReques
 function applyDeletesData(
   kind: Kind,
   config: Value,
-  { decision, planned }: Outcome,
+  { decision, planned }: DecisionResult,
   { facts }: PlanCheckResult,
 ): boolean {
   if (kind.role === "action" || kind.dataLoss?.onApply === undefined) return false;
-  if (decision.action === "none" || isNull(planned) || wasSkipped(fieldsOf(planned))) return false;
+  if (decision.action === "none" || isNull(planned) || wasSkipped(getFields(planned))) return false;
   return kind.dataLoss.onApply(withAdvisorySettings(kind, plainObject(planned), config), facts);
 }
 
@@ -126,12 +128,12 @@ function withShownRemovals(kind: Kind, bytes: Uint8Array, shown: readonly string
 function plannedPrivate(
   kind: Kind,
   { priorPrivate }: PlanRequest,
-  { decision, planned }: Outcome,
+  { decision, planned }: DecisionResult,
   checkResult: PlanCheckResult,
 ): Uint8Array {
   if (decision.action === "delete") return privateDataForDelete(kind.schema, priorPrivate);
   if (decision.action !== "create" || kind.role === "action") return priorPrivate;
-  const id = fieldsOf(planned)?.get("id")?.data;
+  const id = getFields(planned)?.get("id")?.data;
   return privateDataForCreate(
     kind.schema,
     priorPrivate,
@@ -145,7 +147,7 @@ async function decideChange(
   kind: Kind,
   { config, prior, priorPrivate, unsettled = false, dependencies = [], sensitivePaths = [] }: PlanRequest,
   local: LocalFiles,
-): Promise<Outcome> {
+): Promise<DecisionResult> {
   if (isNull(config)) return decideDelete(prior, { kind: "removed" });
   const data = decodePrivate(kind.schema, priorPrivate);
   const applied = isNull(prior) ? prior : lastApplied(prior, data);

@@ -7,7 +7,7 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
 import type { Decision } from "../../revision/decision.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -43,7 +43,7 @@ export async function checkRemoval(
 ): Promise<PlanCheckResult> {
   if (kind.role === "action" || (kind.removalSettings === undefined && kind.leftover === undefined))
     return emptyCheckResult;
-  if (forgets || isNull(prior) || wasSkipped(fieldsOf(prior)) || !endsManagement(decision, planned))
+  if (forgets || isNull(prior) || wasSkipped(getFields(prior)) || !endsManagement(decision, planned))
     return emptyCheckResult;
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
@@ -103,4 +103,4 @@ async function checkAbsentState(
  * Checks whether a decision removes the stored object, through a delete, a replacement or a `when` that becomes false.
  */
 const endsManagement = ({ action }: Decision, planned: Value): boolean =>
-  action === "delete" || action === "replace" || (action === "update" && wasSkipped(fieldsOf(planned)));
+  action === "delete" || action === "replace" || (action === "update" && wasSkipped(getFields(planned)));

@@ -2,10 +2,10 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
-import { topName } from "../../revision/comparison.ts";
+import { getRootName } from "../../revision/comparison.ts";
 import { type DecisionInput, decide } from "../../revision/decide.ts";
-import { ownershipOf } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { parseDriftPolicy } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
@@ -29,7 +29,7 @@ export async function findRevertedSettings(
 ): Promise<ReadonlySet<string> | undefined> {
   const kind = kinds.get(type);
   if (kind === undefined) return undefined;
-  const warns = ownershipOf(fieldsOf(objects.config)!).mode === "warn";
+  const warns = parseDriftPolicy(getFields(objects.config)!).mode === "warn";
   const config = warns
     ? setPath(objects.config, at("drift", "mode"), () => stringValue("enabled"))
     : objects.config;
@@ -41,10 +41,10 @@ export async function findRevertedSettings(
     { ...objects, config },
   );
   if (hasErrors(diagnostics)) return undefined;
-  const found = fieldsOf(objects.prior)!;
-  const changed = [...fieldsOf(planned)!].flatMap(([name, value]) =>
+  const found = getFields(objects.prior)!;
+  const changed = [...getFields(planned)!].flatMap(([name, value]) =>
     valuesEqual(value, found.get(name)!) ? [] : [name],
   );
-  const edited = changed.length === 0 ? [] : decision.edits.map(({ path }) => topName(path));
+  const edited = changed.length === 0 ? [] : decision.edits.map(({ path }) => getRootName(path));
   return new Set([...changed, ...edited.filter((name) => substituted.includes(name))]);
 }

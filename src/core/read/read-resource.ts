@@ -9,8 +9,8 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/boundary.ts";
 import { describeDifferences } from "../../resources/framework/differences.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { ownershipOf } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { parseDriftPolicy } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { nullValue, type Value } from "../../values/value.ts";
@@ -107,8 +107,8 @@ const replacedMachineResponse = ({ current }: ReadRequest, { login }: Session): 
 
 /** Checks whether an instance is exempt from refresh, because it is skipped or has `drift { mode = "disabled" }`. */
 function skipsRefresh(stored: Value): boolean {
-  const fields = fieldsOf(stored)!;
-  return wasSkipped(fields) || ownershipOf(fields).mode === "disabled";
+  const fields = getFields(stored)!;
+  return wasSkipped(fields) || parseDriftPolicy(fields).mode === "disabled";
 }
 
 /**

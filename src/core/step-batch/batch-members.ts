@@ -1,7 +1,7 @@
 /** @module Selects the steps that can be applied in one step batch, and determines their operations. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { createStepApply, hasMoved } from "../apply/apply-step.ts";
 import { decideOperations, type StepApply } from "../apply/converge.ts";
@@ -27,7 +27,7 @@ export function selectCandidates(context: Context, requests: readonly ApplyReque
 
 function toCandidate(context: Context, request: ApplyRequest): StepApply | undefined {
   const kind = context.kinds.get(request.type)!;
-  if (kind.role !== "step" || wasSkipped(fieldsOf(request.planned)) || hasMoved(kind, request))
+  if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(kind, request))
     return undefined;
   // A query on a separate channel could run before the operations that it verifies.
   if (kind.facts.ownChannel !== undefined) return undefined;

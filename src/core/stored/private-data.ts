@@ -4,7 +4,7 @@
  * The plugin protocol gives a plan only the refreshed object, so without this data edits could not be distinguished from drift.
  * The data that lasts only from a plan to its apply is in `planned-data.ts`.
  */
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
@@ -140,7 +140,7 @@ export function decodePrivateField(bytes: Uint8Array): JsonObject | undefined {
 /** Returns the object as it was last applied, by restoring the drifted attributes of the stored object. */
 export function lastApplied(stored: Value, data: PrivateData): Value {
   if (data.applied.size === 0 || !(stored.data instanceof Map)) return stored;
-  return objectValue(new Map([...fieldsOf(stored)!, ...data.applied]));
+  return objectValue(new Map([...getFields(stored)!, ...data.applied]));
 }
 
 /** Returns the private data with the last applied value of each attribute that differs in the `observed` object. */
@@ -150,8 +150,8 @@ export function rememberApplied(
   observed: Value,
   data: PrivateData,
 ): PrivateData {
-  const old = fieldsOf(applied)!;
-  const now = fieldsOf(observed)!;
+  const old = getFields(applied)!;
+  const now = getFields(observed)!;
   const drifted = [...old].filter(
     ([name, value]) => !attributes[name]?.recorded && !valuesEqual(value, now.get(name)!),
   );

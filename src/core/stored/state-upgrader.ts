@@ -2,7 +2,7 @@
  * @module Upgrades many stored objects efficiently. The `ssh` block makes up most of each object's JSON and is the same
  * for all objects on a host, so it is parsed and validated only once.
  */
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { newJsonObject, nextJson } from "../../values/json/json-text.ts";
@@ -30,7 +30,7 @@ export function createStateUpgrader(): typeof upgradeState {
     const { value, diagnostics } = upgraded;
     if (value === undefined) return upgraded;
     if (login !== undefined) return { value: setPath(value, at("ssh"), login), diagnostics };
-    logins.set(parts.login, fieldsOf(value)!.get("ssh")!);
+    logins.set(parts.login, getFields(value)!.get("ssh")!);
     return upgraded;
   };
 }

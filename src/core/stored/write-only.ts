@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
@@ -39,7 +39,7 @@ const hostHashKey = (name: string): string => `${name} on host`;
  * never be stored or displayed.
  */
 export function withWriteOnly(schema: ResourceSchema, object: PlainObject, config: Value): PlainObject {
-  const fields = fieldsOf(config);
+  const fields = getFields(config);
   const settings = fields === undefined ? [] : writeOnlySettings(schema);
   if (settings.length === 0) return object;
   return {
@@ -50,7 +50,7 @@ export function withWriteOnly(schema: ResourceSchema, object: PlainObject, confi
 
 /** Checks whether a configuration sets any write-only setting. */
 export function setsWriteOnly({ schema }: Pick<Kind, "schema">, config: Value): boolean {
-  const fields = fieldsOf(config);
+  const fields = getFields(config);
   return fields !== undefined && writeOnlySettings(schema).some(({ name }) => !isNull(fields.get(name)!));
 }
 
@@ -64,7 +64,7 @@ export async function writeOnlyEdits(
   config: Value,
   { secrets }: PrivateData,
 ): Promise<readonly PropertyChange[]> {
-  const fields = fieldsOf(config);
+  const fields = getFields(config);
   if (fields === undefined) return [];
   const edits: PropertyChange[] = [];
   for (const { name } of writeOnlySettings(schema)) {
@@ -97,10 +97,10 @@ export async function findUnchangedSecrets(
   { secrets }: PrivateData,
 ): Promise<ReadonlySet<string>> {
   const same = new Set<string>();
-  const hashIn = (object: Value, name: string): unknown => fieldsOf(object)?.get(name)?.data;
+  const hashIn = (object: Value, name: string): unknown => getFields(object)?.get(name)?.data;
   for (const { name, intact } of writeOnlySettings(schema)) {
     const twin = schema.attributes[name]?.twin;
-    const value = fieldsOf(config)?.get(name);
+    const value = getFields(config)?.get(name);
     if (twin === undefined || value === undefined || !isWhollyKnown(value)) continue;
     const stored = secrets.get(name);
     if (stored === undefined && !isNull(value)) {

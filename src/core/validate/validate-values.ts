@@ -3,7 +3,7 @@
  * characters that would not reach the host unchanged. Unknown values are accepted.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain.ts";
 import {
@@ -33,7 +33,7 @@ export function findBlockError(schema: BlockSchema, block: Value, path: Path = [
       findBlockError(schema, one, [...path, { index }]),
     );
   }
-  const fields = fieldsOf(block);
+  const fields = getFields(block);
   if (fields === undefined) return undefined;
   return (
     firstError(attributesOf(schema), ([name, one]) =>

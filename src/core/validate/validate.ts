@@ -4,8 +4,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { checkIgnored } from "../../revision/ownership.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { validateIgnoreList } from "../../revision/ownership.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
@@ -30,7 +30,7 @@ export function validateResource(kind: Pick<Kind, "schema" | "check">, config: V
   if (diagnostics.length > 0) return diagnostics;
   if (getPath(config, loginEntry)?.data === moduleSecretMarker)
     return [secretInModuleError({ attribute: at("ssh") })];
-  const ignored = checkIgnored(kind.schema, fieldsOf(config)?.get("drift"));
+  const ignored = validateIgnoreList(kind.schema, getFields(config)?.get("drift"));
   try {
     return [...ignored, ...(kind.check?.(plainObject(config)) ?? [])];
   } catch (error) {
@@ -69,7 +69,7 @@ const getBlockChecks = memoize((schema: BlockSchema): BlockChecks => {
  */
 export function validateBlock(schema: BlockSchema, block: Value, path: Path): readonly Diagnostic[] {
   if (!(block.data instanceof Map)) return [];
-  const fields = fieldsOf(block)!;
+  const fields = getFields(block)!;
   const { checked, groups, blocks } = getBlockChecks(schema);
   const valueErrors = attributesOf(schema)
     .map(([name, attribute]) => findValueError(attribute, fields.get(name)!, [...path, { attribute: name }]))

@@ -2,7 +2,7 @@
 
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { contradiction } from "../../revision/agreement.ts";
+import { findContradiction } from "../../revision/agreement.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { MarkedPath } from "../../values/marks.ts";
@@ -148,7 +148,7 @@ function checkPlanConsistency(
 ): readonly Diagnostic[] {
   if (decision.action === "update" && response.requiresReplace.length > 0)
     return [unexpectedReplacementError(displayName(subject))];
-  const found = contradiction(planned, response.planned);
+  const found = findContradiction(planned, response.planned);
   return found === undefined || isNoOp
     ? []
     : [inconsistentPlanError(displayName(subject), formatPath(found))];

@@ -5,8 +5,8 @@
 
 import { hostChangedError, type Provider, type ReadResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
-import { changedSincePlan } from "../../revision/since-plan.ts";
+import { getFields } from "../../revision/proposal.ts";
+import { findChangesSincePlan } from "../../revision/since-plan.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { unpack } from "../../values/packed.ts";
 import { displayName } from "../../values/step-name.ts";
@@ -71,10 +71,10 @@ async function checkStoredObject(
     return { instance, diagnostics: withoutSecrets(diagnostics, existing!.object, existing!.marks) };
   // An unreachable host yields a warning and the stored object. Its changes will fail later with their own errors.
   if (valuesEqual(state, existing!.object)) return undefined;
-  const differing = changedSincePlan(type.schema, {
-    prior: fieldsOf(existing!.object)!,
-    planned: decision.action === "update" ? fieldsOf(planned) : undefined,
-    now: fieldsOf(state),
+  const differing = findChangesSincePlan(type.schema, {
+    prior: getFields(existing!.object)!,
+    planned: decision.action === "update" ? getFields(planned) : undefined,
+    now: getFields(state),
   });
   return differing && { instance, diagnostics: [hostChangedError(subject.address, differing)] };
 }

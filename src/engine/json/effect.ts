@@ -1,7 +1,7 @@
 /** @module Classifies a planned change by its effect on the host. */
 
 import { kinds } from "../../resources/index.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
@@ -71,7 +71,7 @@ const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.da
 /** Checks whether a change modifies the host. An update that keeps the revision only changes the state. */
 export function changesHost({ before, after, decision }: PlannedChange): boolean {
   if (decision.action !== "update") return decision.action !== "none";
-  const [old, now] = [before, after].map((object) => fieldsOf(object)?.get("revision"));
+  const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));
   return old === undefined || now === undefined || !valuesEqual(old, now);
 }
 

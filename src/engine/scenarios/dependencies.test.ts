@@ -11,8 +11,8 @@ import { scriptedSession } from "../../core/testing/session.ts";
 import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { buildHostResourceSchema } from "../../resources/framework/settings.ts";
-import type { Changing } from "../../revision/decide.ts";
-import type { ChangeAnswer } from "../../revision/decision.ts";
+import type { ChangeContext } from "../../revision/decide.ts";
+import type { ChangeAction } from "../../revision/decision.ts";
 import { formatPath } from "../../values/path.ts";
 import { string } from "../../values/schema/schema.ts";
 import { startRun } from "../run.ts";
@@ -29,7 +29,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const describe = { description: "" };
 
-const lists = ({ changes, dependencies }: Changing): string =>
+const lists = ({ changes, dependencies }: ChangeContext): string =>
   [
     ...changes.map(
       ({ path, before, after, unknown }) =>
@@ -39,7 +39,7 @@ const lists = ({ changes, dependencies }: Changing): string =>
   ].join("; ");
 
 /** @param answer when something that it depends on is replaced */
-const kindNamed = (name: string, answer: ChangeAnswer): StepKind<null, null> => ({
+const kindNamed = (name: string, answer: ChangeAction): StepKind<null, null> => ({
   role: "step",
   name,
   type: `test_${name}`,

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Provider } from "../../core/provider.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { fieldsOf } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposal.ts";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
 import { fakeProvider } from "../testing/fake-provider.ts";
 
@@ -28,7 +28,7 @@ function watching(refused: string): {
     provider: {
       ...provider,
       validateResourceConfig: (...[type, config]: Parameters<Provider["validateResourceConfig"]>) => {
-        const path = String(fieldsOf(config)!.get("path")!.data);
+        const path = String(getFields(config)!.get("path")!.data);
         if (!watch.asked) watch.first.push(path);
         const bad = path === refused ? [errorDiagnostic("test-problem", "Bad path", path)] : [];
         return [...provider.validateResourceConfig(type, config), ...bad];
@@ -70,6 +70,6 @@ test("an object is validated once, unless it refers to a resource", async () => 
   const validate = vi.spyOn(provider, "validateResourceConfig");
   const referring = 'resource "test_file" "b" {\n path = "/b"\n content = test_file.a[0].content\n}\n';
   await engine.plan(resource("a", 2) + referring, { provider });
-  const paths = validate.mock.calls.map(([, config]) => fieldsOf(config)!.get("path")!.data);
+  const paths = validate.mock.calls.map(([, config]) => getFields(config)!.get("path")!.data);
   expect(paths).toEqual(["/a/0", "/a/1", "/b", "/b"]);
 });

@@ -4,8 +4,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { ChangeQuestion } from "../../revision/decide.ts";
-import type { ChangeAnswer } from "../../revision/decision.ts";
+import type { ChangeHookInput } from "../../revision/decide.ts";
+import type { ChangeAction } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
@@ -101,7 +101,7 @@ function amendPlan(own: OwnAttributes, diff: ResourceDiff, answer: PlanResponse)
   }
 }
 
-function changed(call: Call, schema: BlockSchema, question: ChangeQuestion): ChangeAnswer {
+function changed(call: Call, schema: BlockSchema, question: ChangeHookInput): ChangeAction {
   const request = {
     old: wireObject(schema, question.old),
     new: wireObject(schema, question.new),

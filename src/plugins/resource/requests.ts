@@ -5,8 +5,8 @@ import { secretSettings } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
-import { topName } from "../../revision/comparison.ts";
-import type { Changing } from "../../revision/decide.ts";
+import { getRootName } from "../../revision/comparison.ts";
+import type { ChangeContext } from "../../revision/decide.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
@@ -60,14 +60,14 @@ export function wireFound(found: ReadResult<string>): Pick<WireFound, "state"> {
   return { state: { case: "absent", value: true } };
 }
 
-export const wireChanging = ({ changes = [], dependencies = [] }: Partial<Changing> = {}) => ({
+export const wireChanging = ({ changes = [], dependencies = [] }: Partial<ChangeContext> = {}) => ({
   changes: changes.flatMap(wireChange),
   dependencies: dependencies.map(({ address, action }) => ({ address, action: actions.indexOf(action) })),
 });
 
-function wireChange({ path, before, after, sensitive }: Changing["changes"][number]) {
+function wireChange({ path, before, after, sensitive }: ChangeContext["changes"][number]) {
   const steps = path.flatMap(Object.values);
-  const isLogin = topName(path) === loginBlock;
+  const isLogin = getRootName(path) === loginBlock;
   if (isLogin && steps.some(isLoginSecret)) return [];
   const side = (value: Plain | undefined) =>
     value === undefined ? undefined : wireValue(isLogin ? withoutSecrets(value) : value);

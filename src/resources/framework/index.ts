@@ -63,8 +63,8 @@ export type {
   StepDefinition,
   ValidateRequest,
 } from "./step-definition.ts";
-export type { Changing } from "../../revision/decide.ts";
-export type { ChangeAnswer, Contents } from "../../revision/decision.ts";
+export type { ChangeContext } from "../../revision/decide.ts";
+export type { ChangeAction, ContentChange } from "../../revision/decision.ts";
 
 // Declaring, reading and comparing settings.
 export {

@@ -6,8 +6,8 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ChangeQuestion, Changing } from "../../revision/decide.ts";
-import type { ChangeAnswer, Contents } from "../../revision/decision.ts";
+import type { ChangeContext, ChangeHookInput } from "../../revision/decide.ts";
+import type { ChangeAction, ContentChange } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import type { Members } from "../../values/schema/members.ts";
@@ -131,7 +131,7 @@ interface KindBase {
    * Chooses the action for an existing object. By default, an identity change forces replacement and any other change
    * is an update.
    */
-  readonly changed?: (request: ChangeQuestion) => ChangeAnswer;
+  readonly changed?: (request: ChangeHookInput) => ChangeAction;
 }
 
 /**
@@ -213,7 +213,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    * Returns changed content that is not stored in any setting, for the plan to show. Returns undefined if there is none
    * or it cannot be shown.
    */
-  readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => Contents | undefined;
+  readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => ContentChange | undefined;
   /**
    * Tracks the members of a list individually, for lists whose members can be adopted or can move to another instance.
    */
@@ -281,7 +281,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
     desired: PlainObject,
     found: ReadResult<F>,
     prior?: PlainObject,
-    changing?: Changing,
+    changing?: ChangeContext,
     removals?: PlannedRemovals,
   ) => readonly Operation[];
   /**

@@ -9,8 +9,8 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Changing } from "../../revision/decide.ts";
-import type { ChangeAnswer, Contents } from "../../revision/decision.ts";
+import type { ChangeContext } from "../../revision/decide.ts";
+import type { ChangeAction, ContentChange } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import type { Plain } from "../../values/plain.ts";
@@ -390,13 +390,13 @@ export interface ModifyRequest<S> {
 }
 
 /** The input of {@link PlanHooks.decide}. */
-export interface DecideRequest<S> extends Changing {
+export interface DecideRequest<S> extends ChangeContext {
   /** The object as it was last applied, without drift. */
   readonly lastApplied: Stored<S>;
   /** The planned object. Each unknown value is replaced by the last applied value. */
   readonly planned: Stored<S>;
   /** The action that Conn3x would plan without the hook. It is the only member that reflects drift. */
-  readonly proposed: ChangeAnswer;
+  readonly proposed: ChangeAction;
 }
 
 /** Hooks that run during a plan. */
@@ -407,7 +407,7 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    * Returns the action for an existing object: `none`, `update` or `replace`. It runs after {@link modify}, unless a replacement
    * is already required. While an edited value is unknown, `none` is planned as an update. Default: the proposed action.
    */
-  readonly decide?: (request: DecideRequest<S>) => ChangeAnswer;
+  readonly decide?: (request: DecideRequest<S>) => ChangeAction;
   /** Returns the directory on the controller that {@link modify} needs, or undefined while it is unknown. */
   readonly localTree?: (request: ValidateRequest<S>) => LocalTreeRequest | undefined;
   /**
@@ -432,7 +432,7 @@ export interface PlanHooks<S, F, A, N extends string = never> {
   /** Returns changed content that is not stored in any setting, so that the plan can show it as a diff. */
   readonly contents?: (
     request: PlanRequest<S> & { readonly facts: F; readonly localFiles: LocalFiles },
-  ) => Contents | undefined;
+  ) => ContentChange | undefined;
   /**
    * Returns the computed attributes of a new object that can already be determined from the facts.
    *
@@ -449,7 +449,7 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, I
   /** Like `isSet`, for the object from the state. It returns false if the object is being created. */
   readonly wasSet: (name: SettingName<S>) => boolean;
   /** The edits and the changed dependencies that led to an update. */
-  readonly changing: Changing | undefined;
+  readonly changing: ChangeContext | undefined;
   /** The removals that other steps plan on the host. */
   readonly removals: PlannedRemovals | undefined;
 }

@@ -270,8 +270,8 @@ export {
 } from "./regexp.ts";
 export { isSameSet, subtractStrings } from "./string-sets.ts";
 export { splitNonEmptyLines, splitWords } from "./tool-output.ts";
-export { topName } from "../../revision/comparison.ts";
-export { otherContent, standInFor } from "../../revision/other-content.ts";
+export { getRootName } from "../../revision/comparison.ts";
+export { formatContentPlaceholder, toContentPlaceholder } from "../../revision/other-content.ts";
 export { BigFloat } from "../../values/big-float.ts";
 export {
   areCompatibleModes,

@@ -4,7 +4,7 @@
 import { chmodSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { driftedOf } from "../../../src/cli/render/drift.ts";
+import { findDriftedInstances } from "../../../src/cli/render/drift.ts";
 import { type Plan, planHasChanges } from "../../../src/engine/index.ts";
 import { localCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
@@ -62,7 +62,7 @@ function byHand({ object, deed }: Drawn, path: string): void {
 }
 
 const drifted = ({ changes }: Plan) =>
-  driftedOf(changes)
+  findDriftedInstances(changes)
     .map(({ change }) => change.member)
     .sort();
 const changing = ({ changes }: Plan) =>

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { ApplyRecord } from "../../../src/cli/render/circuits/results.ts";
+import { ApplyRecorder } from "../../../src/cli/render/circuits/results.ts";
 import { renderOutcome } from "../../../src/cli/render/outcome.ts";
 import { renderPlan } from "../../../src/cli/render/plan.ts";
 import { applyReport, plainStyle } from "../../../src/cli/render/report.ts";
@@ -39,8 +39,8 @@ export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider
       events: () => {},
     };
   };
-  async function running<T>(steps: string, mode: Plan["mode"], use: (run: Run, record: ApplyRecord) => T) {
-    const record = new ApplyRecord();
+  async function running<T>(steps: string, mode: Plan["mode"], use: (run: Run, record: ApplyRecorder) => T) {
+    const record = new ApplyRecorder();
     const run = await startRun({
       ...options(steps),
       mode,

@@ -13,7 +13,7 @@ import { change, plan } from "../testing/planned.ts";
 
 const secret = withMark(stringValue("HUSH"), "sensitive");
 
-function sensitive(type: Type): Value {
+function sensitiveValueOfType(type: Type): Value {
   if (type.kind === "string") return secret;
   return type.kind === "list" && type.element.kind === "string"
     ? listValue(type.element, [secret])
@@ -23,11 +23,15 @@ function sensitive(type: Type): Value {
 test.each([...kinds])(
   "renders a plan for %s when every setting is sensitive or unknown",
   (type, { schema }) => {
-    const filled = (valueOfType: (type: Type) => Value) =>
+    const fillSettings = (valueOfType: (type: Type) => Value) =>
       Object.fromEntries(
         Object.entries(schema.attributes).map(([name, attribute]) => [name, valueOfType(attribute.type)]),
       );
-    const [kind, hidden, unknown] = [type.replace("conn3x_", ""), filled(sensitive), filled(unknownValue)];
+    const [kind, hidden, unknown] = [
+      type.replace("conn3x_", ""),
+      fillSettings(sensitiveValueOfType),
+      fillSettings(unknownValue),
+    ];
     const changes = [
       change({ kind, after: hidden, decision: { action: "create" } }),
       change({ kind, after: unknown, decision: { action: "create" } }),

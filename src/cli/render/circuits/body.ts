@@ -14,126 +14,145 @@ import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { isElements } from "../../../values/walk.ts";
 import { type Line, line } from "../line.ts";
-import { differs } from "../value-diff.ts";
-import { entriesOf } from "../value-lines.ts";
-import { copyLines } from "./copy-lines.ts";
-import { differenceLines, revertedDifferences } from "./host-differences.ts";
+import { valuesDiffer } from "../value-diff.ts";
+import { getEntries } from "../value-lines.ts";
+import { renderSourceFileDiff } from "./copy-lines.ts";
+import { differenceLines, findRevertedDifferences } from "./host-differences.ts";
 import {
-  isHidden,
-  isLong,
-  notShownLine,
+  asString,
+  formatCompactValue,
+  hasHiddenValue,
+  isMultiLineText,
+  nullToUndefined,
+  renderHiddenContent,
   settingLines,
-  textIn,
   textLines,
-  unlessNull,
-  wordsOf,
 } from "./setting-lines.ts";
-import { shownObject } from "./subject.ts";
-import { isWithheld, unseenLines } from "./unseen.ts";
+import { toRedactedObject } from "./subject.ts";
+import { isWithheldByImport, renderUnstoredDifferences } from "./unseen.ts";
 
 /** The settings that configure the connection or the engine instead of describing the managed object. */
-const notOfTheObject: ReadonlySet<string> = new Set(["ssh", "id", "drift", "triggers"]);
+const metaSettings: ReadonlySet<string> = new Set(["ssh", "id", "drift", "triggers"]);
 
 /**
  * Returns the lines that appear below the row of a planned change.
  * @param expand whether to show new file contents, scripts and details in full
  */
-export function bodyOf(change: PlannedChange, effect: Effect, whole: boolean): readonly Line[] {
+export function renderRowBody(change: PlannedChange, effect: Effect, expand: boolean): readonly Line[] {
   const { before, after, decision } = change;
   switch (effect) {
     case "updated":
-      return [...changedLines(change, before, after, whole), ...detailLines(change, before, whole)];
+      return [
+        ...renderChangedSettings(change, before, after, expand),
+        ...detailLines(change, before, expand),
+      ];
     case "replaced":
-      return [...bodyOf(change, "updated", whole), ...overwrittenLines(change)];
+      return [...renderRowBody(change, "updated", expand), ...renderAdoptedReplacement(change)];
     case "taken_over":
-      if (change.importing !== undefined) return bodyOf(change, "updated", whole);
+      if (change.importing !== undefined) return renderRowBody(change, "updated", expand);
       return decision.existing === undefined
         ? []
         : [
-            ...changedLines(change, decision.existing, after, whole),
-            ...detailLines(change, decision.existing, whole),
+            ...renderChangedSettings(change, decision.existing, after, expand),
+            ...detailLines(change, decision.existing, expand),
           ];
     case "new":
-      return [...newLines(change, whole), ...detailLines(change, before, whole)];
+      return [...renderNewObject(change, expand), ...detailLines(change, before, expand)];
     case "runs":
-      return textsOf(change, whole);
+      return renderScripts(change, expand);
     case "recorded":
-      return decision.action === "none" ? [] : changedLines(change, before, after, whole);
+      return decision.action === "none" ? [] : renderChangedSettings(change, before, after, expand);
     default:
       return [];
   }
 }
 
 /** The maximum number of kind-specific detail lines that are shown without `-expand`. */
-const shownDetails = 20;
+const maxDetailLines = 20;
 
-function detailLines({ type, after }: PlannedChange, before: Value, whole: boolean): readonly Line[] {
-  const details = kinds.get(type)?.shown?.details?.(shownObject(before), shownObject(after)) ?? [];
-  const shown = details.slice(0, whole ? undefined : shownDetails).map(([sign, text]) => line(0, sign, text));
+function detailLines({ type, after }: PlannedChange, before: Value, expand: boolean): readonly Line[] {
+  const details = kinds.get(type)?.shown?.details?.(toRedactedObject(before), toRedactedObject(after)) ?? [];
+  const shown = details
+    .slice(0, expand ? undefined : maxDetailLines)
+    .map(([sign, text]) => line(0, sign, text));
   return shown.length === details.length
     ? shown
     : [...shown, line(0, " ", `(and ${details.length - shown.length} more)`)];
 }
 
 /** Returns the lines that show how a replacement changes an object that already exists on the host. */
-function overwrittenLines(change: PlannedChange): readonly Line[] {
+function renderAdoptedReplacement(change: PlannedChange): readonly Line[] {
   if (change.decision.found !== "different") return [];
-  const lines = bodyOf(change, "taken_over", false).map((each) => ({ ...each, depth: each.depth + 1 }));
+  const lines = renderRowBody(change, "taken_over", false).map((each) => ({
+    ...each,
+    depth: each.depth + 1,
+  }));
   return [line(0, "~", "the replacement adopts an object that already exists"), ...lines];
 }
 
 /** Returns the names of the user-facing settings of a resource, in schema order. */
-function settingsOf({ type, after, before }: PlannedChange): readonly string[] {
+function listConfigurableSettings({ type, after, before }: PlannedChange): readonly string[] {
   const kind = kinds.get(type);
   const object = isNull(after) ? before : after;
-  if (kind === undefined) return [...entriesOf(object).keys()].filter((name) => !notOfTheObject.has(name));
+  if (kind === undefined) return [...getEntries(object).keys()].filter((name) => !metaSettings.has(name));
   const { attributes, blocks } = kind.schema;
   return [
-    ...Object.entries(attributes).flatMap(([name, attribute]) => (isWritten(attribute) ? [name] : [])),
+    ...Object.entries(attributes).flatMap(([name, attribute]) => (isUserSetting(attribute) ? [name] : [])),
     ...Object.keys(blocks),
-  ].filter((name) => !notOfTheObject.has(name) && !kind.shown?.hidden?.includes(name));
+  ].filter((name) => !metaSettings.has(name) && !kind.shown?.hidden?.includes(name));
 }
 
-const isWritten = ({ required, optional, writeOnly }: AttributeSchema): boolean =>
+const isUserSetting = ({ required, optional, writeOnly }: AttributeSchema): boolean =>
   (required ?? false) || (optional ?? false) || writeOnly !== undefined;
 
-function changedLines(change: PlannedChange, before: Value, after: Value, whole: boolean): readonly Line[] {
-  const [old, now] = [entriesOf(before), entriesOf(after)];
+function renderChangedSettings(
+  change: PlannedChange,
+  before: Value,
+  after: Value,
+  expand: boolean,
+): readonly Line[] {
+  const [old, now] = [getEntries(before), getEntries(after)];
   const kind = kinds.get(change.type);
-  const edited = editedIn(change);
+  const edited = listSettingsInReasons(change);
   // A computed setting that the user did not edit only becomes unknown because the apply reads it again.
-  const isFound = (name: string): boolean =>
+  const isComputedOnApply = (name: string): boolean =>
     !edited.has(name) &&
     kind?.schema.attributes[name]?.computed === true &&
     isUnknown(now.get(name) ?? before);
-  const settings = settingsOf(change);
-  const differing = settings.filter((name) => differs(old.get(name), now.get(name)) && !isFound(name));
+  const settings = listConfigurableSettings(change);
+  const differing = settings.filter(
+    (name) => valuesDiffer(old.get(name), now.get(name)) && !isComputedOnApply(name),
+  );
   // Drift in a file that is generated from the settings appears only in the `rendered` attribute.
-  if (differing.length === 0 && differs(old.get("rendered"), now.get("rendered"))) differing.push("rendered");
+  if (differing.length === 0 && valuesDiffer(old.get("rendered"), now.get("rendered")))
+    differing.push("rendered");
   // The content that a replacement overwrites is shown separately, below the line about the adopted object.
   const copied =
-    change.decision.action === "replace" && before === change.before ? undefined : copyLines(change);
-  const reverted = revertedDifferences(change, before);
+    change.decision.action === "replace" && before === change.before
+      ? undefined
+      : renderSourceFileDiff(change);
+  const reverted = findRevertedDifferences(change, before);
   const sentences = [...reverted.values()]
     .flat()
     .map(({ text, remedy }) => (remedy === undefined ? text : `${text} ${remedy}`));
   const onlyOne = differing.length === 1 && reverted.size === 0;
-  const withheld = settings.filter((name) => isWithheld(change, name));
+  const withheld = settings.filter((name) => isWithheldByImport(change, name));
   return [
     ...(copied === undefined ? withheld.map(() => withheldLine(change)) : []),
-    ...differenceLines(sentences, whole),
+    ...differenceLines(sentences, expand),
     ...differing.flatMap((name) => {
       if (reverted.has(name)) return [];
       if (name === "content" && copied !== undefined) return [];
-      const names = namesIn(old.get(kind?.shown?.names?.[name] ?? ""));
+      const names = listElementNames(old.get(kind?.shown?.names?.[name] ?? ""));
       const layOut = (value: Value | undefined) =>
-        kind?.shown?.json?.includes(name) ? indented(value) : value;
-      const next = orDefault(kind?.schema.attributes[name], old.get(name), now.get(name));
+        kind?.shown?.json?.includes(name) ? prettyPrintJson(value) : value;
+      const next = withDefaultValue(kind?.schema.attributes[name], old.get(name), now.get(name));
       return names.length > 0
         ? [line(0, "~", `${name}:`), ...names.map((each) => line(1, "~", each))]
         : settingLines(displayName(kind?.schema, name), layOut(old.get(name)), layOut(next), onlyOne);
     }),
-    ...(copied ?? (kind === undefined ? [] : unseenLines(kind.schema, before, after, differing))),
+    ...(copied ??
+      (kind === undefined ? [] : renderUnstoredDifferences(kind.schema, before, after, differing))),
     // Write-only values are never stored, so the plan can only report that they were edited.
     ...settings.flatMap((name) =>
       kind?.schema.attributes[name]?.writeOnly !== undefined &&
@@ -152,35 +171,36 @@ function changedLines(change: PlannedChange, before: Value, after: Value, whole:
 const withheldLine = ({ decision: { contents } }: PlannedChange): Line =>
   contents === undefined
     ? line(0, "-", "(current content not shown because only the file's owner can read it)")
-    : notShownLine(contents.before);
+    : renderHiddenContent(contents.before);
 
 /** Returns the default value for a setting that is being unset, so that the plan shows the default instead of null. */
-function orDefault(
+function withDefaultValue(
   attribute: AttributeSchema | undefined,
   old: Value | undefined,
   now: Value | undefined,
 ): Value | undefined {
-  if (!attribute?.observed || attribute.default === undefined || unlessNull(now) !== undefined) return now;
-  const standard = fromPlain(attribute.default, attribute.type);
-  return differs(old, standard) ? standard : now;
+  if (!attribute?.observed || attribute.default === undefined || nullToUndefined(now) !== undefined)
+    return now;
+  const defaultValue = fromPlain(attribute.default, attribute.type);
+  return valuesDiffer(old, defaultValue) ? defaultValue : now;
 }
 
 /** Pretty-prints a string value that contains JSON. Any other value is returned unchanged. */
-function indented(value: Value | undefined): Value | undefined {
+function prettyPrintJson(value: Value | undefined): Value | undefined {
   if (typeof value?.data !== "string") return value;
   const json = tryParseJson(value.data);
   return json === undefined ? value : { ...value, data: jsonText(json, { indent: 2 }) };
 }
 
 /** Returns the names of the top-level settings that the reasons for a change refer to. */
-const editedIn = ({ decision }: PlannedChange): ReadonlySet<string> =>
+const listSettingsInReasons = ({ decision }: PlannedChange): ReadonlySet<string> =>
   new Set(
     decision.reasons.flatMap(({ paths = [] }) =>
       paths.flatMap(([first]) => (first !== undefined && "attribute" in first ? [first.attribute] : [])),
     ),
   );
 
-const namesIn = (list: Value | undefined): readonly string[] =>
+const listElementNames = (list: Value | undefined): readonly string[] =>
   list !== undefined && !containsHidden(list) && isElements(list.data)
     ? list.data.map((each) => String(each.data))
     : [];
@@ -188,41 +208,43 @@ const namesIn = (list: Value | undefined): readonly string[] =>
 /**
  * Returns the lines for a new object: its short settings on one line, followed by a preview of each multi-line setting.
  */
-function newLines(change: PlannedChange, whole: boolean): readonly Line[] {
+function renderNewObject(change: PlannedChange, expand: boolean): readonly Line[] {
   const kind = kinds.get(change.type);
   // Computed settings are only read from the host when the object is created, so there is no value to show.
-  const isFound = (name: string, value: Value): boolean =>
+  const isComputedOnApply = (name: string, value: Value): boolean =>
     isUnknown(value) && kind?.schema.attributes[name]?.computed === true;
-  const named = new Set<string>(
+  const identitySettings = new Set<string>(
     Object.entries(kind?.schema.attributes ?? {}).flatMap(([name, { identity }]) => (identity ? [name] : [])),
   );
-  const values = settingsOf(change).flatMap((name): [string, Value][] => {
-    const value = unlessNull(entriesOf(change.after).get(name));
+  const values = listConfigurableSettings(change).flatMap((name): [string, Value][] => {
+    const value = nullToUndefined(getEntries(change.after).get(name));
     // Otherwise "when true" would be repeated for every step of a module that has a `when` condition.
     if (name === "when" && value?.data === true) return [];
-    return value === undefined || named.has(name) || isFound(name, value) ? [] : [[name, value]];
+    return value === undefined || identitySettings.has(name) || isComputedOnApply(name, value)
+      ? []
+      : [[name, value]];
   });
   const short: string[] = [];
   const long: Line[] = [];
   for (const [name, value] of values) {
-    const text = textIn(value);
-    if (isHidden(value)) short.push(`${name} (sensitive)`);
-    else if (isLong(text)) long.push(...beginning(name, text!, whole));
-    else short.push(`${name} ${wordsOf(value)}`);
+    const text = asString(value);
+    if (hasHiddenValue(value)) short.push(`${name} (sensitive)`);
+    else if (isMultiLineText(text)) long.push(...renderTextPreview(name, text!, expand));
+    else short.push(`${name} ${formatCompactValue(value)}`);
   }
   return [...(short.length === 0 ? [] : [line(0, "+", short.join(", "))]), ...long];
 }
 
 /** Returns the lines of a multi-line command or script, which does not fit into its row. */
-function textsOf(change: PlannedChange, whole: boolean): readonly Line[] {
+function renderScripts(change: PlannedChange, expand: boolean): readonly Line[] {
   return ["run", "script"].flatMap((name) => {
-    const value = entriesOf(change.after).get(name);
-    const text = isHidden(value) ? undefined : textIn(value);
-    return isLong(text?.trimEnd()) ? textLines(text!, " ", whole) : [];
+    const value = getEntries(change.after).get(name);
+    const text = hasHiddenValue(value) ? undefined : asString(value);
+    return isMultiLineText(text?.trimEnd()) ? textLines(text!, " ", expand) : [];
   });
 }
 
-function beginning(name: string, text: string, whole: boolean): Line[] {
+function renderTextPreview(name: string, text: string, expand: boolean): Line[] {
   const label = name === "content" ? [] : [line(0, "+", name)];
-  return [...label, ...textLines(text, "+", whole).map((each) => ({ ...each, depth: label.length }))];
+  return [...label, ...textLines(text, "+", expand).map((each) => ({ ...each, depth: label.length }))];
 }

@@ -3,33 +3,44 @@
  * content is sensitive or unavailable.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
-import { sizeOfOtherContent } from "../../../revision/other-content.ts";
+import { parsePlaceholderSize } from "../../../revision/other-content.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import { stringValue } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
-import { entriesOf } from "../value-lines.ts";
-import { textChange, unlessNull } from "./setting-lines.ts";
-import { hiddenChange, sizeText } from "./sizes.ts";
-import { isWithheld } from "./unseen.ts";
+import { getEntries } from "../value-lines.ts";
+import { nullToUndefined, renderTextChange } from "./setting-lines.ts";
+import { describeSensitiveChange, formatContentSize } from "./sizes.ts";
+import { isWithheldByImport } from "./unseen.ts";
 
 /**
  * Returns the diff for a file that is copied from a local `source`, or undefined if the plan does not include the
  * contents.
  */
-export function copyLines(change: PlannedChange): readonly Line[] | undefined {
+export function renderSourceFileDiff(change: PlannedChange): readonly Line[] | undefined {
   const { before, after } = change;
   const { contents } = change.decision;
-  if (contents === undefined || unlessNull(entriesOf(after).get("source")) === undefined) return undefined;
+  if (contents === undefined || nullToUndefined(getEntries(after).get("source")) === undefined)
+    return undefined;
   // The hash is marked as sensitive if any setting that it is derived from is sensitive.
-  const hashes = [before, after].flatMap((object) => entriesOf(object).get("sha256") ?? []);
+  const hashes = [before, after].flatMap((object) => getEntries(object).get("sha256") ?? []);
   const wasSecret =
-    typeof entriesOf(before).get("secret_intact")?.data === "boolean" &&
-    !isWithheld(change, "secret_content");
+    typeof getEntries(before).get("secret_intact")?.data === "boolean" &&
+    !isWithheldByImport(change, "secret_content");
   if (hashes.some(containsHidden) || wasSecret)
     return [
-      line(0, "~", `content ${hiddenChange(stringValue(contents.before), stringValue(contents.after))}`),
+      line(
+        0,
+        "~",
+        `content ${describeSensitiveChange(stringValue(contents.before), stringValue(contents.after))}`,
+      ),
     ];
-  if (sizeOfOtherContent(contents.after) === undefined)
-    return textChange(contents.before, contents.after, undefined);
-  return [line(0, "~", `content (not shown): ${sizeText(contents.before)} -> ${sizeText(contents.after)}`)];
+  if (parsePlaceholderSize(contents.after) === undefined)
+    return renderTextChange(contents.before, contents.after, undefined);
+  return [
+    line(
+      0,
+      "~",
+      `content (not shown): ${formatContentSize(contents.before)} -> ${formatContentSize(contents.after)}`,
+    ),
+  ];
 }

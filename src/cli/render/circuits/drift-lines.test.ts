@@ -5,10 +5,10 @@ import { at } from "../../../values/path.ts";
 import { boolValue, stringValue } from "../../../values/value.ts";
 import { lineText } from "../line.ts";
 import { change } from "../testing/planned.ts";
-import { driftBody } from "./drift-lines.ts";
+import { renderDriftBody } from "./drift-lines.ts";
 
 const driftLines = (kind: string, drift: readonly PropertyChange[]) =>
-  driftBody(change({ kind, decision: { action: "none", drift } }), false);
+  renderDriftBody(change({ kind, decision: { action: "none", drift } }), false);
 
 test.each([
   ["tree jq cron", "jq cron", ['~ names: expected "tree", found nothing']],

@@ -2,19 +2,19 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
-import { topName } from "../../../revision/comparison.ts";
+import { getRootName } from "../../../revision/comparison.ts";
 import type { PropertyChange } from "../../../revision/decision.ts";
-import { isOtherContent } from "../../../revision/other-content.ts";
+import { isContentPlaceholder } from "../../../revision/other-content.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
 import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
-import { oneLine } from "../value-lines.ts";
-import { differenceLines, hostDifferences } from "./host-differences.ts";
-import { isHidden, isLong, settingLines, textIn } from "./setting-lines.ts";
-import { sizeText } from "./sizes.ts";
-import { isHash, secretDiffers } from "./unseen.ts";
+import { formatSingleLine } from "../value-lines.ts";
+import { describeHostDifferences, differenceLines } from "./host-differences.ts";
+import { asString, hasHiddenValue, isMultiLineText, settingLines } from "./setting-lines.ts";
+import { formatContentSize } from "./sizes.ts";
+import { isHash, renderSecretDrift } from "./unseen.ts";
 
 type Attributes = Readonly<Record<string, AttributeSchema>>;
 
@@ -23,17 +23,19 @@ type Attributes = Readonly<Record<string, AttributeSchema>>;
  *
  * @param expand whether to show long lists in full
  */
-export function driftBody(change: PlannedChange, whole: boolean): readonly Line[] {
+export function renderDriftBody(change: PlannedChange, expand: boolean): readonly Line[] {
   const { type, before, after, decision } = change;
-  const names = new Set(decision.drift.map(({ path }) => topName(path)));
-  const described = new Map([...names].map((name) => [name, hostDifferences(change, name, before, after)]));
+  const names = new Set(decision.drift.map(({ path }) => getRootName(path)));
+  const described = new Map(
+    [...names].map((name) => [name, describeHostDifferences(change, name, before, after)]),
+  );
   const sentences = [...described.values()].flatMap((differences = []) =>
     differences.map(({ text }) => text),
   );
-  const others = withoutDerived(kinds.get(type)?.schema.attributes ?? {}, decision.drift).filter(
-    ({ path }) => described.get(topName(path)) === undefined,
+  const others = omitDerivedChanges(kinds.get(type)?.schema.attributes ?? {}, decision.drift).filter(
+    ({ path }) => described.get(getRootName(path)) === undefined,
   );
-  return [...differenceLines(sentences, whole), ...driftLines(type, others)];
+  return [...differenceLines(sentences, expand), ...driftLines(type, others)];
 }
 
 /**
@@ -42,22 +44,25 @@ export function driftBody(change: PlannedChange, whole: boolean): readonly Line[
  */
 function driftLines(type: string, changes: readonly PropertyChange[]): readonly Line[] {
   const attributes = kinds.get(type)?.schema.attributes ?? {};
-  const settings = groupBy(withoutDerived(attributes, changes), ({ path }) => topName(path));
-  return [...settings].flatMap(([name, ofSetting]) => {
+  const settings = groupBy(omitDerivedChanges(attributes, changes), ({ path }) => getRootName(path));
+  return [...settings].flatMap(([name, changesToSetting]) => {
     const secret = Object.keys(attributes).find((other) => attributes[other]!.writeOnly === name);
-    if (secret !== undefined) return [secretDiffers(secret)];
-    return membersLine(name, ofSetting) ?? ofSetting.flatMap((change) => changeLines(type, change));
+    if (secret !== undefined) return [renderSecretDrift(secret)];
+    return (
+      renderListDifference(name, changesToSetting) ??
+      changesToSetting.flatMap((change) => changeLines(type, change))
+    );
   });
 }
 
 /** Filters out changes that are derived from another change, such as the hash of changed content. */
-function withoutDerived(
+function omitDerivedChanges(
   attributes: Attributes,
   changes: readonly PropertyChange[],
 ): readonly PropertyChange[] {
-  const names = new Set(changes.map(({ path }) => topName(path)));
+  const names = new Set(changes.map(({ path }) => getRootName(path)));
   return changes.filter(({ path, before, after }) => {
-    const attribute = attributes[topName(path)];
+    const attribute = attributes[getRootName(path)];
     const isScalar = path.length === 1 && typeof (after ?? before)?.data !== "object";
     if (attribute === undefined || isConfigurable(attribute) || !isScalar) return true;
     return !attribute.follows?.some((name) => names.has(name));
@@ -70,10 +75,10 @@ function withoutDerived(
  *
  * @returns undefined if the changes do not describe such a list
  */
-function membersLine(name: string, changes: readonly PropertyChange[]): Line | undefined {
+function renderListDifference(name: string, changes: readonly PropertyChange[]): Line | undefined {
   if (!changes.every(({ path }) => /^\w+\[\d+\]$/.test(formatPath(path)))) return undefined;
   const texts = (side: "before" | "after") =>
-    changes.flatMap(({ [side]: value }) => (value === undefined ? [] : [oneLine(value)]));
+    changes.flatMap(({ [side]: value }) => (value === undefined ? [] : [formatSingleLine(value)]));
   const [expected, found] = [texts("before"), texts("after")];
   if (expected.length === found.length || [...expected, ...found].includes(undefined)) return undefined;
   const missing: typeof expected = [];
@@ -82,10 +87,10 @@ function membersLine(name: string, changes: readonly PropertyChange[]): Line | u
     if (at === -1) missing.push(text);
     else found.splice(at, 1);
   }
-  return expectedLine(name, missing.join(" and ") || nothing, found.join(" and ") || nothing);
+  return expectedLine(name, missing.join(" and ") || absentValueText, found.join(" and ") || absentValueText);
 }
 
-const nothing = "nothing";
+const absentValueText = "nothing";
 
 const expectedLine = (name: string, expected: string, found: string): Line =>
   line(0, "~", `${name}: expected ${expected}, found ${found}`);
@@ -94,9 +99,15 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
   const name = displayName(kinds.get(type)?.schema, formatPath(path));
   if (formatPath(path) === "sha256" && (isHash(before) || isHash(after)))
     return [line(0, "~", "content differs from the last apply")];
-  if (isOtherContent(after) && !isHidden(before) && !isHidden(after))
-    return [expectedLine(name, sizeText(textIn(before) ?? ""), `${sizeText(textIn(after)!)} (not shown)`)];
-  const [expected, found] = [before, after].map(inOneLine);
+  if (isContentPlaceholder(after) && !hasHiddenValue(before) && !hasHiddenValue(after))
+    return [
+      expectedLine(
+        name,
+        formatContentSize(asString(before) ?? ""),
+        `${formatContentSize(asString(after)!)} (not shown)`,
+      ),
+    ];
+  const [expected, found] = [before, after].map(formatInlineValue);
   if (expected !== undefined && found !== undefined) return [expectedLine(name, expected, found)];
   const [first, ...rest] = settingLines(name, before, after, false);
   // The note is needed because a plan shows the opposite direction, from the actual value back to the expected one.
@@ -109,7 +120,7 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
  * Formats a value on one line. Returns undefined for a multi-line string, even a sensitive one, so that its line count
  * can be reported.
  */
-function inOneLine(value: Value | undefined): string | undefined {
-  if (value === undefined) return nothing;
-  return isHidden(value) && isLong(textIn(value)) ? undefined : oneLine(value);
+function formatInlineValue(value: Value | undefined): string | undefined {
+  if (value === undefined) return absentValueText;
+  return hasHiddenValue(value) && isMultiLineText(asString(value)) ? undefined : formatSingleLine(value);
 }

@@ -8,16 +8,16 @@ import type { AnyStepKind } from "../../../core/read/step-facts.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { describeDifferences, excerpt } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
-import { differences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/compare.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { fromPlain, type Plain } from "../../../values/plain.ts";
 import { type AttributeSchema, hideValues, isConfigurable } from "../../../values/schema/schema.ts";
 import { boolValue, stringValue, type Value } from "../../../values/value.ts";
-import { driftListing } from "../drift.ts";
+import { createDriftListing } from "../drift.ts";
 import { lineText } from "../line.ts";
 import { change, object } from "../testing/planned.ts";
-import { type Description, planListing } from "./group.ts";
+import { createPlanListing, type InstanceDescription } from "./group.ts";
 
 /**
  * The attributes whose names match a real property of the host. Every other computed or boolean attribute needs a
@@ -68,7 +68,7 @@ const internalAttributes = [...kinds.values()].flatMap((kind) =>
 );
 
 /** Returns an expected value and a drifted one. */
-function samples(name: string, { type }: AttributeSchema): readonly [Plain, Plain] {
+function createSampleValues(name: string, { type }: AttributeSchema): readonly [Plain, Plain] {
   if (type.kind === "bool")
     return ["exists", "automatic", "device_missing"].includes(name) ? [false, true] : [true, false];
   if (type.kind === "number") return [0, 2];
@@ -83,14 +83,14 @@ type Settings = Readonly<Record<string, Value>>;
  * Returns the lines of a plan and of a drift report. The terminal, Markdown and HTML formats are all built from these
  * descriptions.
  */
-function reports(
+function renderReports(
   kind: string,
   expected: Settings,
   found: Settings,
   more: Partial<PlannedChange> = {},
   besides: string[] = [],
 ) {
-  const drift = differences(object(expected), object(found));
+  const drift = findDifferences(object(expected), object(found));
   // A second reason makes the row list the drifted attributes.
   const reasons = [{ kind: "drift", paths: drift.map(({ path }) => path) }, { kind: "triggers" }] as const;
   const update = {
@@ -106,17 +106,21 @@ function reports(
     ...change({ kind, before: expected, after: found, decision: { action: "none", drift } }),
     ...more,
   };
-  const lines = ({ body, besides }: Description) => [...besides, ...body.map(lineText)];
-  const planned = planListing([update]).describe(update, false);
-  return { why: planned.why, plan: lines(planned), drift: lines(driftListing([read]).describe(read, false)) };
+  const lines = ({ body, besides }: InstanceDescription) => [...besides, ...body.map(lineText)];
+  const planned = createPlanListing([update]).describe(update, false);
+  return {
+    why: planned.why,
+    plan: lines(planned),
+    drift: lines(createDriftListing([read]).describe(read, false)),
+  };
 }
 
 describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => {
-  const [expected, found] = samples(name, attribute);
+  const [expected, found] = createSampleValues(name, attribute);
 
   test("is not printed in a plan or a drift report", () => {
     const settings = (value: Plain) => ({ [name]: fromPlain(value, attribute.type) });
-    const { why, plan, drift } = reports(kindName, settings(expected), settings(found));
+    const { why, plan, drift } = renderReports(kindName, settings(expected), settings(found));
     expect(drift).not.toEqual([]);
     expect(why).not.toContain(name);
     expect([...plan, ...drift].filter((line) => new RegExp(`^\\W+${name}\\b`).test(line))).toEqual([]);
@@ -162,7 +166,7 @@ describe("a drift description recorded during the refresh", () => {
   test("includes the remedy only in the plan, and suppresses the matching side effect", () => {
     const key = stringValue("key");
     expect(
-      reports("authorized_key", keys(key, true), keys(key, false), described, ["removes it", "other"]),
+      renderReports("authorized_key", keys(key, true), keys(key, false), described, ["removes it", "other"]),
     ).toMatchObject({
       plan: ["other", `~ ${text} It will be removed.`],
       drift: [`~ ${text}`],
@@ -171,7 +175,7 @@ describe("a drift description recorded during the refresh", () => {
 
   test("is replaced by a generic description if a setting is sensitive", () => {
     const key = withMark(stringValue("key"), "sensitive");
-    expect(reports("authorized_key", keys(key, true), keys(key, false), described).drift).toEqual([
+    expect(renderReports("authorized_key", keys(key, true), keys(key, false), described).drift).toEqual([
       "~ The user has extra authorized keys.",
     ]);
   });
@@ -181,7 +185,7 @@ test("shows an edit to the exclusive setting as an ordinary setting change", () 
   const edits = [{ path: at("exclusive"), before: boolValue(false), after: boolValue(true) }];
   const [before, after] = [{ exclusive: boolValue(false) }, { exclusive: boolValue(true) }];
   const edited = change({ kind: "authorized_key", before, after, decision: { action: "update", edits } });
-  expect(planListing([edited]).describe(edited, false).body.map(lineText)).toEqual([
+  expect(createPlanListing([edited]).describe(edited, false).body.map(lineText)).toEqual([
     "~ exclusive false -> true",
   ]);
 });
@@ -189,7 +193,11 @@ test("shows an edit to the exclusive setting as an ordinary setting change", () 
 test("hides the names in a sensitive list", () => {
   const list = (...names: string[]) =>
     fromPlain(names, kinds.get("conn3x_git")!.schema.attributes.modified!.type);
-  const { drift } = reports("git", { modified: withMark(list(), "sensitive") }, { modified: list("HUSH") });
+  const { drift } = renderReports(
+    "git",
+    { modified: withMark(list(), "sensitive") },
+    { modified: list("HUSH") },
+  );
   expect(drift).toEqual(["~ The checkout has local changes."]);
 });
 

@@ -5,22 +5,22 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { type Difference, describeDifferences } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
-import { topName } from "../../../revision/comparison.ts";
+import { getRootName } from "../../../revision/comparison.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
-import { differs } from "../value-diff.ts";
-import { entriesOf } from "../value-lines.ts";
-import { shownObject } from "./subject.ts";
+import { valuesDiffer } from "../value-diff.ts";
+import { getEntries } from "../value-lines.ts";
+import { toRedactedObject } from "./subject.ts";
 
 /** The maximum number of differences that are shown without `-expand`. */
-const shownLines = 20;
+const maxDifferenceLines = 20;
 
 /**
  * Returns the kind's description of the drift in one attribute, or undefined if the kind provides none and the raw
  * values should be shown.
  */
-export function hostDifferences(
+export function describeHostDifferences(
   { type, differences }: Pick<PlannedChange, "type" | "differences">,
   name: string,
   expected: Value,
@@ -31,12 +31,12 @@ export function hostDifferences(
   // A secret that is read back from the host is not marked as sensitive, so a setting that is sensitive on either side
   // is hidden on both.
   const sensitive = [expected, found].flatMap((object) =>
-    [...entriesOf(object)].flatMap(([key, value]) => (key !== "ssh" && containsHidden(value) ? [key] : [])),
+    [...getEntries(object)].flatMap(([key, value]) => (key !== "ssh" && containsHidden(value) ? [key] : [])),
   );
   // The provider cannot detect which values are sensitive, so its description might quote one.
   if (sensitive.length === 0 && differences?.[name] !== undefined) return differences[name];
   const placeholders = Object.fromEntries(sensitive.map((key) => [key, "(sensitive)"]));
-  const shown = (object: Value) => ({ ...shownObject(object), ...placeholders });
+  const shown = (object: Value) => ({ ...toRedactedObject(object), ...placeholders });
   return describeDifferences(kind.differences, name, { expected: shown(expected), found: shown(found) });
 }
 
@@ -45,37 +45,40 @@ export function hostDifferences(
  *
  * @param found the refreshed object, or the object that is adopted
  */
-export function revertedDifferences(
+export function findRevertedDifferences(
   change: PlannedChange,
   found: Value,
 ): ReadonlyMap<string, readonly Difference[]> {
   const { decision, after } = change;
   const isAdopted = found === decision.existing;
-  const edited = new Set(decision.edits.map(({ path }) => topName(path)));
-  const drifted = new Set(decision.drift.map(({ path }) => topName(path)));
-  const names = isAdopted ? [...entriesOf(found).keys()] : [...drifted].filter((name) => !edited.has(name));
+  const edited = new Set(decision.edits.map(({ path }) => getRootName(path)));
+  const drifted = new Set(decision.drift.map(({ path }) => getRootName(path)));
+  const names = isAdopted ? [...getEntries(found).keys()] : [...drifted].filter((name) => !edited.has(name));
   return new Map(
     names.flatMap((name) => {
-      if (!differs(entriesOf(found).get(name), entriesOf(after).get(name))) return [];
-      const all = hostDifferences(isAdopted ? { type: change.type } : change, name, after, found) ?? [];
+      if (!valuesDiffer(getEntries(found).get(name), getEntries(after).get(name))) return [];
+      const all =
+        describeHostDifferences(isAdopted ? { type: change.type } : change, name, after, found) ?? [];
       return all.some(({ remedy }) => remedy !== undefined) ? [[name, all] as const] : [];
     }),
   );
 }
 
 /** Returns the side effects of a change, except those that its differences already report. */
-export function remainingSideEffects(change: PlannedChange, whole: boolean): readonly string[] {
+export function remainingSideEffects(change: PlannedChange, expand: boolean): readonly string[] {
   const { besides = [], action } = change.decision;
   if (besides.length === 0 || action !== "update") return besides;
-  const reverted = [...revertedDifferences(change, change.before).values()].flat();
-  const reported = new Set(reverted.slice(0, whole ? undefined : shownLines).map((one) => one.sideEffect));
+  const reverted = [...findRevertedDifferences(change, change.before).values()].flat();
+  const reported = new Set(
+    reverted.slice(0, expand ? undefined : maxDifferenceLines).map((one) => one.sideEffect),
+  );
   return besides.filter((text) => !reported.has(text));
 }
 
 /** Returns one line for each distinct sentence. The list is truncated unless `expand` is true. */
-export function differenceLines(sentences: readonly string[], whole: boolean): readonly Line[] {
+export function differenceLines(sentences: readonly string[], expand: boolean): readonly Line[] {
   const distinct = [...new Set(sentences)];
-  const shown = distinct.slice(0, whole ? undefined : shownLines).map((text) => line(0, "~", text));
+  const shown = distinct.slice(0, expand ? undefined : maxDifferenceLines).map((text) => line(0, "~", text));
   const more = distinct.length - shown.length;
   return more === 0 ? shown : [...shown, line(0, " ", `(and ${more} more)`)];
 }

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { change, plan } from "../testing/planned.ts";
-import { hostResults } from "./host-results.ts";
-import type { Result, Status } from "./results.ts";
+import { summarizeHostResults } from "./host-results.ts";
+import type { ChangeResult, ChangeStatus } from "./results.ts";
 
-const result = (host: string, status: Status, member = "config"): Result => ({
+const result = (host: string, status: ChangeStatus, member = "config"): ChangeResult => ({
   change: change({ host, member, decision: { action: "update" } }),
   status,
   effect: status === "done" ? "updated" : "none",
@@ -18,7 +18,7 @@ test("lists hosts in rollout order and groups all hosts that were not started in
     result("c", "not_done", "check"),
     result("d", "done"),
   ];
-  expect(hostResults({ ...plan([]), rollouts }, results, 80).table).toBe(`
+  expect(summarizeHostResults({ ...plan([]), rollouts }, results, 80).table).toBe(`
   HOSTS    RESULT
   d        1 updated
   a        1 updated; then failed
@@ -27,5 +27,5 @@ test("lists hosts in rollout order and groups all hosts that were not started in
 });
 
 test("omits the table if the apply had no batches and no failures", () => {
-  expect(hostResults(plan([]), [result("a", "done"), result("b", "done")], 80).table).toBe("");
+  expect(summarizeHostResults(plan([]), [result("a", "done"), result("b", "done")], 80).table).toBe("");
 });

@@ -6,9 +6,9 @@ import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-
 import type { Plan } from "../../../engine/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
-import { listed } from "../reason.ts";
-import { doneText } from "./counts.ts";
-import type { Result } from "./results.ts";
+import { formatNameList } from "../reason.ts";
+import { formatCompletedCounts } from "./counts.ts";
+import type { ChangeResult } from "./results.ts";
 
 export interface HostResults {
   /**
@@ -22,7 +22,11 @@ export interface HostResults {
 const notStartedText = "not started";
 
 /** Builds the table of results per host, for a terminal that is `width` columns wide. */
-export function hostResults({ rollouts = [] }: Plan, results: readonly Result[], width: number): HostResults {
+export function summarizeHostResults(
+  { rollouts = [] }: Plan,
+  results: readonly ChangeResult[],
+  width: number,
+): HostResults {
   const work = results.filter(({ change }) => change.host !== undefined && change.decision.action !== "none");
   const byHost = groupBy(work, ({ change }) => change.host!);
   if (byHost.size < 2 || (rollouts.length === 0 && !work.some(isUnfinished)))
@@ -33,11 +37,11 @@ export function hostResults({ rollouts = [] }: Plan, results: readonly Result[],
   ]);
   const byText = groupBy(
     [...hosts].filter((host) => byHost.has(host)),
-    (host) => resultText(byHost.get(host)!),
+    (host) => describeHostResult(byHost.get(host)!),
   );
   const rows = [
     { hosts: "HOSTS", text: "RESULT" },
-    ...[...byText].map(([text, names]) => ({ hosts: sanitizeText(listed(names)), text })),
+    ...[...byText].map(([text, names]) => ({ hosts: sanitizeText(formatNameList(names)), text })),
   ];
   const column = Math.max(...rows.map((row) => displayWidth(row.hosts)));
   const fits = rows.every(({ text }) => 2 + column + 2 + text.length <= width);
@@ -50,12 +54,12 @@ export function hostResults({ rollouts = [] }: Plan, results: readonly Result[],
   };
 }
 
-const isUnfinished = ({ status }: Result): boolean => status === "failed" || status === "not_done";
+const isUnfinished = ({ status }: ChangeResult): boolean => status === "failed" || status === "not_done";
 
-function resultText(results: readonly Result[]): string {
+function describeHostResult(results: readonly ChangeResult[]): string {
   if (results.every(({ status, effect }) => status === "not_done" && effect === "none"))
     return notStartedText;
-  const done = doneText(results);
+  const done = formatCompletedCounts(results);
   if (!results.some(isUnfinished)) return done || "no changes needed";
   const end = results.some(({ status }) => status === "failed") ? "failed" : "stopped";
   return done === "" ? end : `${done}; then ${end}`;

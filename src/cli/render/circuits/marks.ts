@@ -1,11 +1,11 @@
 /** @module Defines the states in which an instance can be displayed, and the symbol, label and colour of each state. */
 import type { Effect } from "../../../engine/json/index.ts";
-import type { Status } from "./results.ts";
+import type { ChangeStatus } from "./results.ts";
 
 /** The state that is displayed for an instance: its planned effect, its apply result or its drift status. */
-export type State = Effect | Exclude<Status, "done"> | "drifted" | "gone" | "unread";
+export type DisplayState = Effect | Exclude<ChangeStatus, "done"> | "drifted" | "gone" | "unread";
 
-export interface Appearance {
+export interface StateAppearance {
   readonly mark: string;
   readonly label: string;
   readonly color: "green" | "yellow" | "red" | "magenta" | "cyan" | "plain";
@@ -14,7 +14,7 @@ export interface Appearance {
 }
 
 /** The symbol, label and colour of each display state, in the order in which a legend lists them. */
-export const appearances: Readonly<Record<State, Appearance>> = {
+export const stateAppearances: Readonly<Record<DisplayState, StateAppearance>> = {
   failed: { mark: "×", label: "failed", color: "red", counts: false },
   ignored: { mark: "i", label: "failure ignored", color: "yellow", counts: false },
   not_done: { mark: "…", label: "not applied", color: "magenta", counts: false },
@@ -36,7 +36,7 @@ export const appearances: Readonly<Record<State, Appearance>> = {
   none: { mark: " ", label: "unchanged", color: "plain", counts: false },
 };
 
-const plannedLabels: Readonly<Partial<Record<State, string>>> = {
+const plannedLabels: Readonly<Partial<Record<DisplayState, string>>> = {
   new: "to create",
   taken_over: "to adopt and update",
   adopted: "to adopt",
@@ -50,4 +50,5 @@ const plannedLabels: Readonly<Partial<Record<State, string>>> = {
 };
 
 /** Returns the label of a state before the apply, such as `to create` instead of `created`. */
-export const plannedLabel = (state: State): string => plannedLabels[state] ?? appearances[state].label;
+export const plannedLabel = (state: DisplayState): string =>
+  plannedLabels[state] ?? stateAppearances[state].label;

@@ -11,13 +11,13 @@ import { getPath, isElements, isEntries } from "../../../values/walk.ts";
  * Creates a function that returns the addresses of the removed instances whose revisions were among the triggers of a
  * given instance.
  */
-export function removedCauses(
+export function createRemovedTriggerFinder(
   changes: readonly PlannedChange[],
 ): (change: PlannedChange) => readonly string[] {
   const removed = new Map(
     changes.flatMap(({ before, after, address }): [unknown, string][] => {
-      const revision = textAt(before, "revision");
-      return revision !== undefined && isGone(after) ? [[revision, address]] : [];
+      const revision = getStringAttribute(before, "revision");
+      return revision !== undefined && isRemovedOrSkipped(after) ? [[revision, address]] : [];
     }),
   );
   return ({ before }) => {
@@ -25,17 +25,18 @@ export function removedCauses(
     const triggers = isNull(before) ? undefined : getPath(before, at("triggers"));
     return triggers === undefined
       ? []
-      : leavesOf(triggers).flatMap((revision) => removed.get(revision) ?? []);
+      : collectLeafValues(triggers).flatMap((revision) => removed.get(revision) ?? []);
   };
 }
 
 /** Flattens a `triggers` value into its revisions. Modules and steps with `for_each` contribute nested collections. */
-const leavesOf = ({ data }: Value): readonly unknown[] =>
-  isElements(data) || isEntries(data) ? [...data.values()].flatMap(leavesOf) : [data];
+const collectLeafValues = ({ data }: Value): readonly unknown[] =>
+  isElements(data) || isEntries(data) ? [...data.values()].flatMap(collectLeafValues) : [data];
 
-const isGone = (after: Value): boolean => isNull(after) || getPath(after, at("skipped"))?.data === true;
+const isRemovedOrSkipped = (after: Value): boolean =>
+  isNull(after) || getPath(after, at("skipped"))?.data === true;
 
-function textAt(object: Value, name: string): string | undefined {
+function getStringAttribute(object: Value, name: string): string | undefined {
   const data = isNull(object) ? undefined : getPath(object, at(name))?.data;
   return typeof data === "string" ? data : undefined;
 }

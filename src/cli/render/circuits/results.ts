@@ -9,12 +9,12 @@ import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
  * - `unneeded`: nothing had to change once all values were known, or a guard prevented the command from running.
  * - `ignored`: the change failed, but its step sets `ignore_errors`.
  */
-export type Status = "done" | "unneeded" | "failed" | "ignored" | "not_done";
+export type ChangeStatus = "done" | "unneeded" | "failed" | "ignored" | "not_done";
 
 /** A planned change together with its result in an apply. */
-export interface Result {
+export interface ChangeResult {
   readonly change: PlannedChange;
-  readonly status: Status;
+  readonly status: ChangeStatus;
   /** The actual effect on the host, which may fall short of the planned effect. */
   readonly effect: Effect;
 }
@@ -25,7 +25,7 @@ type Completion = Extract<Event, { kind: "apply_complete" }>;
  * Records the events of an apply in order to detect where the apply deviated from its plan. Both the embedded engine
  * and external engines emit these events.
  */
-export class ApplyRecord {
+export class ApplyRecorder {
   /** The latest completion event of each instance, keyed by address. */
   readonly #completions = new Map<string, Completion>();
   readonly #errored = new Set<string>();
@@ -37,8 +37,8 @@ export class ApplyRecord {
   }
 
   /** Returns the result of each planned change, in plan order. */
-  results({ changes }: Plan, outcome: ApplyOutcome): readonly Result[] {
-    const unfinished = new Map<string, Status>([
+  results({ changes }: Plan, outcome: ApplyOutcome): readonly ChangeResult[] {
+    const unfinished = new Map<string, ChangeStatus>([
       ...[...this.#errored].map((address) => [address, "ignored"] as const),
       ...outcome.notDone.map((address) => [address, "not_done"] as const),
       ...outcome.failed.map(({ address }) => [address, "failed"] as const),
@@ -46,7 +46,7 @@ export class ApplyRecord {
     return changes.map((change) => {
       const completion = this.#completions.get(change.address);
       const status = unfinished.get(change.address);
-      if (status === undefined) return finished(change, completion);
+      if (status === undefined) return toFinishedResult(change, completion);
       return { change, status, effect: isHalfReplaced(change, completion) ? "removed" : "none" };
     });
   }
@@ -55,7 +55,7 @@ export class ApplyRecord {
 const isHalfReplaced = (change: PlannedChange, last: Completion | undefined): boolean =>
   classifyEffect(change) === "replaced" && last?.action === "delete" && last.kept !== true;
 
-function finished(change: PlannedChange, last: Completion | undefined): Result {
+function toFinishedResult(change: PlannedChange, last: Completion | undefined): ChangeResult {
   const effect = classifyEffect(change);
   if (wasUnneeded(change, effect, last)) return { change, status: "unneeded", effect: "none" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };
@@ -66,6 +66,6 @@ function wasUnneeded({ decision }: PlannedChange, effect: Effect, last: Completi
   // OpenTofu emits no event for an update that turns out to be a no-op.
   if (last === undefined) return decision.action === "update";
   if (last.unchanged === true) return true;
-  const isSparedHandler = decision.action === "replace" && last.action === "update";
-  return effect === "runs" && (last.runs === false || isSparedHandler);
+  const isHandlerNotRun = decision.action === "replace" && last.action === "update";
+  return effect === "runs" && (last.runs === false || isHandlerNotRun);
 }

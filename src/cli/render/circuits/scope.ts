@@ -4,41 +4,44 @@
  */
 import { sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Coverage, Plan } from "../../../engine/index.ts";
-import { listed } from "../reason.ts";
-import { hostCount } from "../unread-hosts.ts";
+import { formatNameList } from "../reason.ts";
+import { formatHostCount } from "../unread-hosts.ts";
 
 /**
  * Returns a sentence such as ` Selected 7 of 36 steps on 1 of 3 hosts.`, or an empty string if the run covers
  * everything.
  */
-export function coverageText({ coverage }: Pick<Plan, "coverage">): string {
-  return coverage === undefined ? "" : shareText(coverage) + skippedText(coverage);
+export function describeCoverage({ coverage }: Pick<Plan, "coverage">): string {
+  return coverage === undefined ? "" : describeSelection(coverage) + describeSkippedHosts(coverage);
 }
 
 /** Returns a sentence such as ` Skipped 1 unreachable host: web3.`, or an empty string if no host was skipped. */
-export function skippedText({ skipped = [] }: Pick<Coverage, "skipped"> = {}): string {
+export function describeSkippedHosts({ skipped = [] }: Pick<Coverage, "skipped"> = {}): string {
   if (skipped.length === 0) return "";
-  return ` Skipped ${skipped.length} unreachable ${skipped.length === 1 ? "host" : "hosts"}: ${listed(skipped)}.`;
+  return ` Skipped ${skipped.length} unreachable ${skipped.length === 1 ? "host" : "hosts"}: ${formatNameList(skipped)}.`;
 }
 
-function shareText({ steps, hosts }: Coverage): string {
-  const someHosts = hosts.chosen < hosts.all ? `${hosts.chosen} of ${hostCount(hosts.all)}` : "";
+function describeSelection({ steps, hosts }: Coverage): string {
+  const someHosts = hosts.chosen < hosts.all ? `${hosts.chosen} of ${formatHostCount(hosts.all)}` : "";
   if (steps.chosen === steps.all) return someHosts && ` Selected ${someHosts}.`;
   const where = someHosts === "" || hosts.chosen === 0 ? "" : ` on ${someHosts}`;
   return ` Selected ${steps.chosen} of ${steps.all} ${steps.all === 1 ? "step" : "steps"}${where}.`;
 }
 
 /** The maximum number of rollout batches that are listed by host name. */
-const mostBatches = 5;
+const maxListedBatches = 5;
 
 /**
  * Returns a line for each circuit that has several batches, such as `Rollout order for web: web3, then web1 and web2.`
  */
-export function rolloutsText({ rollouts = [] }: Plan, width: number): string {
+export function renderRolloutOrder({ rollouts = [] }: Plan, width: number): string {
   const lines = rollouts.flatMap(({ circuit, batches }) => {
-    const shown = batches.length > mostBatches ? batches.slice(0, mostBatches - 1) : batches;
+    const shown = batches.length > maxListedBatches ? batches.slice(0, maxListedBatches - 1) : batches;
     const more = batches.length - shown.length;
-    const parts = [...shown.map((hosts) => listed(hosts)), ...(more === 0 ? [] : [`${more} more batches`])];
+    const parts = [
+      ...shown.map((hosts) => formatNameList(hosts)),
+      ...(more === 0 ? [] : [`${more} more batches`]),
+    ];
     return wrap(sanitizeText(`Rollout order for ${circuit}: ${parts.join(", then ")}.`), width);
   });
   return lines.map((line) => `${line}\n`).join("");

@@ -23,20 +23,28 @@ import { lineText } from "../line.ts";
 import { reportMarkdown } from "../markdown/report-markdown.ts";
 import { renderPlan } from "../plan.ts";
 import { planReport } from "../report.ts";
-import { change, type Given, object, plan } from "../testing/planned.ts";
+import { type ChangeOptions, change, object, plan } from "../testing/planned.ts";
 import { settingLines } from "./setting-lines.ts";
 
-const screens = join(import.meta.dirname, "../../../../test/fixtures/screens");
-const writes = process.env.CONN3X_WRITE_SCREENS === "1";
+const screensDirectory = join(import.meta.dirname, "../../../../test/fixtures/screens");
+const shouldWriteScreens = process.env.CONN3X_WRITE_SCREENS === "1";
 
 const unknown = unknownValue(stringType);
 const secret = (text: string) => withMark(stringValue(text), "sensitive");
 const strings = (...texts: readonly string[]) => listValue(stringType, texts.map(stringValue));
-const fleet = (count: number): readonly string[] => Array.from({ length: count }, (_, i) => `web${i + 1}`);
-const on = (hosts: readonly string[], given: (host: string) => Given): readonly PlannedChange[] =>
-  hosts.map((host) => change({ ...given(host), host }));
+const hostNames = (count: number): readonly string[] =>
+  Array.from({ length: count }, (_, i) => `web${i + 1}`);
+const changesOnHosts = (
+  hosts: readonly string[],
+  buildOptions: (host: string) => ChangeOptions,
+): readonly PlannedChange[] => hosts.map((host) => change({ ...buildOptions(host), host }));
 
-const created = (member: string, kind: string, after: Given["after"] & object, more = {}): Given => ({
+const created = (
+  member: string,
+  kind: string,
+  after: ChangeOptions["after"] & object,
+  more = {},
+): ChangeOptions => ({
   member,
   kind,
   after: { ...after, revision: unknown },
@@ -46,7 +54,7 @@ const created = (member: string, kind: string, after: Given["after"] & object, m
 const configText = (workers: number, host = "") =>
   `# of ${host || "all"}\nuser www\nlisten 80\nworkers = ${workers}\nlog /var/log/web\n`;
 
-const edited = (host: string, member = "config"): Given => ({
+const edited = (host: string, member = "config"): ChangeOptions => ({
   member,
   before: {
     id: "/etc/web.conf",
@@ -65,7 +73,7 @@ const edited = (host: string, member = "config"): Given => ({
   decision: { action: "update", reasons: [{ kind: "config", paths: [at("content"), at("sha256")] }] },
 });
 
-const reload = (host: string, member = "config"): Given => ({
+const reload = (host: string, member = "config"): ChangeOptions => ({
   member: "reload",
   kind: "service_action",
   before: { id: "nginx", name: "nginx", action: "reload", triggers: tupleValue([stringValue("1")]) },
@@ -77,14 +85,14 @@ const reload = (host: string, member = "config"): Given => ({
   },
 });
 
-const unchanged: Given = {
+const unchanged: ChangeOptions = {
   member: "config",
   before: { id: "/etc/web.conf", path: "/etc/web.conf", revision: "1" },
   after: { id: "/etc/web.conf", path: "/etc/web.conf", revision: "1" },
   decision: { action: "none" },
 };
 
-const situations: Readonly<Record<string, () => Plan>> = {
+const scenarios: Readonly<Record<string, () => Plan>> = {
   "one-host-first-time": () =>
     plan(
       [
@@ -101,7 +109,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
   "three-hosts-first-time": () =>
     plan([
       ...Array.from({ length: 34 }, (_, i) =>
-        on(fleet(3), (host) =>
+        changesOnHosts(hostNames(3), (host) =>
           created(`step${i + 1}`, "file", {
             id: `/etc/web/${i + 1}.conf`,
             path: `/etc/web/${i + 1}.conf`,
@@ -110,8 +118,10 @@ const situations: Readonly<Record<string, () => Plan>> = {
           }),
         ),
       ).flat(),
-      ...on(fleet(3), () => created("service", "service", { id: "nginx", name: "nginx", running: "true" })),
-      ...on(fleet(3), () => ({
+      ...changesOnHosts(hostNames(3), () =>
+        created("service", "service", { id: "nginx", name: "nginx", running: "true" }),
+      ),
+      ...changesOnHosts(hostNames(3), () => ({
         member: "migrate",
         kind: "command",
         after: { run: "bin/migrate --up --to the-newest-version-of-all --with-a-long-name", ran: unknown },
@@ -121,13 +131,13 @@ const situations: Readonly<Record<string, () => Plan>> = {
   "one-variable-edited": () =>
     plan(
       Array.from({ length: 15 }, (_, i) => [
-        ...on(fleet(3), (host) => edited(host, `config${i + 1}`)),
-        ...(i < 14 ? [] : on(fleet(3), (host) => reload(host, "config15"))),
+        ...changesOnHosts(hostNames(3), (host) => edited(host, `config${i + 1}`)),
+        ...(i < 14 ? [] : changesOnHosts(hostNames(3), (host) => reload(host, "config15"))),
       ]).flat(),
     ),
   "drift-on-one-of-sixty": () =>
     plan([
-      ...on(fleet(60), (host) =>
+      ...changesOnHosts(hostNames(60), (host) =>
         host === "web7"
           ? {
               member: "config",
@@ -145,12 +155,12 @@ const situations: Readonly<Record<string, () => Plan>> = {
             }
           : unchanged,
       ),
-      ...on(["web7"], (host) => reload(host)),
+      ...changesOnHosts(["web7"], (host) => reload(host)),
     ]),
   everything: () =>
     plan([
-      ...on(fleet(12), (host) => (host === "web9" ? unchanged : edited(host))),
-      ...on(["web1", "web2"], () =>
+      ...changesOnHosts(hostNames(12), (host) => (host === "web9" ? unchanged : edited(host))),
+      ...changesOnHosts(["web1", "web2"], () =>
         created(
           "notes",
           "file",
@@ -161,10 +171,10 @@ const situations: Readonly<Record<string, () => Plan>> = {
           },
         ),
       ),
-      ...on(["web3"], () =>
+      ...changesOnHosts(["web3"], () =>
         created("here", "file", { id: "/etc/here", path: "/etc/here" }, { found: "as_wanted" }),
       ),
-      ...on(fleet(3), (host) => ({
+      ...changesOnHosts(hostNames(3), (host) => ({
         member: "token",
         before: { id: "/etc/token", path: "/etc/token", content: secret(`a\n${host}\nb\n`), revision: "1" },
         after: {
@@ -175,7 +185,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
         },
         decision: { action: "update", reasons: [{ kind: "config", paths: [at("content")] }] },
       })),
-      ...on(["web1"], () => ({
+      ...changesOnHosts(["web1"], () => ({
         member: "mail",
         kind: "package",
         before: { id: "exim4", name: "exim4", revision: "1" },
@@ -185,12 +195,12 @@ const situations: Readonly<Record<string, () => Plan>> = {
           besides: ["removes bsd-mailx 8.1.2-0.2", "removes mailutils 1:3.15-4"],
         },
       })),
-      ...on(["web1"], () => ({
+      ...changesOnHosts(["web1"], () => ({
         member: "old",
         before: { id: "/etc/old", path: "/etc/old", revision: "1" },
         decision: { action: "delete", reasons: [{ kind: "removed" }], keeps: "there_before" },
       })),
-      ...on(["web2"], () => ({
+      ...changesOnHosts(["web2"], () => ({
         member: "data",
         kind: "directory",
         before: { id: "/srv/data", path: "/srv/data", revision: "1" },
@@ -209,7 +219,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
         after: { id: "vim", name: "vim" },
         decision: { action: "create", reasons: [{ kind: "create" }] },
       }),
-      ...on(["web4"], () => ({
+      ...changesOnHosts(["web4"], () => ({
         member: "setup",
         kind: "command_action",
         before: { run: "a", triggers: listValue(stringType, [stringValue("1")]) },
@@ -219,15 +229,15 @@ const situations: Readonly<Record<string, () => Plan>> = {
           reasons: [{ kind: "triggers", dependencies: ['conn3x_file.web__config["web4"]'] }],
         },
       })),
-      ...on(
-        fleet(12).filter((host) => host !== "web9"),
+      ...changesOnHosts(
+        hostNames(12).filter((host) => host !== "web9"),
         (host) => reload(host),
       ),
     ]),
   "small-words": () =>
     plan([
       // The guards of a command are only evaluated during the apply.
-      ...on(fleet(2), () =>
+      ...changesOnHosts(hostNames(2), () =>
         created("setup", "command", {
           run: "bin/setup",
           creates: "/srv/done",
@@ -235,7 +245,7 @@ const situations: Readonly<Record<string, () => Plan>> = {
           only_if: "test -x bin/setup",
         }),
       ),
-      ...on(["web1"], () => ({
+      ...changesOnHosts(["web1"], () => ({
         member: "tree",
         kind: "directory",
         before: {
@@ -263,13 +273,13 @@ const situations: Readonly<Record<string, () => Plan>> = {
           drift: [{ path: at("recurse"), before: boolValue(true), after: boolValue(false) }],
         },
       })),
-      ...on(["web1"], () => ({
+      ...changesOnHosts(["web1"], () => ({
         member: "secret",
         before: { id: "/srv/secret", path: "/srv/secret", revision: "1" },
         after: { id: "/srv/secret", path: "/srv/secret", revision: unknown },
         decision: { action: "update", reasons: [{ kind: "config", paths: [at("secret_content")] }] },
       })),
-      ...on(["web2"], () => ({
+      ...changesOnHosts(["web2"], () => ({
         member: "tools",
         kind: "package",
         before: { id: "jq, tree", names: strings("tree", "jq"), version: "1", revision: "1" },
@@ -285,13 +295,13 @@ const situations: Readonly<Record<string, () => Plan>> = {
         movedFrom: 'conn3x_file.web__old["web9"]',
         decision: { action: "none" },
       }),
-      ...on(["web1"], () => ({
+      ...changesOnHosts(["web1"], () => ({
         member: "gone",
         kind: "directory",
         before: { id: "/srv/gone", path: "/srv/gone", revision: "gone1" },
         decision: { action: "delete", reasons: [{ kind: "removed" }] },
       })),
-      ...on(["web1"], () => ({
+      ...changesOnHosts(["web1"], () => ({
         member: "reload",
         kind: "service_action",
         before: { id: "nginx", name: "nginx", action: "reload", triggers: strings("1", "gone1") },
@@ -301,12 +311,12 @@ const situations: Readonly<Record<string, () => Plan>> = {
     ]),
 };
 
-describe.each(Object.entries(situations))("%s", (situation, planned) => {
+describe.each(Object.entries(scenarios))("%s", (situation, planned) => {
   test.each([60, 80, 100, 120, 200])("matches the snapshot at %i columns", (width) => {
     const colors = pico.createColors(false);
     const text = renderPlan(planned(), { colors, width, format: "circuits", expand: false });
-    const file = join(screens, situation, `${width}.txt`);
-    if (writes && !existsSync(file)) {
+    const file = join(screensDirectory, situation, `${width}.txt`);
+    if (shouldWriteScreens && !existsSync(file)) {
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text);
     }
@@ -317,8 +327,8 @@ describe.each(Object.entries(situations))("%s", (situation, planned) => {
 
   test("matches the Markdown snapshot", () => {
     const text = reportMarkdown(planReport(planned()), []);
-    const file = join(screens, situation, "comment.md");
-    if (writes && !existsSync(file)) writeFileSync(file, text);
+    const file = join(screensDirectory, situation, "comment.md");
+    if (shouldWriteScreens && !existsSync(file)) writeFileSync(file, text);
     expect(text).toBe(readFileSync(file, "utf8"));
   });
 
@@ -344,7 +354,7 @@ test("truncates long content unless -expand is used", () => {
 test("the documentation quotes the current screens", () => {
   const documentation = readFileSync(join(import.meta.dirname, "../../../../docs/concepts/plans.md"), "utf8");
   for (const screen of ["drift-on-one-of-sixty/100.txt", "everything/120.txt"])
-    expect(documentation).toContain(readFileSync(join(screens, screen), "utf8").trim());
+    expect(documentation).toContain(readFileSync(join(screensDirectory, screen), "utf8").trim());
 });
 
 test("shows only the changed entries of a large map", () => {

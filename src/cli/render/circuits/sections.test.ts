@@ -3,15 +3,15 @@ import { describe, expect, test } from "vitest";
 import { displayWidth } from "../../../diagnostics/terminal-text.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { at } from "../../../values/path.ts";
-import { pageData } from "../html/page-data.ts";
+import { buildPageData } from "../html/page-data.ts";
 import { reportMarkdown } from "../markdown/report-markdown.ts";
 import { plainStyle, planReport } from "../report.ts";
 import { change, plan } from "../testing/planned.ts";
-import { planListing } from "./group.ts";
+import { createPlanListing } from "./group.ts";
 import { renderSections } from "./sections.ts";
 
 const render = (changes: readonly PlannedChange[], width: number): string =>
-  renderSections(planListing(changes), { ...plainStyle, width });
+  renderSections(createPlanListing(changes), { ...plainStyle, width });
 
 const word = (maxLength: number) =>
   fc.string({ unit: fc.constantFrom(..."xyz_"), minLength: 1, maxLength, size: "max" });
@@ -82,11 +82,11 @@ test("labels a handler that has the same name as a step in every format", () => 
   );
   expect(render(changes, 120)).toMatch(/! reload +command true .*\n.*! reload \(handler\) +command true/);
   expect(reportMarkdown(planReport(plan(changes)), [])).toMatch(/\| reload \|.*\n.*\| reload \(handler\) \|/);
-  const { circuits, texts } = pageData(planListing(changes));
+  const { circuits, texts } = buildPageData(createPlanListing(changes));
   expect(circuits[0]!.cells.map(([, step]) => texts[step])).toEqual(["reload", "reload (handler)"]);
 });
 
 test("rows use the past tense after an apply", () => {
   const created = change({ after: { path: "/a" }, decision: { action: "create" } });
-  expect(planListing([created], "past").describe(created, false).why).toBe("was created");
+  expect(createPlanListing([created], "past").describe(created, false).why).toBe("was created");
 });

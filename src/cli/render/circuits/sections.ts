@@ -18,9 +18,15 @@
 import type { Colors } from "picocolors/types";
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Line } from "../line.ts";
-import { hostCount, hostsOf } from "../unread-hosts.ts";
-import { type Form, type Listing, type Row, type Section, sectionsOf } from "./group.ts";
-import { appearances } from "./marks.ts";
+import { collectHosts, formatHostCount } from "../unread-hosts.ts";
+import {
+  type ChangeListing,
+  type CircuitSection,
+  groupIntoSections,
+  type RowVariant,
+  type StepRow,
+} from "./group.ts";
+import { stateAppearances } from "./marks.ts";
 
 export interface SectionOptions {
   readonly colors: Colors;
@@ -32,19 +38,19 @@ export interface SectionOptions {
  * The maximum width of the host column. If the names do not fit, the row shows a count and the hosts are listed below
  * it.
  */
-const hostColumns = 28;
+const maxHostColumnWidth = 28;
 /** The maximum number of hosts that are listed below a row without `-expand`. */
-const mostHosts = 20;
+const maxListedHosts = 20;
 /** The maximum number of diff variants that are shown for one row without `-expand`. */
-const mostForms = 5;
+const maxListedVariants = 5;
 /** The maximum number of side effects that are shown for one variant without `-expand`. */
-const mostBesides = 40;
+const maxListedSideEffects = 40;
 
 /** Renders a section for each circuit of a listing. Returns an empty string if there are no rows to show. */
-export function renderSections(listing: Listing, options: SectionOptions): string {
-  const sections = sectionsOf(listing, options.expand).map((section) => ({
+export function renderSections(listing: ChangeListing, options: SectionOptions): string {
+  const sections = groupIntoSections(listing, options.expand).map((section) => ({
     section,
-    columns: columnsOf(section, options.width),
+    columns: measureColumns(section, options.width),
   }));
   const isTable = sections.every(({ section, columns }) =>
     section.rows.every((row) => markWidth + displayWidth(tableLine(row, section, columns)) <= options.width),
@@ -57,7 +63,7 @@ export function renderSections(listing: Listing, options: SectionOptions): strin
 /** The width of the prefix before the name in a row, which consists of the indentation, the mark and a space. */
 const markWidth = 4;
 
-function renderSection(section: Section, layout: Layout, options: SectionOptions): string {
+function renderSection(section: CircuitSection, layout: RowLayout, options: SectionOptions): string {
   const circuit = sanitizeText(section.circuit);
   const title = `${circuit}${section.tally && `    ${section.tally}`}`;
   const heading = displayWidth(title) <= options.width ? title : `${circuit}\n${section.tally}`.trimEnd();
@@ -65,19 +71,19 @@ function renderSection(section: Section, layout: Layout, options: SectionOptions
   return `\n${options.colors.bold(circuit)}${heading.slice(circuit.length)}\n\n${text}`;
 }
 
-interface Columns {
+interface ColumnWidths {
   readonly name: number;
   readonly subject: number;
   readonly hosts: number;
 }
 
-interface Layout extends Columns {
+interface RowLayout extends ColumnWidths {
   /** Whether each row is a single line. */
   readonly isTable: boolean;
 }
 
 /** Returns the widths of the columns. An unusually long cell extends beyond its column instead of widening it. */
-function columnsOf(section: Section, width: number): Columns {
+function measureColumns(section: CircuitSection, width: number): ColumnWidths {
   const widest = (cells: readonly string[], most: number): number =>
     Math.max(0, ...cells.map(displayWidth).filter((cell) => cell <= most));
   const { rows } = section;
@@ -92,14 +98,19 @@ function columnsOf(section: Section, width: number): Columns {
     ),
     hosts: widest(
       rows.map((row) => hostsCell(row, section)),
-      hostColumns,
+      maxHostColumnWidth,
     ),
   };
 }
 
-function renderRow(row: Row, section: Section, layout: Layout, options: SectionOptions): string {
+function renderRow(
+  row: StepRow,
+  section: CircuitSection,
+  layout: RowLayout,
+  options: SectionOptions,
+): string {
   const { colors, width } = options;
-  const appearance = appearances[row.state];
+  const appearance = stateAppearances[row.state];
   const color = appearance.color === "plain" ? String : colors[appearance.color];
   const name = sanitizeText(row.name);
   const [first = "", ...rest] = layout.isTable
@@ -109,16 +120,16 @@ function renderRow(row: Row, section: Section, layout: Layout, options: SectionO
     `  ${color(appearance.mark)} ${first.startsWith(name) ? colors.bold(name) + first.slice(name.length) : first}`,
     ...rest.map((line) => `      ${line}`),
   ];
-  return [...head, ...hostLines(row, section, options), ...formLines(row, options), ""].join("\n");
+  return [...head, ...hostLines(row, section, options), ...renderVariants(row, options), ""].join("\n");
 }
 
-function nameAndSubject(row: Row, columns: Columns): string {
+function nameAndSubject(row: StepRow, columns: ColumnWidths): string {
   const name = sanitizeText(row.name);
   return `${name}${pad(name, columns.name)}  ${sanitizeText(row.subject)}`;
 }
 
 /** Returns a row as one line of the table, without its mark. */
-function tableLine(row: Row, section: Section, columns: Columns): string {
+function tableLine(row: StepRow, section: CircuitSection, columns: ColumnWidths): string {
   const start = nameAndSubject(row, columns);
   const room = columns.name + 2 + columns.subject;
   const withHosts = `${start}${pad(start, room)}  ${hostsCell(row, section)}`;
@@ -126,76 +137,87 @@ function tableLine(row: Row, section: Section, columns: Columns): string {
 }
 
 /** Returns the name and the object of a row, followed by its hosts and its reason on a new line. */
-function stackedLines(row: Row, section: Section, columns: Columns, width: number): readonly string[] {
+function stackedLines(
+  row: StepRow,
+  section: CircuitSection,
+  columns: ColumnWidths,
+  width: number,
+): readonly string[] {
   const hosts = hostsCell(row, section);
   const second = [hosts && `on ${hosts}`, sanitizeText(row.why)].filter((part) => part !== "").join(": ");
   return [nameAndSubject(row, columns), second].flatMap((text) =>
-    text === "" ? [] : hanging(text, 6, width),
+    text === "" ? [] : wrapIndented(text, 6, width),
   );
 }
 
 const pad = (text: string, columns: number): string => " ".repeat(Math.max(0, columns - displayWidth(text)));
 
 /** Wraps text between words. A word that is longer than a line stays whole, so that a path can still be copied. */
-const hanging = (text: string, indent: number, width: number): readonly string[] =>
+const wrapIndented = (text: string, indent: number, width: number): readonly string[] =>
   wrap(text, Math.max(20, width - indent)).map((line) => line.trimEnd());
 
 /**
  * Returns the hosts of a row as `web1 web2`, `all 12 hosts` or `all except web9`, or undefined if none of these fits.
  */
-function hostNames({ changes }: Row, { hosts }: Section): string | undefined {
-  const names = hostsOf(changes);
+function hostNames({ changes }: StepRow, { hosts }: CircuitSection): string | undefined {
+  const names = collectHosts(changes);
   const text = [...names].map(sanitizeText).join(" ");
-  if (displayWidth(text) <= hostColumns) return text;
+  if (displayWidth(text) <= maxHostColumnWidth) return text;
   if (names.size === hosts.size) return `all ${hosts.size} hosts`;
   const others = [...hosts].filter((host) => !names.has(host)).map(sanitizeText);
   const allExcept = `all except ${others.join(" ")}`;
-  return displayWidth(allExcept) <= hostColumns ? allExcept : undefined;
+  return displayWidth(allExcept) <= maxHostColumnWidth ? allExcept : undefined;
 }
 
 /** Returns the hosts of a row, or only their number if {@link hostNames} finds no text that fits into the column. */
-const hostsCell = (row: Row, section: Section): string =>
-  hostNames(row, section) ?? `${hostsOf(row.changes).size} of ${hostCount(section.hosts.size)}`;
+const hostsCell = (row: StepRow, section: CircuitSection): string =>
+  hostNames(row, section) ?? `${collectHosts(row.changes).size} of ${formatHostCount(section.hosts.size)}`;
 
 /** Returns the lines that list the hosts of a row if their names did not fit into the host column. */
-function hostLines(row: Row, section: Section, { colors, width, expand }: SectionOptions): readonly string[] {
-  const names = [...hostsOf(row.changes)];
+function hostLines(
+  row: StepRow,
+  section: CircuitSection,
+  { colors, width, expand }: SectionOptions,
+): readonly string[] {
+  const names = [...collectHosts(row.changes)];
   const isCounted = hostNames(row, section) === undefined;
   if (!isCounted || row.forms.length > 1) return [];
-  return hanging(namesOf(names, expand), 6, width).map((line) => `      ${colors.dim(line)}`);
+  return wrapIndented(formatHostList(names, expand), 6, width).map((line) => `      ${colors.dim(line)}`);
 }
 
-function namesOf(names: readonly string[], all: boolean): string {
-  const shown = all ? names : names.slice(0, mostHosts);
+function formatHostList(names: readonly string[], all: boolean): string {
+  const shown = all ? names : names.slice(0, maxListedHosts);
   const more = names.length - shown.length;
   return `${shown.map(sanitizeText).join(" ")}${more === 0 ? "" : ` and ${more} more (use -expand to list them)`}`;
 }
 
-function formLines(row: Row, options: SectionOptions): readonly string[] {
+function renderVariants(row: StepRow, options: SectionOptions): readonly string[] {
   const { forms } = row;
-  if (forms.length === 1) return bodyText(forms[0]!, options);
+  if (forms.length === 1) return renderVariantBody(forms[0]!, options);
   const { colors, width } = options;
-  const shown = options.expand ? forms : forms.slice(0, mostForms);
+  const shown = options.expand ? forms : forms.slice(0, maxListedVariants);
   const more = forms.length - shown.length;
   return [
     `      ${colors.dim(`differs by host (${forms.length} variants)`)}`,
     ...shown.flatMap((form) => [
-      ...hanging(`on ${namesOf([...hostsOf(form.changes)], options.expand)}:`, 6, width).map(
+      ...wrapIndented(`on ${formatHostList([...collectHosts(form.changes)], options.expand)}:`, 6, width).map(
         (line) => `      ${line}`,
       ),
-      ...bodyText(form, options),
+      ...renderVariantBody(form, options),
     ]),
     ...(more === 0 ? [] : [`      ${colors.dim(`and ${more} more (use -expand to show all variants)`)}`]),
   ];
 }
 
-function bodyText({ body, besides }: Form, options: SectionOptions): readonly string[] {
-  const shown = options.expand ? besides : besides.slice(0, mostBesides);
+function renderVariantBody({ body, besides }: RowVariant, options: SectionOptions): readonly string[] {
+  const shown = options.expand ? besides : besides.slice(0, maxListedSideEffects);
   const more = besides.length - shown.length;
   return [
-    ...shown.flatMap((text) => broken("      also ", sanitizeText(text), "        ", options.width)),
+    ...shown.flatMap((text) =>
+      wrapPreservingSpaces("      also ", sanitizeText(text), "        ", options.width),
+    ),
     ...(more > 0 ? [`      and ${more} more (use -expand to show all side effects)`] : []),
-    ...body.flatMap((line) => bodyLines(line, options)),
+    ...body.flatMap((line) => renderDiffLine(line, options)),
   ];
 }
 
@@ -203,11 +225,14 @@ function bodyText({ body, besides }: Form, options: SectionOptions): readonly st
  * Renders one diff line in the colour of its mark. Text that exceeds the width continues on indented lines without a
  * mark.
  */
-function bodyLines({ mark, depth, text, note }: Line, { colors, width }: SectionOptions): readonly string[] {
+function renderDiffLine(
+  { mark, depth, text, note }: Line,
+  { colors, width }: SectionOptions,
+): readonly string[] {
   const indent = `      ${"  ".repeat(depth)}`;
   const color =
     mark === "+" ? colors.green : mark === "-" ? colors.red : mark === "~" ? colors.yellow : colors.dim;
-  const plain = broken(`${indent}${mark} `, sanitizeText(text), `${indent}    `, width);
+  const plain = wrapPreservingSpaces(`${indent}${mark} `, sanitizeText(text), `${indent}    `, width);
   const lines = plain.map((line) => color(line.trimEnd()));
   if (note === undefined) return lines;
   const noted = colors.dim(sanitizeText(note.text));
@@ -217,7 +242,7 @@ function bodyLines({ mark, depth, text, note }: Line, { colors, width }: Section
 }
 
 /** Wraps a line between words and preserves all other whitespace, which can be significant in file content. */
-function broken(start: string, text: string, indent: string, width: number): readonly string[] {
+function wrapPreservingSpaces(start: string, text: string, indent: string, width: number): readonly string[] {
   if (width === Number.POSITIVE_INFINITY) return [start + text];
   const [first, ...words] = text.split(/(?<=\S)(?= )/);
   const lines = [start + first];

@@ -1,23 +1,23 @@
 /** @module Describes content that cannot be shown by its size and by the number of added and removed lines. */
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
-import { sizeOfOtherContent } from "../../../revision/other-content.ts";
+import { parsePlaceholderSize } from "../../../revision/other-content.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { textDiff } from "../text-diff.ts";
 import { knownAfterApply } from "../value-lines.ts";
 
 /** Formats the size of a string, such as `120 bytes` or `4 lines`. */
-export function sizeText(text: string): string {
-  const unfetched = sizeOfOtherContent(text);
+export function formatContentSize(text: string): string {
+  const unfetched = parsePlaceholderSize(text);
   if (unfetched !== undefined) return unfetched;
-  if (isBinary(text) || !text.includes("\n")) return counted(Buffer.byteLength(text), "byte");
-  return counted(text.split("\n").length - (text.endsWith("\n") ? 1 : 0), "line");
+  if (isBinary(text) || !text.includes("\n")) return formatCount(Buffer.byteLength(text), "byte");
+  return formatCount(text.split("\n").length - (text.endsWith("\n") ? 1 : 0), "line");
 }
 
 /**
  * Describes a change to a sensitive value without revealing it, such as `(sensitive): 4 lines -> 5 lines, 2 added, 1
  * removed`.
  */
-export function hiddenChange(before: Value | undefined, after: Value | undefined): string {
+export function describeSensitiveChange(before: Value | undefined, after: Value | undefined): string {
   const [old, now] = [before?.data, after?.data];
   if (after !== undefined && isUnknown(after)) return `(sensitive) -> ${knownAfterApply}`;
   if (before === undefined) return "(sensitive) is added";
@@ -26,10 +26,10 @@ export function hiddenChange(before: Value | undefined, after: Value | undefined
   const isText =
     typeof old === "string" && typeof now === "string" && (old.includes("\n") || now.includes("\n"));
   if (!isText) return "(sensitive) changes";
-  const lines = [old, now].some(sizeOfOtherContent) ? undefined : textDiff(old, now, 0);
-  if (lines === undefined) return `(sensitive): ${sizeText(old)} -> ${sizeText(now)}`;
+  const lines = [old, now].some(parsePlaceholderSize) ? undefined : textDiff(old, now, 0);
+  if (lines === undefined) return `(sensitive): ${formatContentSize(old)} -> ${formatContentSize(now)}`;
   const [added, removed] = ["+", "-"].map((mark) => lines.filter((each) => each.mark === mark).length);
-  return `(sensitive): ${sizeText(old)} -> ${sizeText(now)}, ${added} added, ${removed} removed`;
+  return `(sensitive): ${formatContentSize(old)} -> ${formatContentSize(now)}, ${added} added, ${removed} removed`;
 }
 
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
+const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

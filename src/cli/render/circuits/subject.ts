@@ -17,8 +17,8 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
   const kind = kinds.get(type);
   const name = kind?.name ?? type.replace(/^[^_]*_/, "");
   // In a drift report, `after` holds the actual values, but the title should use the expected ones.
-  const isFound = decision.action === "none" && decision.drift.length > 0;
-  const object = shownObject(isNull(after) || isFound ? before : after);
+  const isDriftReport = decision.action === "none" && decision.drift.length > 0;
+  const object = toRedactedObject(isNull(after) || isDriftReport ? before : after);
   // An object that is neither on the host nor in the configuration has no settings from which a kind could format a title.
   const hasSettings = Object.keys(object).length > 0;
   const id = kind !== undefined && hasSettings ? (kind.title ?? kind.id.of)(object) : String(object.id ?? "");
@@ -27,7 +27,7 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
 }
 
 /** Converts an object to plain values, and replaces each sensitive or unknown setting with a placeholder. */
-export function shownObject({ data }: PlannedChange["after"]): PlainObject {
+export function toRedactedObject({ data }: PlannedChange["after"]): PlainObject {
   if (!isEntries(data)) return {};
   return Object.fromEntries(
     [...data].map(([name, value]) => [

@@ -2,19 +2,19 @@ import { expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
 import { boolValue } from "../../../values/value.ts";
 import { lineText } from "../line.ts";
-import { change, nothing } from "../testing/planned.ts";
-import { planListing } from "./group.ts";
+import { change, nullObject } from "../testing/planned.ts";
+import { createPlanListing } from "./group.ts";
 
 test("does not show an imported owner-only file as empty or as an edited secret", () => {
   const imported = change({
-    before: { path: "/a", content: nothing, secret_intact: boolValue(true) },
-    after: { path: "/a", content: "new\n", secret_intact: nothing },
+    before: { path: "/a", content: nullObject, secret_intact: boolValue(true) },
+    after: { path: "/a", content: "new\n", secret_intact: nullObject },
     decision: {
       action: "update",
       reasons: [{ kind: "config", imported: true, paths: [at("content"), at("secret_content")] }],
     },
   });
-  const { why, body } = planListing([imported]).describe(imported, false);
+  const { why, body } = createPlanListing([imported]).describe(imported, false);
   expect([why, ...body.map(lineText)]).toEqual([
     "will be updated because its content differs from the imported object",
     "- (current content not shown because only the file's owner can read it)",

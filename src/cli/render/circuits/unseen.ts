@@ -7,21 +7,25 @@ import { kinds } from "../../../resources/index.ts";
 import type { ResourceSchema } from "../../../values/schema/schema.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
-import { entriesOf } from "../value-lines.ts";
+import { getEntries } from "../value-lines.ts";
 
 export const isHash = (value: Value | undefined): boolean =>
   typeof value?.data === "string" && /^[0-9a-f]{64}$/.test(value.data);
 
-export const secretDiffers = (name: string): Line => line(0, "~", `${name} (sensitive) differs on the host`);
+export const renderSecretDrift = (name: string): Line =>
+  line(0, "~", `${name} (sensitive) differs on the host`);
 
 /**
  * Checks whether an import treated the host's content as the value of a write-only setting to avoid fetching it,
  * although the configuration does not use that setting. Such a setting must not be reported as edited.
  */
-export function isWithheld({ type, before, after, decision }: PlannedChange, name: string): boolean {
-  const witness = kinds.get(type)?.schema.attributes[name]?.writeOnly;
-  if (witness === undefined || !decision.reasons.some(({ imported }) => imported)) return false;
-  return entriesOf(before).get(witness)?.data === true && entriesOf(after).get(witness)?.data === null;
+export function isWithheldByImport({ type, before, after, decision }: PlannedChange, name: string): boolean {
+  const intactAttribute = kinds.get(type)?.schema.attributes[name]?.writeOnly;
+  if (intactAttribute === undefined || !decision.reasons.some(({ imported }) => imported)) return false;
+  return (
+    getEntries(before).get(intactAttribute)?.data === true &&
+    getEntries(after).get(intactAttribute)?.data === null
+  );
 }
 
 /**
@@ -29,18 +33,18 @@ export function isWithheld({ type, before, after, decision }: PlannedChange, nam
  *
  * @param shown the settings that already have a line
  */
-export function unseenLines(
+export function renderUnstoredDifferences(
   { attributes }: ResourceSchema,
   before: Value,
   after: Value,
   shown: readonly string[],
 ): readonly Line[] {
-  const [old, now] = [entriesOf(before), entriesOf(after)];
+  const [old, now] = [getEntries(before), getEntries(after)];
   const isSet = (name: string): boolean => now.has(name) && !isNull(now.get(name)!);
   return Object.entries(attributes).flatMap(([name, { writeOnly, follows = [] }]) => {
     if (shown.includes(name) || follows.some((setting) => shown.includes(setting))) return [];
     if (writeOnly !== undefined && old.get(writeOnly)?.data === false && now.get(writeOnly)?.data === true)
-      return [secretDiffers(name)];
+      return [renderSecretDrift(name)];
     const origin = follows.find(isSet);
     const differs = isHash(now.get(name)) && now.get(name)?.data !== old.get(name)?.data;
     return differs && origin !== undefined

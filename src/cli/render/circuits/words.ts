@@ -6,15 +6,15 @@ import { describeDataLoss } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { Effect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
-import { topName } from "../../../revision/comparison.ts";
+import { getRootName } from "../../../revision/comparison.ts";
 import type { Reason } from "../../../revision/decision.ts";
 import type { Path } from "../../../values/path.ts";
 import { memberText } from "../../../values/step-name.ts";
-import { formerInstance } from "../former-instance.ts";
-import { describeReason, keeping, listed, whenIsFalse } from "../reason.ts";
-import { revertedDifferences } from "./host-differences.ts";
-import { shownObject } from "./subject.ts";
-import { isWithheld } from "./unseen.ts";
+import { instanceFromAddress } from "../former-instance.ts";
+import { describeReason, formatNameList, keepReasonTexts, whenFalseReason } from "../reason.ts";
+import { findRevertedDifferences } from "./host-differences.ts";
+import { toRedactedObject } from "./subject.ts";
+import { isWithheldByImport } from "./unseen.ts";
 
 /** Plans use the future tense, and reports of an apply use the past tense. */
 export type Tense = "future" | "past";
@@ -37,7 +37,7 @@ export interface RowContext {
  * Returns the last column of a row: the action and its reason, followed by any notes about data loss, moves and
  * imports.
  */
-export function whyOf(change: PlannedChange, effect: Effect, context: RowContext): string {
+export function describeRowAction(change: PlannedChange, effect: Effect, context: RowContext): string {
   const { decision, movedFrom, importing, unread } = change;
   const dataLoss = describeDataLoss(change);
   const clauses = [
@@ -54,7 +54,7 @@ export function whyOf(change: PlannedChange, effect: Effect, context: RowContext
 
 /** Returns the origin of a moved instance: `host a`, `step old`, `step old on host a`, or its former address. */
 function formerName({ member, role, host }: PlannedChange, movedFrom: string): string {
-  const old = formerInstance(movedFrom);
+  const old = instanceFromAddress(movedFrom);
   if (old === undefined) return movedFrom;
   const { host: oldHost, member: oldMember = old.name } = old;
   const otherMember = role !== undefined && oldMember !== member ? [`${role} ${memberText(oldMember)}`] : [];
@@ -65,35 +65,36 @@ function formerName({ member, role, host }: PlannedChange, movedFrom: string): s
 function describeAction(change: PlannedChange, effect: Effect, context: RowContext): string {
   const { decision, role } = change;
   const { be, exists } = verbs[context.tense];
-  const why = clauses(writtenOnly(change), context);
-  const kept = decision.keeps !== undefined && decision.keeps !== "no_object" ? keeping[decision.keeps] : "";
+  const why = joinReasonClauses(selectUserFacingReasons(change), context);
+  const kept =
+    decision.keeps !== undefined && decision.keeps !== "no_object" ? keepReasonTexts[decision.keeps] : "";
   const isDelete = decision.action === "delete";
   switch (effect) {
     case "new":
-      return because(`${be} created`, why);
+      return withReason(`${be} created`, why);
     case "taken_over":
-      if (change.importing !== undefined) return because(`${be} updated`, why);
+      if (change.importing !== undefined) return withReason(`${be} updated`, why);
       return `${exists} and ${be} adopted and updated${decision.existing === undefined ? " (differences not known in advance)" : ""}`;
     case "adopted":
       return `${exists} and ${be} adopted`;
     case "updated":
-      return onlyDrift(decision.reasons) ? describeDrift(change, be) : because(`${be} updated`, why);
+      return isOnlyDrift(decision.reasons) ? describeDrift(change, be) : withReason(`${be} updated`, why);
     case "replaced":
-      return `${because(`${be} replaced`, why)}${kept && `; the old object stays on the host (${kept})`}`;
+      return `${withReason(`${be} replaced`, why)}${kept && `; the old object stays on the host (${kept})`}`;
     case "removed":
-      return describeRemoval(change, be, isDelete ? why : whenIsFalse);
+      return describeRemoval(change, be, isDelete ? why : whenFalseReason);
     case "kept":
       return isDelete
         ? `${be} removed from the state but left on the host (${kept})`
-        : `${be} skipped because ${whenIsFalse}; the object stays on the host (${kept})`;
+        : `${be} skipped because ${whenFalseReason}; the object stays on the host (${kept})`;
     case "forgotten":
       return isDelete
-        ? because(`${be} removed from the state`, why)
-        : because(`${be} skipped`, whySkipped(role));
+        ? withReason(`${be} removed from the state`, why)
+        : withReason(`${be} skipped`, describeSkipReason(role));
     case "recorded":
       return `${why && `${why}; `}only the state ${be} updated`;
     case "left_out":
-      return because(`${be} skipped`, whySkipped(role));
+      return withReason(`${be} skipped`, describeSkipReason(role));
     case "runs":
       return describeRun(change, why, context);
     case "none":
@@ -101,50 +102,55 @@ function describeAction(change: PlannedChange, effect: Effect, context: RowConte
   }
 }
 
-const whySkipped = (role: PlannedChange["role"]): string =>
-  role === "handler" ? "no step notifies it" : whenIsFalse;
+const describeSkipReason = (role: PlannedChange["role"]): string =>
+  role === "handler" ? "no step notifies it" : whenFalseReason;
 
 function describeRun(change: PlannedChange, why: string, { removed, tense }: RowContext): string {
   const { decision, role, type, after } = change;
   const { run } = verbs[tense];
   if (decision.runs)
-    return because(run, removed.length === 0 ? "a step that notified it was removed" : wereRemoved(removed));
+    return withReason(
+      run,
+      removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),
+    );
   const text =
-    why === "" ? `${run} for the first time` : because(role === "handler" ? run : `${run} again`, why);
-  const condition = role === "handler" ? "" : (kinds.get(type)?.shown?.condition?.(shownObject(after)) ?? "");
+    why === "" ? `${run} for the first time` : withReason(role === "handler" ? run : `${run} again`, why);
+  const condition =
+    role === "handler" ? "" : (kinds.get(type)?.shown?.condition?.(toRedactedObject(after)) ?? "");
   return `${text}${condition && `, ${condition}`}`;
 }
 
 const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
-  kinds.get(type)?.shown?.drift?.(shownObject(before)) ?? `changed outside Conn3x and ${be} reverted`;
+  kinds.get(type)?.shown?.drift?.(toRedactedObject(before)) ?? `changed outside Conn3x and ${be} reverted`;
 
 /**
  * Describes the removal of an object. A kind may supply its own phrase in the present tense, such as
  * `is removed if it is empty`.
  */
 function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
-  const phrase = kinds.get(type)?.shown?.removal?.(shownObject(before));
-  if (phrase === undefined) return because(`${be} removed`, why);
+  const phrase = kinds.get(type)?.shown?.removal?.(toRedactedObject(before));
+  if (phrase === undefined) return withReason(`${be} removed`, why);
   return why === "" ? phrase : `${why}, so it ${phrase}`;
 }
 
-const because = (action: string, why: string): string => (why === "" ? action : `${action} because ${why}`);
+const withReason = (action: string, why: string): string =>
+  why === "" ? action : `${action} because ${why}`;
 
-const wereRemoved = (steps: readonly string[]): string =>
-  `${listed(steps)} ${steps.length === 1 ? "was" : "were"} removed`;
+const describeRemovedSteps = (steps: readonly string[]): string =>
+  `${formatNameList(steps)} ${steps.length === 1 ? "was" : "were"} removed`;
 
 /**
  * Returns the reasons for a change without derived attributes, such as the hash of edited content, and without internal
  * settings.
  */
-function writtenOnly(change: PlannedChange): readonly Reason[] {
+function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
   const { reasons } = change.decision;
   const kind = kinds.get(change.type);
   if (kind === undefined) return reasons;
   const { attributes } = kind.schema;
   const isWritten = ([first]: Path): boolean => {
     if (first === undefined || !("attribute" in first)) return true;
-    if (isWithheld(change, first.attribute)) return false;
+    if (isWithheldByImport(change, first.attribute)) return false;
     const attribute = attributes[first.attribute];
     return attribute === undefined || attribute.required === true || attribute.optional === true;
   };
@@ -159,22 +165,23 @@ function writtenOnly(change: PlannedChange): readonly Reason[] {
     const written = paths.filter((path) => isWritten(path) && !isHidden(path));
     if (reason.kind === "drift") {
       // Drift that the kind describes below the row does not need the name of its internal attribute here.
-      const described = revertedDifferences(change, change.before);
-      return [{ ...reason, paths: written.filter((path) => !described.has(topName(path))) }];
+      const described = findRevertedDifferences(change, change.before);
+      return [{ ...reason, paths: written.filter((path) => !described.has(getRootName(path))) }];
     }
     return [written.length === 0 ? reason : { ...reason, paths: written }];
   });
 }
 
-const onlyDrift = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "drift");
+const isOnlyDrift = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "drift");
 
-const clauses = (reasons: readonly Reason[], context: RowContext): string =>
-  [...new Set(reasons.flatMap((reason) => clause(reason, context) ?? []))].join(" and ");
+const joinReasonClauses = (reasons: readonly Reason[], context: RowContext): string =>
+  [...new Set(reasons.flatMap((reason) => describeRowReason(reason, context) ?? []))].join(" and ");
 
-function clause(reason: Reason, { name, removed, tense }: RowContext): string | undefined {
+function describeRowReason(reason: Reason, { name, removed, tense }: RowContext): string | undefined {
   return describeReason(reason, (dependencies) => {
     const names = [...new Set(dependencies.map(name))];
-    if (names.length === 0) return removed.length === 0 ? "its triggers changed" : wereRemoved(removed);
-    return `${listed(names)} ${tense === "past" ? "changed" : "will change"}`;
+    if (names.length === 0)
+      return removed.length === 0 ? "its triggers changed" : describeRemovedSteps(removed);
+    return `${formatNameList(names)} ${tense === "past" ? "changed" : "will change"}`;
   });
 }

@@ -4,13 +4,25 @@
  */
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { circuitOf, type Description, formKey, type Listing, rowNames, tallyOf } from "../circuits/group.ts";
-import { type Appearance, appearances, plannedLabel, type State } from "../circuits/marks.ts";
+import {
+  type ChangeListing,
+  createRowNamer,
+  formatHostTally,
+  getSectionTitle,
+  getVariantKey,
+  type InstanceDescription,
+} from "../circuits/group.ts";
+import {
+  type DisplayState,
+  plannedLabel,
+  type StateAppearance,
+  stateAppearances,
+} from "../circuits/marks.ts";
 import { objectTitle } from "../circuits/subject.ts";
 import { lineText } from "../line.ts";
 
 export interface PageData {
-  readonly states: readonly (Appearance & { readonly name: string })[];
+  readonly states: readonly (StateAppearance & { readonly name: string })[];
   readonly texts: readonly string[];
   /** The diffs, each as a list of indices into `texts`. The first character of each line is its mark. */
   readonly bodies: readonly (readonly number[])[];
@@ -38,19 +50,21 @@ type Cell = readonly [
 ];
 
 /** The size limit for all strings and diffs, in bytes. It keeps a page with 1,000 hosts and 40 steps under 15 MB. */
-const mostBytes = 9_000_000;
+const maxDiffBytes = 9_000_000;
 /** The maximum number of bytes that a diff needs to reference one line. */
 const indexBytes = 7;
-const noRoom = ["  This diff is omitted to keep the page small. Use -limit to select fewer hosts."];
+const omittedDiffNotice = [
+  "  This diff is omitted to keep the page small. Use -limit to select fewer hosts.",
+];
 
 /**
  * Serialises a value as JSON that is safe inside a `script` element. Source: HTML, "Restrictions for contents of script
  * elements".
  */
-export const embeddedJson = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c");
+export const toEmbeddedJson = (value: unknown): string => JSON.stringify(value).replaceAll("<", "\\u003c");
 
 /** Assigns consecutive indices to distinct strings and tracks their total size. */
-class Pool extends Map<string, number> {
+class StringPool extends Map<string, number> {
   bytes = 0;
 
   indexOf(text: string): number {
@@ -63,27 +77,29 @@ class Pool extends Map<string, number> {
 
   /** Returns the number of bytes that adding the string would require. */
   cost(text: string): number {
-    return this.has(text) ? 0 : Buffer.byteLength(embeddedJson(text)) + 1;
+    return this.has(text) ? 0 : Buffer.byteLength(toEmbeddedJson(text)) + 1;
   }
 }
 
-export function pageData({ changes: all, describe, verb, isApplied }: Listing): PageData {
-  const [texts, bodies, forms] = [new Pool(), new Pool(), new Pool()];
-  const stateNames = Object.keys(appearances);
+export function buildPageData({ changes: all, describe, verb, isApplied }: ChangeListing): PageData {
+  const [texts, bodies, forms] = [new StringPool(), new StringPool(), new StringPool()];
+  const stateNames = Object.keys(stateAppearances);
   const text = (shown: string): number => texts.indexOf(sanitizeText(shown));
   let omitted = 0;
-  const body = (description: Description): number => {
-    const lines = linesOf(description);
+  const body = (description: InstanceDescription): number => {
+    const lines = toBodyLines(description);
     const known = bodies.get(JSON.stringify(lines.map((line) => texts.get(line))));
     if (known !== undefined) return known;
     const cost = lines.reduce((sum, line) => sum + texts.cost(line) + indexBytes, 0);
-    const fits = cost === 0 || texts.bytes + bodies.bytes + cost <= mostBytes;
+    const fits = cost === 0 || texts.bytes + bodies.bytes + cost <= maxDiffBytes;
     if (!fits) omitted++;
-    return bodies.indexOf(JSON.stringify((fits ? lines : noRoom).map((line) => texts.indexOf(line))));
+    return bodies.indexOf(
+      JSON.stringify((fits ? lines : omittedDiffNotice).map((line) => texts.indexOf(line))),
+    );
   };
-  const circuits = [...groupBy(all, circuitOf)].map(([name, changes]) => {
+  const circuits = [...groupBy(all, getSectionTitle)].map(([name, changes]) => {
     const described = changes.map((change) => ({ change, ...describe(change, true) }));
-    const rowName = rowNames(changes);
+    const rowName = createRowNamer(changes);
     const cells = described.map(
       ({ change, ...one }): Cell => [
         text(change.host ?? "(no host)"),
@@ -92,16 +108,16 @@ export function pageData({ changes: all, describe, verb, isApplied }: Listing): 
         text(one.why),
         stateNames.indexOf(one.state),
         body(one),
-        forms.indexOf(formKey(one)),
+        forms.indexOf(getVariantKey(one)),
       ],
     );
-    return { name: sanitizeText(name), tally: tallyOf(described, verb), cells };
+    return { name: sanitizeText(name), tally: formatHostTally(described, verb), cells };
   });
   return {
-    states: Object.entries(appearances).map(([name, appearance]) => ({
+    states: Object.entries(stateAppearances).map(([name, appearance]) => ({
       name,
       ...appearance,
-      label: isApplied ? appearance.label : plannedLabel(name as State),
+      label: isApplied ? appearance.label : plannedLabel(name as DisplayState),
     })),
     texts: [...texts.keys()],
     bodies: [...bodies.keys()].map((indices) => JSON.parse(indices) as number[]),
@@ -110,5 +126,5 @@ export function pageData({ changes: all, describe, verb, isApplied }: Listing): 
   };
 }
 
-const linesOf = ({ besides, body }: Description): readonly string[] =>
+const toBodyLines = ({ besides, body }: InstanceDescription): readonly string[] =>
   [...besides.map((text) => `~ also ${text}`), ...body.map(lineText)].map(sanitizeText);

@@ -11,21 +11,21 @@ import {
   sanitizeText,
 } from "../../../diagnostics/terminal-text.ts";
 import { renderSections } from "../circuits/sections.ts";
-import { type Appendix, diagnosticAppendices, plainStyle, type RunReport } from "../report.ts";
+import { diagnosticAppendices, plainStyle, type ReportAppendix, type RunReport } from "../report.ts";
 import circuitStyle from "./page/circuit.css?raw" with { type: "text" };
 import pageStyle from "./page/page.css?raw" with { type: "text" };
 import script from "./page/page.js?raw" with { type: "text" };
-import { embeddedJson, pageData } from "./page-data.ts";
+import { buildPageData, toEmbeddedJson } from "./page-data.ts";
 
 const style = pageStyle + circuitStyle;
 
 /** The maximum number of characters in a block of preformatted text. */
-const longestText = 300_000;
+const maxPreformattedLength = 300_000;
 /**
  * The number of diagnostics that are shown separately. The rest are collapsed into one notice so that the matrix stays
  * visible.
  */
-const mostUnfolded = 4;
+const maxSeparateDiagnostics = 4;
 
 /**
  * Renders a report and the diagnostics of its run as an HTML page.
@@ -34,32 +34,32 @@ const mostUnfolded = 4;
  */
 export function reportHtml(report: RunReport, diagnostics: readonly Diagnostic[], time: Date): string {
   const { title, summary, listing, appendices } = report;
-  const data = pageData(listing);
+  const data = buildPageData(listing);
   const omitted = `<p class="notice">The diffs of ${data.omitted} instances are omitted to keep this page small.</p>`;
   // The summary precedes the data so that the browser can display it while the data is still loading.
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy()}">
+<meta http-equiv="Content-Security-Policy" content="${buildContentSecurityPolicy()}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escaped(`${title}: ${summary}`)}</title>
+<title>${escapeHtml(`${title}: ${summary}`)}</title>
 <style>${style}</style>
 </head>
 <body>
 <header>
-<h1>${escaped(title)}</h1>
+<h1>${escapeHtml(title)}</h1>
 <time datetime="${time.toISOString()}">${time.toISOString().slice(0, 16).replace("T", " ")} UTC</time>
-<p id="summary">${escaped(summary).replace(/^.*?[.!](?= |$)/, "<strong>$&</strong>")}</p>
+<p id="summary">${escapeHtml(summary).replace(/^.*?[.!](?= |$)/, "<strong>$&</strong>")}</p>
 </header>
 <main>
 ${diagnosticsHtml(diagnostics)}${data.omitted === 0 ? "" : omitted}
-${controls}
-<div id="circuits">${preformatted(renderSections(listing, { ...plainStyle, width: 120 }))}</div>
-${appendices.map((one) => `<section><h2>${escaped(one.title)}</h2>${preformatted(one.text)}</section>`).join("\n")}
+${filterControlsHtml}
+<div id="circuits">${renderPreformatted(renderSections(listing, { ...plainStyle, width: 120 }))}</div>
+${appendices.map((one) => `<section><h2>${escapeHtml(one.title)}</h2>${renderPreformatted(one.text)}</section>`).join("\n")}
 </main>
 <dialog aria-labelledby="detail-title"><div class="sheet"><header><h2 id="detail-title"></h2><button type="button" id="close">Close</button></header><div id="detail"></div></div></dialog>
-<script type="application/json" id="data">${escapeCiCommandsInJson(embeddedJson(data))}</script>
+<script type="application/json" id="data">${escapeCiCommandsInJson(toEmbeddedJson(data))}</script>
 <script type="module">${script}</script>
 </body>
 </html>
@@ -70,7 +70,7 @@ ${appendices.map((one) => `<section><h2>${escaped(one.title)}</h2>${preformatted
  * The filter form, which is hidden until the script runs. If scripts are blocked, as in many CI artifact viewers, the
  * page shows the plan as plain text.
  */
-const controls = `<form id="filters" role="search" hidden>
+const filterControlsHtml = `<form id="filters" role="search" hidden>
 <label>Search <input type="search" name="text" placeholder="path, command, line" aria-keyshortcuts="/"></label>
 <label>Host <input type="search" name="host" placeholder="web*, !web3" autocapitalize="none"></label>
 <label>Step <select name="step"><option value="">all</option></select></label>
@@ -81,31 +81,33 @@ const controls = `<form id="filters" role="search" hidden>
 </form>
 <p id="status" role="status"></p>`;
 
-const hashOf = (text: string): string => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+const toCspHash = (text: string): string => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
-const policy = (): string =>
-  `default-src 'none'; style-src ${hashOf(style)}; script-src ${hashOf(script)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
+const buildContentSecurityPolicy = (): string =>
+  `default-src 'none'; style-src ${toCspHash(style)}; script-src ${toCspHash(script)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
 
 function diagnosticsHtml(diagnostics: readonly Diagnostic[]): string {
   const all = diagnosticAppendices(diagnostics);
-  const more = all.slice(mostUnfolded);
+  const more = all.slice(maxSeparateDiagnostics);
   const rest = {
     title: `${more.length} more errors and warnings`,
     text: more.map(({ title, text }) => `${title}\n\n${text}`).join("\n\n"),
     isError: more.some(({ isError }) => isError),
   };
-  return (more.length > 1 ? [...all.slice(0, mostUnfolded), rest] : all).map(notice).join("\n");
+  return (more.length > 1 ? [...all.slice(0, maxSeparateDiagnostics), rest] : all)
+    .map(renderNotice)
+    .join("\n");
 }
 
-const notice = ({ title, text, isError }: Appendix): string =>
-  `<details class="notice ${isError ? "red" : "yellow"}"><summary>${escaped(title)}</summary>${preformatted(text)}</details>`;
+const renderNotice = ({ title, text, isError }: ReportAppendix): string =>
+  `<details class="notice ${isError ? "red" : "yellow"}"><summary>${escapeHtml(title)}</summary>${renderPreformatted(text)}</details>`;
 
-function preformatted(text: string): string {
-  const more = text.length - longestText;
-  return `<pre>${escaped(text.slice(0, longestText))}${more > 0 ? `\n(${more} more characters omitted)` : ""}</pre>`;
+function renderPreformatted(text: string): string {
+  const more = text.length - maxPreformattedLength;
+  return `<pre>${escapeHtml(text.slice(0, maxPreformattedLength))}${more > 0 ? `\n(${more} more characters omitted)` : ""}</pre>`;
 }
 
-const escaped = (text: string): string =>
+const escapeHtml = (text: string): string =>
   escapeCiCommandsInHtml(
     sanitizeText(text).replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`),
   );

@@ -9,7 +9,7 @@ import { stringType } from "../../../values/type.ts";
 import { stringValue, unknownValue } from "../../../values/value.ts";
 import { planReport } from "../report.ts";
 import { change, plan } from "../testing/planned.ts";
-import { fenced, plainText, reportMarkdown } from "./report-markdown.ts";
+import { escapeMarkdown, renderCodeBlock, reportMarkdown } from "./report-markdown.ts";
 
 const planMarkdown = (planned: Plan, warnings: readonly Diagnostic[]) =>
   reportMarkdown(planReport(planned), warnings);
@@ -26,7 +26,7 @@ describe("Markdown escaping", () => {
     const unit = fc.constantFrom(..."a1 _*`[]()<>&#@|\\~!-+.:\n\té\u001b\u202e");
     fc.assert(
       fc.property(fc.string({ unit }), (text) => {
-        const written = plainText(text);
+        const written = escapeMarkdown(text);
         expect(written).toMatch(/^(?:[\p{L}\p{N} ,;'"%/=()]|&#\d+;)*$/u);
         const read = written.replace(/&#(\d+);/g, (_, code: string) => String.fromCodePoint(Number(code)));
         expect(read).toBe(sanitizeText(text).replace(/\s+/g, " "));
@@ -37,7 +37,7 @@ describe("Markdown escaping", () => {
   test("chooses a code fence that the content cannot close", () => {
     fc.assert(
       fc.property(fc.array(fc.string({ unit: fc.constantFrom("`", " ", "a", "\n") })), (lines) => {
-        const [first, ...rest] = fenced(lines, "diff").trimEnd().split("\n");
+        const [first, ...rest] = renderCodeBlock(lines, "diff").trimEnd().split("\n");
         const fence = /^`+/.exec(first!)![0];
         expect(rest.pop()).toBe(fence);
         expect(rest.filter((line) => line.trim().startsWith(fence))).toEqual([]);

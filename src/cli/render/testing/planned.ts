@@ -6,7 +6,7 @@ import { nullValue, objectValue, stringValue, type Value } from "../../../values
 
 type Attributes = Readonly<Record<string, Value | string>>;
 
-export const nothing = nullValue(dynamicType);
+export const nullObject = nullValue(dynamicType);
 
 export const object = (attributes: Attributes): Value =>
   objectValue(
@@ -18,7 +18,7 @@ export const object = (attributes: Attributes): Value =>
     ),
   );
 
-export interface Given {
+export interface ChangeOptions {
   readonly host?: string;
   readonly member?: string;
   readonly kind?: string;
@@ -36,8 +36,8 @@ export function change({
   member = "config",
   kind = "file",
   key,
-  ...given
-}: Given): PlannedChange {
+  ...options
+}: ChangeOptions): PlannedChange {
   const handler = kind.endsWith("_action");
   const instance = key === undefined ? host : `${host}/${key}`;
   return {
@@ -50,11 +50,11 @@ export function change({
     role: handler ? "handler" : "step",
     host,
     ...(key === undefined ? {} : { ownKey: key }),
-    ...(given.unread ? { unread: true } : {}),
-    ...(given.movedFrom === undefined ? {} : { movedFrom: given.movedFrom }),
-    decision: { reasons: [], edits: [], drift: [], requiresReplace: [], ...given.decision },
-    before: given.before === undefined ? nothing : object(given.before),
-    after: given.after === undefined ? nothing : object(given.after),
+    ...(options.unread ? { unread: true } : {}),
+    ...(options.movedFrom === undefined ? {} : { movedFrom: options.movedFrom }),
+    decision: { reasons: [], edits: [], drift: [], requiresReplace: [], ...options.decision },
+    before: options.before === undefined ? nullObject : object(options.before),
+    after: options.after === undefined ? nullObject : object(options.after),
   };
 }
 

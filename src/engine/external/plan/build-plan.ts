@@ -6,7 +6,7 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
-import { differences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/compare.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/decision.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { typeFromJson } from "../../../values/json/json.ts";
@@ -228,7 +228,7 @@ function buildDriftChange(json: Json, source: PlanSource): PlannedChange {
     action: "none",
     reasons: [{ kind: gone ? "gone" : "drift" }],
     edits: [],
-    drift: gone ? [] : differences(unmarkDeep(before).value, unmarkDeep(after).value),
+    drift: gone ? [] : findDifferences(unmarkDeep(before).value, unmarkDeep(after).value),
     requiresReplace: [],
   };
   return {

@@ -2,7 +2,7 @@
  * @module Explains a planned change by combining the attached provider's decision with details from the external
  * engine's plan.
  */
-import { differences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/compare.ts";
 import type { Action, Decision, Reason } from "../../../revision/decision.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
@@ -78,7 +78,7 @@ export const noChangeDecision: Decision = {
 function deriveDecision(prior: Value, planned: Value): Decision {
   return isNull(prior) || isNull(planned)
     ? noChangeDecision
-    : { ...noChangeDecision, edits: differences(prior, planned) };
+    : { ...noChangeDecision, edits: findDifferences(prior, planned) };
 }
 
 function determineReasons(

@@ -3,7 +3,7 @@
  * that its configuration refers to.
  */
 
-import { isChanging, type Referred, withCauses } from "../../../revision/causes.ts";
+import { type InstanceReferences, isChanging, withCauses } from "../../../revision/causes.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "./subjects.ts";
 
@@ -33,7 +33,7 @@ export function withDependencies(
       (resources.get(getResourceAddress(change))?.references ?? []).flatMap((resource) =>
         findReferencedInstances(change, index.get(resource)),
       );
-    const referred: Referred = { all: findReferences(all), changing: findReferences(changing) };
+    const referred: InstanceReferences = { all: findReferences(all), changing: findReferences(changing) };
     const decision = withCauses(change.decision, change.role === "handler", referred);
     return decision === change.decision ? change : { ...change, decision };
   });

@@ -17,7 +17,7 @@ import {
   type RealNames,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Decision, KeptBecause } from "../../../revision/decision.ts";
+import type { Decision, KeepReason } from "../../../revision/decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
@@ -58,9 +58,9 @@ export interface ProviderLog {
    */
   wasIdle(type: string, planned: Value): boolean;
   /** Records that an object must stay on its host even if the engine requests its deletion. */
-  keep(type: string, prior: Value, because: KeptBecause): void;
+  keep(type: string, prior: Value, because: KeepReason): void;
   /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
-  keepReason(type: string, prior: Value): KeptBecause | undefined;
+  keepReason(type: string, prior: Value): KeepReason | undefined;
   /** Records that the plan adopts an object, so that the apply fails instead of creating it. */
   adopt(type: string, planned: Value): void;
   /** Returns the names that the host reported for a stored object, if it was read in this process. */
@@ -97,7 +97,7 @@ export interface SerialisedLog {
   }[];
   readonly unread: readonly string[];
   readonly read: readonly string[];
-  readonly keeps: readonly (readonly [object: string, because: KeptBecause])[];
+  readonly keeps: readonly (readonly [object: string, because: KeepReason])[];
   readonly differences?: readonly (readonly [object: string, differences: Differences])[];
 }
 

@@ -5,7 +5,7 @@
 
 import { splitResourceName } from "../../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Action, KeptBecause } from "../../../revision/decision.ts";
+import type { Action, KeepReason } from "../../../revision/decision.ts";
 import { type InstanceAddress, parseAddress, storedHostKey, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
@@ -20,7 +20,7 @@ import { instanceLocation } from "../instance-reporter.ts";
 export interface RetainedObject {
   readonly address: string;
   readonly holder: string;
-  readonly keeps?: KeptBecause;
+  readonly keeps?: KeepReason;
   /** The planned action of the instance that releases the object. It is `update` if its `when` becomes false. */
   readonly action?: Action;
 }

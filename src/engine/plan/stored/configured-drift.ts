@@ -3,7 +3,7 @@
  * `drift { mode = "warn" }` only reports. It uses the planner's own logic, so drift reports and plans cannot disagree.
  */
 import { findRevertedSettings } from "../../../core/index.ts";
-import { topName } from "../../../revision/comparison.ts";
+import { getRootName } from "../../../revision/comparison.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
@@ -43,10 +43,10 @@ async function filterDrift(
   const names = await findRevertedSettings(
     change.type,
     { config, prior, lastApplied: unmarkDeep(change.before).value },
-    ignoreChanges === "all" ? Object.keys(type.schema.attributes) : ignoreChanges.map(topName),
+    ignoreChanges === "all" ? Object.keys(type.schema.attributes) : ignoreChanges.map(getRootName),
   );
   if (names === undefined) return change;
-  const drift = change.decision.drift.filter(({ path }) => names.has(topName(path)));
+  const drift = change.decision.drift.filter(({ path }) => names.has(getRootName(path)));
   const reasons = drift.length === 0 ? [] : change.decision.reasons;
   return { ...change, decision: { ...change.decision, drift, reasons } };
 }

@@ -2,7 +2,7 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { KeptBecause, Reason } from "../../../revision/decision.ts";
+import type { KeepReason, Reason } from "../../../revision/decision.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Problems } from "../../evaluate/problems.ts";
@@ -97,7 +97,7 @@ function forgetIfRequested(
   return forgets ? withKeptObject(instance, "host_gone") : instance;
 }
 
-const withKeptObject = (instance: PlannedInstance, keeps: KeptBecause): PlannedInstance => ({
+const withKeptObject = (instance: PlannedInstance, keeps: KeepReason): PlannedInstance => ({
   ...instance,
   decision: { ...instance.decision, keeps },
 });

@@ -3,8 +3,8 @@
  * object from the state, after which it is indistinguishable from an object that was never applied. The `drift` command
  * reports both cases, as a plan does. Otherwise a single refresh would permanently hide a deleted file from it.
  */
-import { fieldsOf } from "../../../revision/proposal.ts";
-import { skips } from "../../../revision/skip.ts";
+import { getFields } from "../../../revision/proposal.ts";
+import { isSkippedByCondition } from "../../../revision/skip.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
 import { nullValue } from "../../../values/value.ts";
@@ -47,7 +47,7 @@ function missingChange({
   evaluate,
 }: ConfiguredInstance): PlannedChange | undefined {
   const config = evaluate();
-  if (config === undefined || skips(fieldsOf(config)!) === true) return undefined;
+  if (config === undefined || isSkippedByCondition(getFields(config)!) === true) return undefined;
   return {
     ...subject,
     type: type.name,

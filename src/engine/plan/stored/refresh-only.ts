@@ -1,5 +1,5 @@
 /** @module Builds a refresh-only plan, which updates the state from the hosts without changing them. */
-import { differences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/compare.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { storableVariables } from "../../evaluate/variables/ephemeral.ts";
@@ -31,7 +31,7 @@ export function refreshOnlyPlan(
 function toDriftInstance(instance: RefreshedInstance, loaded: LoadedConfiguration): PlannedInstance {
   const { subject, resource, key, type, before, object } = instance;
   const gone = isNull(object);
-  const drift = gone ? [] : differences(before, object);
+  const drift = gone ? [] : findDifferences(before, object);
   return {
     subject,
     resource,

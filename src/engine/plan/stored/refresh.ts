@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Differences, Provider, RealNames } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { Endpoint } from "../../../host/login/index.ts";
-import { differences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/compare.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { valuesEqual } from "../../../values/equal.ts";
 import type { MarkedPath } from "../../../values/marks.ts";
@@ -275,7 +275,7 @@ const unknownTypeError = (address: string): Diagnostic => ({
 export function hasStateChanged(refreshed: RefreshedInstances): boolean {
   for (const instances of refreshed.values()) {
     for (const { before, object } of instances.values())
-      if (before !== object && differences(before, object).length > 0) return true;
+      if (before !== object && findDifferences(before, object).length > 0) return true;
   }
   return false;
 }

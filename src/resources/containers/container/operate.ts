@@ -3,19 +3,19 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   type ApplyRequest,
-  type Changing,
+  type ChangeContext,
   type DeleteRequest,
   type Diagnostic,
   errorAt,
   findUnmetSettings,
   getFileText,
+  getRootName,
   knownEntries,
   knownStrings,
   type Operation,
   type Planned,
   reportUnknownNames,
   script,
-  topName,
 } from "../../framework/index.ts";
 import { checkBindSources, listContainerHostPaths } from "./bind-sources.ts";
 import type { ContainerSpec } from "./creation-record.ts";
@@ -152,11 +152,11 @@ function applyQuadlet(
   spec: ContainerSpec,
   facts: ContainerFacts,
   mustRecreate: boolean,
-  changing?: Changing,
+  changing?: ChangeContext,
 ): readonly Operation[] {
   const files = facts.quadlet!;
   const isEdited =
-    changing?.changes.some(({ path }) => creationSettings.some((name) => name === topName(path))) ?? true;
+    changing?.changes.some(({ path }) => creationSettings.some((name) => name === getRootName(path))) ?? true;
   // `rendered` is null if the drift block ignores the unit file. The host's version is then kept until the step is
   // edited.
   const text =

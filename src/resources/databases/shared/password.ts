@@ -1,5 +1,5 @@
 /** @module Declares the write-only password setting of database accounts and roles. */
-import { bool, type Changing, string, topName } from "../../framework/index.ts";
+import { bool, type ChangeContext, getRootName, string } from "../../framework/index.ts";
 
 export const passwordSettings = (description: string, check?: (password: string) => string | undefined) => ({
   password: string({
@@ -24,6 +24,6 @@ export const passwordSettings = (description: string, check?: (password: string)
  */
 export const isPasswordUnchanged = (
   prior: { readonly password_intact: boolean | null } | undefined,
-  changing: Changing | undefined,
+  changing: ChangeContext | undefined,
 ): boolean =>
-  prior?.password_intact === true && !changing?.changes.some(({ path }) => topName(path) === "password");
+  prior?.password_intact === true && !changing?.changes.some(({ path }) => getRootName(path) === "password");

@@ -3,22 +3,22 @@
  */
 import { isUtf8 } from "node:buffer";
 import {
-  type Contents,
+  type ContentChange,
   computeSha256,
   type Desired,
   definiteValue,
   type FileFacts,
+  formatContentPlaceholder,
   hasDesiredHash,
   isPrivateMode,
   type LocalContent,
   type LocalFiles,
   type ModifyRequest,
-  otherContent,
   type Planned,
   type Requirement,
   requireOwnerAndGroup,
   spaceCheckThreshold,
-  standInFor,
+  toContentPlaceholder,
   Unknown,
 } from "../../framework/index.ts";
 import { hasDifferentContent } from "./facts.ts";
@@ -140,18 +140,21 @@ export function compareContents({
   planned,
   facts,
   localFiles,
-}: ContentRequest & { readonly facts: FileFacts }): Contents | undefined {
+}: ContentRequest & { readonly facts: FileFacts }): ContentChange | undefined {
   if (facts.kind !== "file" || !hasDifferentContent(facts, planned)) return undefined;
   const { content, size, lineCount, mode } = facts;
   const sourcePath = definiteValue(planned.source);
   if (sourcePath === undefined) {
     const bytes = isPrivateMode(mode) ? getInlineContent(planned) : undefined;
-    return bytes && { before: otherContent(size, lineCount), after: standInFor(bytes) };
+    return bytes && { before: formatContentPlaceholder(size, lineCount), after: toContentPlaceholder(bytes) };
   }
   const source = localFiles.get(sourcePath);
   if (source?.state !== "file") return undefined;
   if (content !== undefined && isUtf8(content) && source.text !== undefined)
     return { before: content.toString("utf8"), after: source.text };
   const lines = source.text === undefined ? undefined : source.text.split("\n").length - 1;
-  return { before: otherContent(size, lineCount), after: otherContent(source.size, lines) };
+  return {
+    before: formatContentPlaceholder(size, lineCount),
+    after: formatContentPlaceholder(source.size, lines),
+  };
 }

@@ -8,6 +8,7 @@ import {
   type FetchedContent,
   type FileFacts,
   type FollowUpHooks,
+  formatContentPlaceholder,
   hasDesiredHash,
   hasDifferentOwnerNames,
   isBinary,
@@ -16,7 +17,6 @@ import {
   lines,
   maxDiffBytes,
   observeMetadata,
-  otherContent,
   type PartialValues,
   type PathFacts,
   type Planned,
@@ -176,8 +176,8 @@ function readContent(
 ): PartialValues<FileSettings> {
   if (hasNoStoredContent(settings)) return content === undefined ? {} : toExactContent(content);
   return settings.content_base64 === null
-    ? { content: (content && decodeForDiff(content)) ?? otherContent(size, lineCount) }
-    : { content_base64: content?.toString("base64") ?? otherContent(size, lineCount) };
+    ? { content: (content && decodeForDiff(content)) ?? formatContentPlaceholder(size, lineCount) }
+    : { content_base64: content?.toString("base64") ?? formatContentPlaceholder(size, lineCount) };
 }
 
 /**

@@ -14,7 +14,7 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { standInFor } from "../../../revision/other-content.ts";
+import { toContentPlaceholder } from "../../../revision/other-content.ts";
 import type { Plain } from "../../../values/plain.ts";
 import { type ReadResult, unreadable, withRealNames } from "../fact-query.ts";
 import { type ContentFacts, maxContentBytes } from "../paths/file-contents.ts";
@@ -48,7 +48,9 @@ export const getFileText = ({ content }: TextFile): string => content?.toString(
 export function redactPrivateText(found: TextFile, known: Plain | undefined): string | undefined {
   const { content, file } = found;
   if (content === undefined || file === undefined || !isPrivateMode(file.mode)) return undefined;
-  return typeof known === "string" && known !== getFileText(found) ? standInFor(content) : undefined;
+  return typeof known === "string" && known !== getFileText(found)
+    ? toContentPlaceholder(content)
+    : undefined;
 }
 
 /**
