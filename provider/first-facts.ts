@@ -4,7 +4,7 @@
  * "Provider produced inconsistent final plan".
  */
 import type { Provider } from "../src/core/index.ts";
-import { getFields } from "../src/revision/proposal.ts";
+import { getFields } from "../src/revision/proposed-object.ts";
 import { wasSkipped } from "../src/revision/skip.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 

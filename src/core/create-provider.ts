@@ -8,7 +8,7 @@ import type { SessionPool } from "../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../platform/files/boundary.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
-import { getFields } from "../revision/proposal.ts";
+import { getFields } from "../revision/proposed-object.ts";
 import { generateRevision } from "../revision/revision.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";

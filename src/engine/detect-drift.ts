@@ -5,7 +5,7 @@
 
 import type { Configuration } from "../compiler/index.ts";
 import { decodePrivate, lastApplied, type Provider } from "../core/index.ts";
-import { parseDriftPolicy } from "../revision/ownership.ts";
+import { parseDriftPolicy } from "../revision/drift-policy.ts";
 import { type InstanceKey, instanceAddress } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";

@@ -3,8 +3,8 @@
 import type { Path } from "../values/path.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import { isWhollyKnown } from "../values/walk.ts";
-import { getRootName, type ObjectComparison } from "./comparison.ts";
 import type { DependencyChange, PropertyChange, Reason } from "./decision.ts";
+import { getRootName, type ObjectComparison } from "./object-comparison.ts";
 
 /** Groups the paths that force a replacement into `identity`, `triggers` and `cannot_update` reasons. */
 export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): readonly Reason[] {

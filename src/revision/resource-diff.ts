@@ -7,7 +7,7 @@ import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/pla
 import { type Attribute, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
 import { getPath, isWhollyKnown } from "../values/walk.ts";
-import { isEquivalentOnHost, type ObjectFields } from "./proposal.ts";
+import { isEquivalentOnHost, type ObjectFields } from "./proposed-object.ts";
 
 /** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = AnyAttributes> = Name<S> | Path;

@@ -4,7 +4,7 @@ import { valuesEqual } from "../values/equal.ts";
 import { absentBlock, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { isElements } from "../values/walk.ts";
-import { getFields, type ObjectFields } from "./proposal.ts";
+import { getFields, type ObjectFields } from "./proposed-object.ts";
 
 /**
  * Returns a new revision, which consists of 16 hexadecimal characters from the operating system's random number

@@ -8,7 +8,7 @@ import { at } from "../values/path.ts";
 import { attributesOf, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
-import type { ObjectFields } from "./proposal.ts";
+import type { ObjectFields } from "./proposed-object.ts";
 
 /** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
 export function isSkippedByCondition(config: ObjectFields): boolean | undefined {

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { findContradiction } from "../../src/revision/agreement.ts";
+import { findContradiction } from "../../src/revision/plan-consistency.ts";
 import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
 import { asConfigured, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
 import { driftSummary, findDriftedInstances, renderDrift } from "./drift.ts";
-import { change, plan } from "./testing/planned.ts";
+import { change, plan } from "./testing/plan-builders.ts";
 
 const colors = pico.createColors(false);
 const edited = change({

@@ -7,11 +7,11 @@ import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
-import { type DriftMode, parseDriftPolicy } from "../../revision/ownership.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
-import { type ChangeListing, describeUnchanged, type InstanceDescription } from "./circuits/group.ts";
-import { describeCoverage } from "./circuits/scope.ts";
+import { type ChangeListing, describeUnchanged, type InstanceDescription } from "./circuits/row-grouping.ts";
+import { describeCoverage } from "./circuits/run-scope.ts";
 import { renderSections, type SectionOptions } from "./circuits/sections.ts";
 import {
   collectHosts,

@@ -14,7 +14,7 @@ import {
   unknownValue,
 } from "../../values/value.ts";
 import { renderPlan } from "./plan.ts";
-import { type ChangeOptions, change, plan } from "./testing/planned.ts";
+import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
 const options = {
   colors: pico.createColors(false),

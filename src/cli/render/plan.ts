@@ -8,14 +8,14 @@ import type { Action } from "../../revision/decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
-import { renderPlanSummary } from "./circuits/counts.ts";
-import { createPlanListing } from "./circuits/group.ts";
-import { describeCoverage, renderRolloutOrder } from "./circuits/scope.ts";
+import { createPlanListing } from "./circuits/row-grouping.ts";
+import { describeCoverage, renderRolloutOrder } from "./circuits/run-scope.ts";
 import { renderSections } from "./circuits/sections.ts";
+import { renderPlanSummary } from "./circuits/summary-counts.ts";
 import { findDriftedInstances, renderDrift } from "./drift.ts";
-import { getActionMark } from "./entry.ts";
-import { foldChanges, formatAddressWithoutHost, type PlanEntry } from "./fold.ts";
+import { foldChanges, formatAddressWithoutHost, type PlanEntry } from "./fold-changes.ts";
 import { formatLine, type LineMark, markColor } from "./line.ts";
+import { getActionMark } from "./resource-block.ts";
 import {
   collectHosts,
   describeUnreadHosts,

@@ -9,7 +9,7 @@ import { urnsIn } from "../../values/urn.ts";
 import { unknownValue } from "../../values/value.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
-import { type ChangeOptions, change, plan } from "./testing/planned.ts";
+import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
 const unknown = unknownValue(stringType);
 const nothingConfigured = parseTestConfiguration("");

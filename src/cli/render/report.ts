@@ -8,14 +8,14 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { formatPlanCounts } from "./circuits/counts.ts";
-import { type ChangeListing, createPlanListing, type InstanceDescription } from "./circuits/group.ts";
-import { stateAppearances } from "./circuits/marks.ts";
-import type { ChangeResult } from "./circuits/results.ts";
-import { renderRolloutOrder } from "./circuits/scope.ts";
+import { outcomeSummary, renderPendingHandlerAdvice } from "./apply-outcome.ts";
+import type { ChangeResult } from "./circuits/apply-results.ts";
+import { stateAppearances } from "./circuits/display-states.ts";
+import { type ChangeListing, createPlanListing, type InstanceDescription } from "./circuits/row-grouping.ts";
+import { renderRolloutOrder } from "./circuits/run-scope.ts";
+import { formatPlanCounts } from "./circuits/summary-counts.ts";
 import { createDriftListing, driftSummary, findDriftedInstances } from "./drift.ts";
 import { line } from "./line.ts";
-import { outcomeSummary, renderPendingHandlerAdvice } from "./outcome.ts";
 import {
   belongsToCircuit,
   isEmptyPlan,

@@ -4,7 +4,7 @@ import { withMark } from "../../values/marks.ts";
 import { stringType } from "../../values/type.ts";
 import { nullValue, stringValue } from "../../values/value.ts";
 import { renderState } from "./state.ts";
-import { object } from "./testing/planned.ts";
+import { object } from "./testing/plan-builders.ts";
 
 const colors = pico.createColors(false);
 

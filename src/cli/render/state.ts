@@ -4,8 +4,8 @@ import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { compareText } from "../../values/set-order.ts";
 import { showValue } from "../../values/show.ts";
 import type { Value } from "../../values/value.ts";
-import { objectLines } from "./entry.ts";
 import { formatLine, line } from "./line.ts";
+import { objectLines } from "./resource-block.ts";
 import { defaultFormatter, isHidden } from "./value-lines.ts";
 
 /** The fields of a stored instance that are needed to display it. */

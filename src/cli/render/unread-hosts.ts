@@ -8,7 +8,7 @@ import { kinds } from "../../resources/index.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { compareText } from "../../values/set-order.ts";
 import { isNull } from "../../values/value.ts";
-import { formatNameList } from "./reason.ts";
+import { formatNameList } from "./change-description.ts";
 
 /** The sorted names of the hosts that were not completely read. */
 export interface UnreadHosts {

@@ -2,7 +2,7 @@
  * @module Draws the progress of a run at the bottom of a terminal, while everything else scrolls above it.
  */
 import type { EventSink, Plan } from "../../engine/index.ts";
-import { LiveStatus } from "../render/live.ts";
+import { LiveStatus } from "../render/live-status.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Milliseconds between drawings. */

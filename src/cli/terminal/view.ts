@@ -17,8 +17,8 @@ import type { Context } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
 import type { SessionOption } from "../command-line/shared-options.ts";
 import { uiLines } from "../json/ui-lines.ts";
-import { ApplyRecorder } from "../render/circuits/results.ts";
-import { renderOutcome } from "../render/outcome.ts";
+import { renderOutcome } from "../render/apply-outcome.ts";
+import { ApplyRecorder } from "../render/circuits/apply-results.ts";
 import { renderPlan } from "../render/plan.ts";
 import {
   createRepeatedSkipDetector,

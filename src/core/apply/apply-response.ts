@@ -1,7 +1,7 @@
 /** @module Builds the parts of an apply response that are the same for all kinds. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, stringValue, Unknown, type Value } from "../../values/value.ts";

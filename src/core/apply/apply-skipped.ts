@@ -1,7 +1,7 @@
 /** @module Applies an instance whose `when` condition is false. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { isNull } from "../../values/value.ts";
 import type { Context } from "../context.ts";

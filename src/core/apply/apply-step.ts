@@ -2,8 +2,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, hasEndpointChanged } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/ownership.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { type PlainObject, plainEntries } from "../../values/plain.ts";
 import { isNull, isUnknown, nullValue, objectValue, type Value } from "../../values/value.ts";

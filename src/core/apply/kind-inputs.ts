@@ -3,7 +3,7 @@
  * the current values of advisory settings (`StepKind.advice`), and the planned removals.
  */
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Context } from "../context.ts";

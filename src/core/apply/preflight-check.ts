@@ -9,8 +9,8 @@
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import { getFields } from "../../revision/proposal.ts";
-import { findChangesSincePlan } from "../../revision/since-plan.ts";
+import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { isNull } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import { type Context, Failure } from "../context.ts";

@@ -5,7 +5,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { keptResponse } from "../../resources/framework/operation.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { type Context, getSession } from "../context.ts";

@@ -1,9 +1,9 @@
 /** @module Determines the changes that caused an update, which a kind receives when it chooses its operations (X5). */
 import type { Kind } from "../../resources/framework/kind.ts";
-import { compareObjects } from "../../revision/comparison.ts";
 import type { ChangeContext } from "../../revision/decide.ts";
-import { findExternallyManagedSettings } from "../../revision/ownership.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
+import { compareObjects } from "../../revision/object-comparison.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";

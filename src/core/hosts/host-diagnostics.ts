@@ -7,7 +7,7 @@ import {
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { HostError, HostErrorCode } from "../../host/ssh/index.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type ProviderLogins, resolveConfiguredLogin } from "./configured-login.ts";

@@ -3,7 +3,7 @@
  * object, which keeps the search for conflicts linear.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-key.ts";

@@ -3,7 +3,7 @@
  * and the provider's warnings use the same text.
  */
 import { kinds } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { plainObject } from "../objects.ts";

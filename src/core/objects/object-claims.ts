@@ -8,7 +8,7 @@
 import { getJumpPathKey } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { KeepReason } from "../../revision/decision.ts";
-import { getFields, isEquivalentOnHost } from "../../revision/proposal.ts";
+import { getFields, isEquivalentOnHost } from "../../revision/proposed-object.ts";
 import { isSkippedByCondition } from "../../revision/skip.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";

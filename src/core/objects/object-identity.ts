@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import { getFields, isEquivalentValue } from "../../revision/proposal.ts";
+import { getFields, isEquivalentValue } from "../../revision/proposed-object.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { plainPath } from "../../values/host-path.ts";
 import type { MarkedPath } from "../../values/marks.ts";

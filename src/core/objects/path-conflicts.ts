@@ -5,7 +5,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { type Endpoint, formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { plainPath } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";

@@ -2,8 +2,8 @@
 
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
-import { parseDriftPolicy } from "../../revision/ownership.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
 import { attributesOf, type ResourceSchema } from "../../values/schema/schema.ts";

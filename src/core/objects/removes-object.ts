@@ -2,7 +2,7 @@
  * @module Determines whether a planned change ends an instance's management of its stored object.
  */
 import type { Decision, KeepReason } from "../../revision/decision.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";

@@ -20,7 +20,7 @@ import {
   selectPlanDiagnostics,
 } from "../../resources/framework/setting-diagnostics.ts";
 import type { DecisionResult } from "../../revision/decide.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { containsHidden, withMark } from "../../values/marks.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";

@@ -9,7 +9,7 @@ import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import { type DecisionInput, type DecisionResult, decide, decideDelete } from "../../revision/decide.ts";
 import type { Decision } from "../../revision/decision.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skip.ts";
 import { isNull, type Value } from "../../values/value.ts";

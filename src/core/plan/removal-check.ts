@@ -7,7 +7,7 @@ import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
 import type { Decision } from "../../revision/decision.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import { isNull, type Value } from "../../values/value.ts";

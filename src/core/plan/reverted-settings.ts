@@ -2,10 +2,10 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { kinds } from "../../resources/index.ts";
-import { getRootName } from "../../revision/comparison.ts";
 import { type DecisionInput, decide } from "../../revision/decide.ts";
-import { parseDriftPolicy } from "../../revision/ownership.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getRootName } from "../../revision/object-comparison.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";

@@ -1,7 +1,7 @@
 /** @module Selects the steps that can be applied in one step batch, and determines their operations. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
 import { createStepApply, hasMoved } from "../apply/apply-step.ts";
 import { decideOperations, type StepApply } from "../apply/converge.ts";

@@ -4,7 +4,7 @@
  * The plugin protocol gives a plan only the refreshed object, so without this data edits could not be distinguished from drift.
  * The data that lasts only from a plan to its apply is in `planned-data.ts`.
  */
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";

@@ -2,7 +2,7 @@
  * @module Upgrades many stored objects efficiently. The `ssh` block makes up most of each object's JSON and is the same
  * for all objects on a host, so it is parsed and validated only once.
  */
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { newJsonObject, nextJson } from "../../values/json/json-text.ts";

@@ -7,7 +7,7 @@
 import { createHash } from "node:crypto";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain.ts";

@@ -4,8 +4,8 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { validateIgnoreList } from "../../revision/ownership.ts";
-import { getFields } from "../../revision/proposal.ts";
+import { validateIgnoreList } from "../../revision/drift-policy.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";

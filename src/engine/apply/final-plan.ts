@@ -2,8 +2,8 @@
 
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { findContradiction } from "../../revision/agreement.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
+import { findContradiction } from "../../revision/plan-consistency.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { unpack } from "../../values/packed.ts";

@@ -5,8 +5,8 @@
 
 import { hostChangedError, type Provider, type ReadResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposal.ts";
-import { findChangesSincePlan } from "../../revision/since-plan.ts";
+import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
+import { getFields } from "../../revision/proposed-object.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { unpack } from "../../values/packed.ts";
 import { displayName } from "../../values/step-name.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { change, plan } from "../../cli/render/testing/planned.ts";
+import { change, plan } from "../../cli/render/testing/plan-builders.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { findRelevantAttributes } from "./relevant-attributes.ts";
 

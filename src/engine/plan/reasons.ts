@@ -1,7 +1,7 @@
 /** @module Determines which changes to other instances cause an instance's planned change (X4). */
 
-import { isChanging, withCauses } from "../../revision/causes.ts";
 import type { DependencyChange } from "../../revision/decision.ts";
+import { isChanging, withCauses } from "../../revision/dependency-causes.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { PlannedInstance } from "./planned-instance.ts";

@@ -270,8 +270,8 @@ export {
 } from "./regexp.ts";
 export { isSameSet, subtractStrings } from "./string-sets.ts";
 export { splitNonEmptyLines, splitWords } from "./tool-output.ts";
-export { getRootName } from "../../revision/comparison.ts";
-export { formatContentPlaceholder, toContentPlaceholder } from "../../revision/other-content.ts";
+export { getRootName } from "../../revision/object-comparison.ts";
+export { formatContentPlaceholder, toContentPlaceholder } from "../../revision/content-placeholder.ts";
 export { BigFloat } from "../../values/big-float.ts";
 export {
   areCompatibleModes,

@@ -9,7 +9,7 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from "p
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { reportHtml } from "../../../src/cli/render/html/report-html.ts";
 import { planReport } from "../../../src/cli/render/report.ts";
-import { change, plan } from "../../../src/cli/render/testing/planned.ts";
+import { change, plan } from "../../../src/cli/render/testing/plan-builders.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { PlannedChange } from "../../../src/engine/index.ts";
 import { at } from "../../../src/values/path.ts";

@@ -9,7 +9,7 @@ import type { Type } from "../../../values/type.ts";
 import { listValue, nullValue, stringValue, unknownValue, type Value } from "../../../values/value.ts";
 import { renderPlan } from "../plan.ts";
 import { plainStyle } from "../report.ts";
-import { change, plan } from "../testing/planned.ts";
+import { change, plan } from "../testing/plan-builders.ts";
 
 const secret = withMark(stringValue("HUSH"), "sensitive");
 

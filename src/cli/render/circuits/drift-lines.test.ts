@@ -4,7 +4,7 @@ import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { boolValue, stringValue } from "../../../values/value.ts";
 import { lineText } from "../line.ts";
-import { change } from "../testing/planned.ts";
+import { change } from "../testing/plan-builders.ts";
 import { renderDriftBody } from "./drift-lines.ts";
 
 const driftLines = (kind: string, drift: readonly PropertyChange[]) =>

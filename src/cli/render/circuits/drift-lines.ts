@@ -2,19 +2,19 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
-import { getRootName } from "../../../revision/comparison.ts";
+import { isContentPlaceholder } from "../../../revision/content-placeholder.ts";
 import type { PropertyChange } from "../../../revision/decision.ts";
-import { isContentPlaceholder } from "../../../revision/other-content.ts";
+import { getRootName } from "../../../revision/object-comparison.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
 import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
 import { formatSingleLine } from "../value-lines.ts";
+import { formatContentSize } from "./content-size.ts";
 import { describeHostDifferences, differenceLines } from "./host-differences.ts";
 import { asString, hasHiddenValue, isMultiLineText, settingLines } from "./setting-lines.ts";
-import { formatContentSize } from "./sizes.ts";
-import { isHash, renderSecretDrift } from "./unseen.ts";
+import { isHash, renderSecretDrift } from "./unstored-differences.ts";
 
 type Attributes = Readonly<Record<string, AttributeSchema>>;
 

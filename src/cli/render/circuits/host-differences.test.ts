@@ -8,7 +8,7 @@ import type { AnyStepKind } from "../../../core/read/step-facts.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { describeDifferences, excerpt } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
-import { findDifferences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/value-differences.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { fromPlain, type Plain } from "../../../values/plain.ts";
@@ -16,8 +16,8 @@ import { type AttributeSchema, hideValues, isConfigurable } from "../../../value
 import { boolValue, stringValue, type Value } from "../../../values/value.ts";
 import { createDriftListing } from "../drift.ts";
 import { lineText } from "../line.ts";
-import { change, object } from "../testing/planned.ts";
-import { createPlanListing, type InstanceDescription } from "./group.ts";
+import { change, object } from "../testing/plan-builders.ts";
+import { createPlanListing, type InstanceDescription } from "./row-grouping.ts";
 
 /**
  * The attributes whose names match a real property of the host. Every other computed or boolean attribute needs a

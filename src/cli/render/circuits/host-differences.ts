@@ -5,13 +5,13 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { type Difference, describeDifferences } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
-import { getRootName } from "../../../revision/comparison.ts";
+import { getRootName } from "../../../revision/object-comparison.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
-import { toRedactedObject } from "./subject.ts";
+import { toRedactedObject } from "./object-title.ts";
 
 /** The maximum number of differences that are shown without `-expand`. */
 const maxDifferenceLines = 20;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { change, plan } from "../testing/planned.ts";
+import { change, plan } from "../testing/plan-builders.ts";
+import type { ChangeResult, ChangeStatus } from "./apply-results.ts";
 import { summarizeHostResults } from "./host-results.ts";
-import type { ChangeResult, ChangeStatus } from "./results.ts";
 
 const result = (host: string, status: ChangeStatus, member = "config"): ChangeResult => ({
   change: change({ host, member, decision: { action: "update" } }),

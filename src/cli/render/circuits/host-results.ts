@@ -6,9 +6,9 @@ import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-
 import type { Plan } from "../../../engine/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { compareText } from "../../../values/set-order.ts";
-import { formatNameList } from "../reason.ts";
-import { formatCompletedCounts } from "./counts.ts";
-import type { ChangeResult } from "./results.ts";
+import { formatNameList } from "../change-description.ts";
+import type { ChangeResult } from "./apply-results.ts";
+import { formatCompletedCounts } from "./summary-counts.ts";
 
 export interface HostResults {
   /**

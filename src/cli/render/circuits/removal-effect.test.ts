@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { classifyEffect } from "../../../engine/json/effect.ts";
 import { boolValue } from "../../../values/value.ts";
-import { change } from "../testing/planned.ts";
+import { change } from "../testing/plan-builders.ts";
 
 test.for([
   [false, "removed"],

@@ -23,7 +23,7 @@ import { lineText } from "../line.ts";
 import { reportMarkdown } from "../markdown/report-markdown.ts";
 import { renderPlan } from "../plan.ts";
 import { planReport } from "../report.ts";
-import { type ChangeOptions, change, object, plan } from "../testing/planned.ts";
+import { type ChangeOptions, change, object, plan } from "../testing/plan-builders.ts";
 import { settingLines } from "./setting-lines.ts";
 
 const screensDirectory = join(import.meta.dirname, "../../../../test/fixtures/screens");

@@ -6,8 +6,8 @@ import { at } from "../../../values/path.ts";
 import { buildPageData } from "../html/page-data.ts";
 import { reportMarkdown } from "../markdown/report-markdown.ts";
 import { plainStyle, planReport } from "../report.ts";
-import { change, plan } from "../testing/planned.ts";
-import { createPlanListing } from "./group.ts";
+import { change, plan } from "../testing/plan-builders.ts";
+import { createPlanListing } from "./row-grouping.ts";
 import { renderSections } from "./sections.ts";
 
 const render = (changes: readonly PlannedChange[], width: number): string =>

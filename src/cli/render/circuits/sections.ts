@@ -19,14 +19,14 @@ import type { Colors } from "picocolors/types";
 import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Line } from "../line.ts";
 import { collectHosts, formatHostCount } from "../unread-hosts.ts";
+import { stateAppearances } from "./display-states.ts";
 import {
   type ChangeListing,
   type CircuitSection,
   groupIntoSections,
   type RowVariant,
   type StepRow,
-} from "./group.ts";
-import { stateAppearances } from "./marks.ts";
+} from "./row-grouping.ts";
 
 export interface SectionOptions {
   readonly colors: Colors;

@@ -1,7 +1,7 @@
 /** @module Renders the value of one setting, or a change to that value, in the `circuits` plan format. */
 
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
-import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/other-content.ts";
+import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { isElements } from "../../../values/walk.ts";
@@ -9,7 +9,7 @@ import { isHiddenLine, type Line, line } from "../line.ts";
 import { textDiff } from "../text-diff.ts";
 import { diffLines } from "../value-diff.ts";
 import { defaultFormatter, getEntries, isMultiLine, knownAfterApply } from "../value-lines.ts";
-import { describeSensitiveChange, formatContentSize } from "./sizes.ts";
+import { describeSensitiveChange, formatContentSize } from "./content-size.ts";
 
 /** The number of lines of new content that are shown without `-expand`. */
 const maxPreviewLines = 6;

@@ -5,20 +5,20 @@
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import {
+  type DisplayState,
+  plannedLabel,
+  type StateAppearance,
+  stateAppearances,
+} from "../circuits/display-states.ts";
+import { objectTitle } from "../circuits/object-title.ts";
+import {
   type ChangeListing,
   createRowNamer,
   formatHostTally,
   getSectionTitle,
   getVariantKey,
   type InstanceDescription,
-} from "../circuits/group.ts";
-import {
-  type DisplayState,
-  plannedLabel,
-  type StateAppearance,
-  stateAppearances,
-} from "../circuits/marks.ts";
-import { objectTitle } from "../circuits/subject.ts";
+} from "../circuits/row-grouping.ts";
 import { lineText } from "../line.ts";
 
 export interface PageData {

@@ -8,7 +8,7 @@ import { at } from "../../../values/path.ts";
 import { stringType } from "../../../values/type.ts";
 import { stringValue, unknownValue } from "../../../values/value.ts";
 import { planReport } from "../report.ts";
-import { change, plan } from "../testing/planned.ts";
+import { change, plan } from "../testing/plan-builders.ts";
 import { escapeMarkdown, renderCodeBlock, reportMarkdown } from "./report-markdown.ts";
 
 const planMarkdown = (planned: Plan, warnings: readonly Diagnostic[]) =>

@@ -8,8 +8,13 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { type CircuitSection, groupIntoSections, type RowVariant, type StepRow } from "../circuits/group.ts";
-import { stateAppearances } from "../circuits/marks.ts";
+import { stateAppearances } from "../circuits/display-states.ts";
+import {
+  type CircuitSection,
+  groupIntoSections,
+  type RowVariant,
+  type StepRow,
+} from "../circuits/row-grouping.ts";
 import { type Line, lineText } from "../line.ts";
 import { diagnosticAppendices, type ReportAppendix, type RunReport } from "../report.ts";
 import { collectHosts, formatHostCount } from "../unread-hosts.ts";

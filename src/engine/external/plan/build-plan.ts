@@ -6,8 +6,8 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
-import { findDifferences } from "../../../revision/compare.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/decision.ts";
+import { findDifferences } from "../../../revision/value-differences.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { typeFromJson } from "../../../values/json/json.ts";
 import {

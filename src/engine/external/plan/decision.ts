@@ -2,8 +2,9 @@
  * @module Explains a planned change by combining the attached provider's decision with details from the external
  * engine's plan.
  */
-import { findDifferences } from "../../../revision/compare.ts";
+
 import type { Action, Decision, Reason } from "../../../revision/decision.ts";
+import { findDifferences } from "../../../revision/value-differences.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";

@@ -3,7 +3,7 @@
  * that its configuration refers to.
  */
 
-import { type InstanceReferences, isChanging, withCauses } from "../../../revision/causes.ts";
+import { type InstanceReferences, isChanging, withCauses } from "../../../revision/dependency-causes.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "./subjects.ts";
 

@@ -3,7 +3,7 @@
  * `drift { mode = "warn" }` only reports. It uses the planner's own logic, so drift reports and plans cannot disagree.
  */
 import { findRevertedSettings } from "../../../core/index.ts";
-import { getRootName } from "../../../revision/comparison.ts";
+import { getRootName } from "../../../revision/object-comparison.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";

@@ -3,7 +3,7 @@
  * object from the state, after which it is indistinguishable from an object that was never applied. The `drift` command
  * reports both cases, as a plan does. Otherwise a single refresh would permanently hide a deleted file from it.
  */
-import { getFields } from "../../../revision/proposal.ts";
+import { getFields } from "../../../revision/proposed-object.ts";
 import { isSkippedByCondition } from "../../../revision/skip.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";

@@ -1,5 +1,5 @@
 /** @module Builds a refresh-only plan, which updates the state from the hosts without changing them. */
-import { findDifferences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/value-differences.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { storableVariables } from "../../evaluate/variables/ephemeral.ts";

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Differences, Provider, RealNames } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { Endpoint } from "../../../host/login/index.ts";
-import { findDifferences } from "../../../revision/compare.ts";
+import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { valuesEqual } from "../../../values/equal.ts";
 import type { MarkedPath } from "../../../values/marks.ts";

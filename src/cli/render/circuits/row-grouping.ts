@@ -10,12 +10,12 @@ import { groupBy } from "../../../values/group-by.ts";
 import { memberText } from "../../../values/step-name.ts";
 import type { Line } from "../line.ts";
 import { collectHosts, formatHostCount } from "../unread-hosts.ts";
-import { renderRowBody } from "./body.ts";
+import { type DisplayState, stateAppearances } from "./display-states.ts";
 import { remainingSideEffects } from "./host-differences.ts";
-import { type DisplayState, stateAppearances } from "./marks.ts";
-import { createRemovedTriggerFinder } from "./removed-causes.ts";
-import { objectTitle } from "./subject.ts";
-import { describeRowAction, type Tense } from "./words.ts";
+import { objectTitle } from "./object-title.ts";
+import { createRemovedTriggerFinder } from "./removed-triggers.ts";
+import { describeRowAction, type Tense } from "./row-action.ts";
+import { renderRowBody } from "./row-body.ts";
 
 /** The information that a plan or report displays for one instance. */
 export interface InstanceDescription {

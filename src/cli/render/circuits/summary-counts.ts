@@ -8,9 +8,9 @@ import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import { classifyEffect, type Effect } from "../../../engine/json/index.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unread-hosts.ts";
-import { plannedLabel, stateAppearances } from "./marks.ts";
-import type { ChangeResult } from "./results.ts";
-import { describeCoverage } from "./scope.ts";
+import type { ChangeResult } from "./apply-results.ts";
+import { plannedLabel, stateAppearances } from "./display-states.ts";
+import { describeCoverage } from "./run-scope.ts";
 
 /** The effects that have their own count in the summary line, in display order. */
 const countedEffects: readonly Effect[] = [

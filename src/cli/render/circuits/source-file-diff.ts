@@ -3,14 +3,14 @@
  * content is sensitive or unavailable.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
-import { parsePlaceholderSize } from "../../../revision/other-content.ts";
+import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { containsHidden } from "../../../values/marks.ts";
 import { stringValue } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
 import { getEntries } from "../value-lines.ts";
+import { describeSensitiveChange, formatContentSize } from "./content-size.ts";
 import { nullToUndefined, renderTextChange } from "./setting-lines.ts";
-import { describeSensitiveChange, formatContentSize } from "./sizes.ts";
-import { isWithheldByImport } from "./unseen.ts";
+import { isWithheldByImport } from "./unstored-differences.ts";
 
 /**
  * Returns the diff for a file that is copied from a local `source`, or undefined if the plan does not include the

@@ -9,11 +9,11 @@ import { withKey } from "../../values/address.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import type { Path } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
-import { renderResourceBlock } from "./entry.ts";
-import { instanceFromAddress } from "./former-instance.ts";
+import { describeChange, type ReasonNames } from "./change-description.ts";
+import { instanceFromAddress } from "./instance-from-address.ts";
 import type { Line } from "./line.ts";
-import { describeChange, type ReasonNames } from "./reason.ts";
 import { listReplacementSteps } from "./replace-steps.ts";
+import { renderResourceBlock } from "./resource-block.ts";
 import { differsByHostText } from "./value-diff.ts";
 import {
   defaultFormatter,

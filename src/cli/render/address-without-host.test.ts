@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { formatAddressWithoutHost } from "./fold.ts";
-import { instanceFromAddress } from "./former-instance.ts";
+import { formatAddressWithoutHost } from "./fold-changes.ts";
+import { instanceFromAddress } from "./instance-from-address.ts";
 
 test.each([
   ['conn3x_file.web__a["h1"]', "conn3x_file.web__a"],

@@ -2,8 +2,8 @@ import { describe, expect, it, test } from "vitest";
 import type { Action, Decision, Reason } from "../../revision/decision.ts";
 import { at } from "../../values/path.ts";
 import { boolValue } from "../../values/value.ts";
-import { describeChange, formatNameList } from "./reason.ts";
-import { change } from "./testing/planned.ts";
+import { describeChange, formatNameList } from "./change-description.ts";
+import { change } from "./testing/plan-builders.ts";
 
 const names = { name: String, becomes: (address: string) => (address === "made" ? "created" : "updated") };
 

@@ -15,8 +15,8 @@ import { ownableSettings, whyNotOwnable, writeOnlySettings } from "../values/sch
 import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
-import { isContentPlaceholder } from "./other-content.ts";
-import { isEquivalentValue, type ObjectFields } from "./proposal.ts";
+import { isContentPlaceholder } from "./content-placeholder.ts";
+import { isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
 

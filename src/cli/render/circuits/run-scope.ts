@@ -4,7 +4,7 @@
  */
 import { sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Coverage, Plan } from "../../../engine/index.ts";
-import { formatNameList } from "../reason.ts";
+import { formatNameList } from "../change-description.ts";
 import { formatHostCount } from "../unread-hosts.ts";
 
 /**

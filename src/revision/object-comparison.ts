@@ -7,10 +7,10 @@ import { valuesEqual } from "../values/equal.ts";
 import { at, type Path } from "../values/path.ts";
 import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown } from "../values/value.ts";
-import { findDifferences } from "./compare.ts";
 import type { PropertyChange } from "./decision.ts";
-import { isEquivalentOnHost, isEquivalentValue, type ObjectFields } from "./proposal.ts";
+import { isEquivalentOnHost, isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
 import { touchesHost } from "./revision.ts";
+import { findDifferences } from "./value-differences.ts";
 
 /** The configured, observed (`prior`), last applied and planned versions of one object. */
 export interface ComparisonInput {

@@ -12,7 +12,7 @@ import {
   tupleValue,
   unknownValue,
 } from "../values/value.ts";
-import { findDifferences } from "./compare.ts";
+import { findDifferences } from "./value-differences.ts";
 
 const a = stringValue("a");
 const b = stringValue("b");

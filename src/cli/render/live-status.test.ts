@@ -1,8 +1,8 @@
 import pico from "picocolors";
 import { describe, expect, test } from "vitest";
 import type { Event, EventSubject } from "../../engine/event.ts";
-import { LiveStatus } from "./live.ts";
-import { change, plan } from "./testing/planned.ts";
+import { LiveStatus } from "./live-status.ts";
+import { change, plan } from "./testing/plan-builders.ts";
 
 const colors = pico.createColors(false);
 const subject = (host: string, member = "config"): EventSubject => ({

@@ -1,6 +1,6 @@
 /** @module Defines the states in which an instance can be displayed, and the symbol, label and colour of each state. */
 import type { Effect } from "../../../engine/json/index.ts";
-import type { ChangeStatus } from "./results.ts";
+import type { ChangeStatus } from "./apply-results.ts";
 
 /** The state that is displayed for an instance: its planned effect, its apply result or its drift status. */
 export type DisplayState = Effect | Exclude<ChangeStatus, "done"> | "drifted" | "gone" | "unread";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type ReferencedInstance, withCauses } from "./causes.ts";
 import type { Action, Decision, Reason } from "./decision.ts";
+import { type ReferencedInstance, withCauses } from "./dependency-causes.ts";
 
 const decision = (action: Action, ...reasons: Reason[]): Decision => ({
   action,

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
 import { boolValue } from "../../../values/value.ts";
 import { lineText } from "../line.ts";
-import { change, nullObject } from "../testing/planned.ts";
-import { createPlanListing } from "./group.ts";
+import { change, nullObject } from "../testing/plan-builders.ts";
+import { createPlanListing } from "./row-grouping.ts";
 
 test("does not show an imported owner-only file as empty or as an edited secret", () => {
   const imported = change({

@@ -3,10 +3,10 @@
 import { valuesEqual } from "../values/equal.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
-import { findContradiction } from "./agreement.ts";
-import { isContentPlaceholder, toContentPlaceholder } from "./other-content.ts";
-import { findExternallyManagedSettings } from "./ownership.ts";
-import type { ObjectFields } from "./proposal.ts";
+import { isContentPlaceholder, toContentPlaceholder } from "./content-placeholder.ts";
+import { findExternallyManagedSettings } from "./drift-policy.ts";
+import { findContradiction } from "./plan-consistency.ts";
+import type { ObjectFields } from "./proposed-object.ts";
 
 /** The versions of an object that are compared to detect changes since the plan. */
 export interface PlanSnapshots {

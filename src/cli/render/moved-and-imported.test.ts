@@ -7,7 +7,7 @@ import { parseTestConfiguration } from "../../engine/testing/configuration.ts";
 import { urnsIn } from "../../values/urn.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
-import { type ChangeOptions, change, plan } from "./testing/planned.ts";
+import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
 const options = { colors: pico.createColors(false), width: 78, format: "resources" as const, expand: false };
 const file: ChangeOptions = {

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { buildHostResourceSchema } from "../resources/framework/settings.ts";
 import { fromPlain } from "../values/plain.ts";
 import { bool, schemaType, string } from "../values/schema/schema.ts";
-import { findExternallyManagedSettings } from "./ownership.ts";
-import { getFields } from "./proposal.ts";
+import { findExternallyManagedSettings } from "./drift-policy.ts";
+import { getFields } from "./proposed-object.ts";
 
 const schema = buildHostResourceSchema("", {
   pattern: string({ required: true, description: "" }),

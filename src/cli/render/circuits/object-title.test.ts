@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { kinds } from "../../../resources/index.ts";
-import { change } from "../testing/planned.ts";
-import { objectTitle } from "./subject.ts";
+import { change } from "../testing/plan-builders.ts";
+import { objectTitle } from "./object-title.ts";
 
 const steps = [...kinds.values()].filter(({ role }) => role === "step").map(({ name }) => name);
 

@@ -13,7 +13,7 @@ import {
   unknownValue,
   type Value,
 } from "../values/value.ts";
-import { findContradiction } from "./agreement.ts";
+import { findContradiction } from "./plan-consistency.ts";
 
 const text = stringValue;
 const unknownString = unknownValue(stringType);

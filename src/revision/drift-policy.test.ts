@@ -6,7 +6,7 @@ import { fromPlain, type PlainObject, toPlain } from "../values/plain.ts";
 import { bool, type ResourceSchema, schemaType, string, stringList } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, type Value } from "../values/value.ts";
 import { decide } from "./decide.ts";
-import { validateIgnoreList } from "./ownership.ts";
+import { validateIgnoreList } from "./drift-policy.ts";
 
 const text = { description: "" };
 const schema: ResourceSchema = {

@@ -1,6 +1,6 @@
 /** @module Describes content that cannot be shown by its size and by the number of added and removed lines. */
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
-import { parsePlaceholderSize } from "../../../revision/other-content.ts";
+import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { textDiff } from "../text-diff.ts";
 import { knownAfterApply } from "../value-lines.ts";

@@ -6,8 +6,8 @@ import type { Colors } from "picocolors/types";
 import { displayWidth, graphemes, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Event, EventSubject, Plan } from "../../engine/index.ts";
 import { displayName } from "../../values/step-name.ts";
+import { formatNameList } from "./change-description.ts";
 import { formatElapsed } from "./progress.ts";
-import { formatNameList } from "./reason.ts";
 
 /** The maximum number of running steps that are listed. */
 const maxRunningLines = 8;

@@ -16,8 +16,8 @@ import { isElements } from "../../../values/walk.ts";
 import { type Line, line } from "../line.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
-import { renderSourceFileDiff } from "./copy-lines.ts";
 import { differenceLines, findRevertedDifferences } from "./host-differences.ts";
+import { toRedactedObject } from "./object-title.ts";
 import {
   asString,
   formatCompactValue,
@@ -28,8 +28,8 @@ import {
   settingLines,
   textLines,
 } from "./setting-lines.ts";
-import { toRedactedObject } from "./subject.ts";
-import { isWithheldByImport, renderUnstoredDifferences } from "./unseen.ts";
+import { renderSourceFileDiff } from "./source-file-diff.ts";
+import { isWithheldByImport, renderUnstoredDifferences } from "./unstored-differences.ts";
 
 /** The settings that configure the connection or the engine instead of describing the managed object. */
 const metaSettings: ReadonlySet<string> = new Set(["ssh", "id", "drift", "triggers"]);

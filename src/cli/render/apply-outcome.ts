@@ -13,12 +13,12 @@ import {
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memberText } from "../../values/step-name.ts";
-import { formatResultCounts } from "./circuits/counts.ts";
+import { formatNameList } from "./change-description.ts";
+import type { ChangeResult } from "./circuits/apply-results.ts";
 import { type HostResults, summarizeHostResults } from "./circuits/host-results.ts";
-import type { ChangeResult } from "./circuits/results.ts";
-import { describeSkippedHosts } from "./circuits/scope.ts";
+import { describeSkippedHosts } from "./circuits/run-scope.ts";
+import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { hasNoHostObject } from "./plan.ts";
-import { formatNameList } from "./reason.ts";
 import { collectHosts, describeUnreadAfterApply } from "./unread-hosts.ts";
 
 export interface OutcomeOptions {

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { type BlockSchema, string, stringList } from "../values/schema/schema.ts";
 import { listOf, stringType } from "../values/type.ts";
 import { listValue, nullValue, objectValue, stringValue, unknownValue, type Value } from "../values/value.ts";
-import type { ObjectFields } from "./proposal.ts";
-import { findChangesSincePlan } from "./since-plan.ts";
+import { findChangesSincePlan } from "./changes-since-plan.ts";
+import type { ObjectFields } from "./proposed-object.ts";
 
 const drift: BlockSchema = {
   description: "",

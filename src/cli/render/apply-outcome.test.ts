@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import type { ApplyOutcome } from "../../engine/apply-outcome.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
 import { memberText } from "../../values/step-name.ts";
-import { outcomeSummary, renderOutcome, renderPendingHandlerAdvice } from "./outcome.ts";
-import { type ChangeOptions, change, plan } from "./testing/planned.ts";
+import { outcomeSummary, renderOutcome, renderPendingHandlerAdvice } from "./apply-outcome.ts";
+import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
 const colors = pico.createColors(false);
 const emptyOutcome: ApplyOutcome = {

@@ -6,15 +6,15 @@ import { describeDataLoss } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { Effect } from "../../../engine/json/index.ts";
 import { kinds } from "../../../resources/index.ts";
-import { getRootName } from "../../../revision/comparison.ts";
 import type { Reason } from "../../../revision/decision.ts";
+import { getRootName } from "../../../revision/object-comparison.ts";
 import type { Path } from "../../../values/path.ts";
 import { memberText } from "../../../values/step-name.ts";
-import { instanceFromAddress } from "../former-instance.ts";
-import { describeReason, formatNameList, keepReasonTexts, whenFalseReason } from "../reason.ts";
+import { describeReason, formatNameList, keepReasonTexts, whenFalseReason } from "../change-description.ts";
+import { instanceFromAddress } from "../instance-from-address.ts";
 import { findRevertedDifferences } from "./host-differences.ts";
-import { toRedactedObject } from "./subject.ts";
-import { isWithheldByImport } from "./unseen.ts";
+import { toRedactedObject } from "./object-title.ts";
+import { isWithheldByImport } from "./unstored-differences.ts";
 
 /** Plans use the future tense, and reports of an apply use the past tense. */
 export type Tense = "future" | "past";
