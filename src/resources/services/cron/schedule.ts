@@ -32,17 +32,17 @@ export function checkSchedule(schedule: string, show: Show): string | undefined 
     return `must be five fields (minute, hour, day, month, weekday) such as "30 2 * * *", or one of ${nicknames.join(", ")}`;
   const wrong = fields.findIndex((field, i) => !words[i]!.split(",").every((range) => isRange(range, field)));
   if (wrong < 0) return undefined;
-  const { name, min: least, max: most } = fields[wrong]!;
-  return `must have a valid ${name} field (values, ascending ranges or steps from ${least} to ${most})${show(`, not "${words[wrong]}"`)}`;
+  const { name, min, max } = fields[wrong]!;
+  return `must have a valid ${name} field (values, ascending ranges or steps from ${min} to ${max})${show(`, not "${words[wrong]}"`)}`;
 }
 
-function isRange(text: string, { min: least, max: most, names = [] }: Field): boolean {
+function isRange(text: string, { min, max, names = [] }: Field): boolean {
   const [whole, from, to, step] = /^(?:\*|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(text.toLowerCase()) ?? [];
   if (whole === undefined) return false;
   // `*/90` would not run every 90 minutes, and Debian's cron rejects a step after a single value.
-  if (step !== undefined && (Number(step) < 1 || Number(step) > most + 1 || (from && !to))) return false;
+  if (step !== undefined && (Number(step) < 1 || Number(step) > max + 1 || (from && !to))) return false;
   if (from === undefined) return true;
-  const toNumber = (word: string) => (/^\d+$/.test(word) ? Number(word) : least + names.indexOf(word));
+  const toNumber = (word: string) => (/^\d+$/.test(word) ? Number(word) : min + names.indexOf(word));
   const [first, last] = [toNumber(from), toNumber(to ?? from)];
-  return least <= first && first <= last && last <= most;
+  return min <= first && first <= last && last <= max;
 }
