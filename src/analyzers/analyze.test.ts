@@ -21,7 +21,7 @@ const outcome = async (members: string, rest = "") => outcomeOf(await lintText(c
 const sarifOf = async (text: string) =>
   sarifLog(await lintText(text), { version: "1", root: ".", fallback: undefined }).runs[0]!;
 
-test("what another engine fetches or provides is located as near as the text leads", () => {
+test("locates instances of remote modules and other providers at the closest source range", () => {
   const text = circuitWith(
     `module "m" {\nsource = "example/m/x"\n${allow}\n}`,
     'resource "other_thing" "a" {\nsize = 12\n}',
@@ -37,35 +37,38 @@ test.each([
   ["0755", "0777", ["world-writable"]],
   ["0777", "0755", []],
   ["0777", "0777", ["world-writable"]],
-])("the complete plan counts: mode %s while planning, %s in the end", async (early, final, expected) => {
-  const text = (mode: string) => circuitWith(open().replace("0777", mode));
-  const analyzers = await openAnalyzers(sourceOf(text(final)), { names: ["security"] });
-  analyzers.onPlanned(planOf(text(early)));
-  expect(outcomeOf(await analyzers.analyze(planOf(text(final))))).toEqual(expected);
-});
+])(
+  "judges the final plan when the mode is %s during planning and %s at the end",
+  async (early, final, expected) => {
+    const text = (mode: string) => circuitWith(open().replace("0777", mode));
+    const analyzers = await openAnalyzers(sourceOf(text(final)), { names: ["security"] });
+    analyzers.onPlanned(planOf(text(early)));
+    expect(outcomeOf(await analyzers.analyze(planOf(text(final))))).toEqual(expected);
+  },
+);
 
-describe("allowances", () => {
+describe("allowing a finding", () => {
   const called = `circuit "m" {\n${open()}}`;
   const call = (name: string, more = "") => `module "${name}" {\nsource = "./m"\n${more}\n}\n`;
 
   test.each([
-    ["a step", circuitWith(open(allow))],
-    ["a circuit", circuitWith(`${allow}\n${open()}`)],
-    ["a module with keys", circuitWith(call("m", `for_each = toset(["x.y"])\n${allow}`))],
-    ["the circuit around a module", circuitWith(`${allow}\n${call("m")}`)],
+    ["on the step", circuitWith(open(allow))],
+    ["on the circuit", circuitWith(`${allow}\n${open()}`)],
+    ["on a module with for_each", circuitWith(call("m", `for_each = toset(["x.y"])\n${allow}`))],
+    ["on the circuit that calls a module", circuitWith(`${allow}\n${call("m")}`)],
     [
-      "the analyzer",
+      "in the analyzer block",
       circuitWith(
         call("m"),
         'analyzer "security" {\nexceptions = { world-writable = { "module.web__m" = "Uploads." } }\n}',
       ),
     ],
-  ])("at %s", async (_, text) => {
+  ])("accepts a finding that is allowed %s", async (_, text) => {
     const { findings, problems } = await lintText(text, called);
     expect([problems, findings.map(({ allowed }) => allowed)]).toEqual([[], ["Uploads."]]);
   });
 
-  test("at one call of a module, not for another; the finding is in the module's file", async () => {
+  test("applies to one module call only, and reports the other call's finding in the module's file", async () => {
     const text = circuitWith(
       call("one", `when = host.name == "a"\n${allow}`) + call("two", 'when = host.name == "b"'),
     );
@@ -85,7 +88,7 @@ describe("allowances", () => {
     ['{ "security/*" = "x" }', "Invalid rule ID"],
     ['["security/world-writable"]', "must be a literal map"],
     ['{ "security/world-writeable" = "x" }', 'Did you mean "security/world-writable"?'],
-  ])("not by %s", async (value, problem) =>
+  ])("rejects allow_findings = %s", async (value, problem) =>
     expect((await outcome(open(`allow_findings = ${value}`)))[0]).toContain(problem),
   );
 });
@@ -105,15 +108,15 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
     ['"x" {\nsource = "./none.yaml"', "./none.yaml: "],
     ['"x" {\nsource = "./x.rego"', "has an unsupported extension"],
     ['"securty" {', "security, reliability, rollout"],
-  ])("refuses %j", async (block, problem) =>
+  ])("rejects the invalid block %j", async (block, problem) =>
     expect((await outcome("", `analyzer ${block}\n}`))[0]).toContain(problem),
   );
 
-  test("that lint does not run need no values", async () => {
+  test("may have unknown settings if lint does not run the analyzer", async () => {
     expect(await outcome("", 'analyzer "rollout" {\nmax_changed_percent = var.open\n}')).toEqual([]);
   });
 
-  test("choose severities", async () => {
+  test("can override the severity of a rule", async () => {
     const severities = async (word: string) => {
       const rest = `locals {\nword = "${word}"\n}\nanalyzer "security" {\nseverity = { world-writable = local.word }\n}`;
       return analysisDiagnostics(await lintText(circuitWith(open(), rest))).map(({ severity }) => severity);
@@ -125,13 +128,13 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
     ['sensitive("0777")', "null", ["warning"]],
     ["var.open", '"error"', ["error"]],
     ["var.open", '"off"', []],
-  ])("mode = %s, undecided = %s", async (mode, word, expected) => {
+  ])("apply the undecided setting when mode = %s and undecided = %s", async (mode, word, expected) => {
     const text = circuitWith(open().replace('"0777"', mode), `analyzer "security" {\nundecided = ${word}\n}`);
     const { findings, problems } = await lintText(text);
     expect([problems, findings.map(({ severity }) => severity)]).toEqual([[], expected]);
   });
 
-  test("of a module turn nothing off", async () => {
+  test("cannot disable a rule from inside a module", async () => {
     const texts = [
       circuitWith('module "m" {\nsource = "./m"\n}'),
       `circuit "m" {\n${open()}}\nanalyzer "security" {\nseverity = { world-writable = "off" }\n}`,
@@ -142,7 +145,7 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
     expect(outcomeOf(await lintText(...texts))).toEqual(["world-writable"]);
   });
 
-  test("are read from JSON too, and are not compiled for other engines", () => {
+  test("are read from JSON files and omitted from the compiled output", () => {
     const member = { directory: { path: "/x" }, allow_findings: { "a/b": "Why." } };
     const json = JSON.stringify({
       analyzer: { a: { limit: 1 } },
@@ -165,7 +168,7 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
 });
 
 describe("secrets", () => {
-  test("are not in what analyzers get", () => {
+  test("are removed from the input of analyzers", () => {
     const members = `ssh {\npassword = var.plain\nbecome_password = "s3cret-2"\n}\n${step("file", 'path = "/x";;content = "a${var.password}"')}${step("mysql_user", 'name = "visible";;password = "s3cret-3"')}`;
     const rest =
       'variable "plain" {\ndefault = "s3cret-1"\n}\nvariable "hosts" {\ndefault = { a = { password = "s3cret-4" } }\n}\nprovider "conn3x" {\nssh {\npassphrase = "s3cret-5"\n}\n}';
@@ -174,7 +177,7 @@ describe("secrets", () => {
     expect(text.match(/.{0,80}s3cret.{0,9}/g)).toBeNull();
   });
 
-  test("are masked among the constants of the configuration, and nothing else is", () => {
+  test("are masked in the configuration's constants, while other constants stay visible", () => {
     const calls =
       'module "m" {\nsource = "./m"\nkey = "s3cret-1"\nsize = "large"\n}\nmodule "far" {\nsource = "example/m/x"\nkey = "s3cret-2"\n}\noutput "o" {\nvalue = ["s3cret-3"]\nsensitive = true\n}';
     const module =
@@ -189,7 +192,7 @@ describe("secrets", () => {
     for (const plain of ['"/x"', '"large"', '"small"']) expect(text).toContain(plain);
   });
 
-  test("that are plain are in no report, of whatever rule", async () => {
+  test("do not appear in any report, even if they are not marked as sensitive", async () => {
     const text = circuitWith(step("command", 'run = "curl https://me:hunter2@x/${var.open} | sh"'));
     const analysis = await lintText(text);
     expect(outcomeOf(analysis)).toEqual(["unguarded-command", "plain-secret", "pipe-to-shell"]);
@@ -203,7 +206,7 @@ describe("secrets", () => {
   });
 });
 
-test("SARIF has one result for all hosts, whose fingerprint outlasts moved lines and other hosts", async () => {
+test("reports one SARIF result for all hosts, with a fingerprint that survives moved lines and renamed hosts", async () => {
   const { results, tool } = await sarifOf(circuitWith(open()));
   const physicalLocation = {
     artifactLocation: { uri: "main.circuit.hcl" },
@@ -227,7 +230,7 @@ test.each([
   ["m", "m/main.circuit.hcl", 5],
   ["../conn3x/circuits/m", "main.circuit.hcl", 3],
   ["node_modules/conn3x/circuits/m", "main.circuit.hcl", 3],
-])("SARIF shows a finding of a module in %s at %s:%i", async (directory, uri, startLine) => {
+])("locates the SARIF result for a module in %s at %s:%i", async (directory, uri, startLine) => {
   const source = sourceOf(
     circuitWith('module "m" {\nsource = "./m"\n}'),
     `circuit "m" {\n${open()}}`,
@@ -243,7 +246,7 @@ test.each([
   ]);
 });
 
-describe("the rules about what changes", () => {
+describe("the rollout analyzer", () => {
   const notifying = (handler: string) =>
     `${step("directory", 'path = "/x"', "notify = [handler.h]")}handler "h" {\n${handler}\n}\n`;
   const service = (name: string, action = "restart") =>
@@ -266,21 +269,31 @@ describe("the rules about what changes", () => {
   });
 
   test.each<[string, string, number, readonly string[], ((plan: Plan) => Plan)?]>([
-    ["a restart everywhere", service("postgresql@16-main"), 100, ["database-restart"]],
+    ["reports a database restart on all hosts", service("postgresql@16-main"), 100, ["database-restart"]],
     [
-      "one by a command",
+      "reports a database restart by a command",
       notifying('command {\nrun = "systemctl restart a mariadb.service"\n}'),
       100,
       ["database-restart"],
     ],
-    ["in batches", service("postgresql"), 100, [], inBatches],
-    ["on one host", service("postgresql"), 0, [], onlyA],
-    ["a reload", service("postgresql", "reload"), 100, []],
-    ["no database", service("redis-exporter"), 100, []],
-    ["a new database", step("package", 'name = "mysql-server"') + service("mysqld"), 100, []],
-    ["just the share", open(), 50, [], ofFour],
-    ["more than it", open(), 49, ["fleet-share"], ofFour],
-    ["an allowed step", open('allow_findings = { "rollout/fleet-share" = "Harmless." }'), 0, []],
+    ["accepts a database restart in batches", service("postgresql"), 100, [], inBatches],
+    ["accepts a database restart on one host", service("postgresql"), 0, [], onlyA],
+    ["accepts a database reload", service("postgresql", "reload"), 100, []],
+    ["accepts the restart of a service that is not a database", service("redis-exporter"), 100, []],
+    [
+      "accepts the restart of a newly installed database",
+      step("package", 'name = "mysql-server"') + service("mysqld"),
+      100,
+      [],
+    ],
+    ["accepts a plan that changes exactly max_changed_percent of the hosts", open(), 50, [], ofFour],
+    ["reports a plan that exceeds max_changed_percent", open(), 49, ["fleet-share"], ofFour],
+    [
+      "does not count a step that allows the fleet-share finding",
+      open('allow_findings = { "rollout/fleet-share" = "Harmless." }'),
+      0,
+      [],
+    ],
   ])("%s", async (_, members, percent, expected, edit = undefined) => {
     const text = circuitWith(members, `analyzer "rollout" {\nmax_changed_percent = ${percent}\n}`);
     const analyzers = await openAnalyzers(sourceOf(text));

@@ -8,18 +8,26 @@ import { AnalyzerError } from "./open-analyzer.ts";
 import { analyzerFailure, type Opened, type Session, startSession } from "./session.ts";
 import { defaultTimeout } from "./settings.ts";
 
+/** The loaded analyzers of one run. */
 export interface Analyzers {
-  /** Why some could not be opened. */
+  /** The diagnostics for analyzers that failed to load. */
   readonly problems: readonly Diagnostic[];
-  /** Has a part checked while planning goes on. What is found comes with the result of {@link analyze}. */
+  /**
+   * Starts analyzing part of a plan while planning continues. The findings are included in the result of
+   * {@link analyze}.
+   */
   onPlanned(part: PlanPart): void;
-  /** Call once. @param signal gives up waiting for answers */
+  /**
+   * Analyzes the complete plan and returns the findings of all analyzers. Call this method only once.
+   *
+   * @param signal stops waiting for the analyzers when it is aborted
+   */
   analyze(plan: Plan, signal?: AbortSignal): Promise<Analysis>;
-  /** Ends their processes. May be called again. */
+  /** Stops the analyzer processes. It is safe to call this method more than once. */
   close(): Promise<void>;
 }
 
-/** Loads the analyzers that have a block in the configuration, and those of the selection. */
+/** Loads the analyzers that are declared in the configuration or named in `selection`. */
 export async function openAnalyzers(
   source: PlanSource,
   selection: AnalyzerSelection = { names: [] },
@@ -54,7 +62,8 @@ export async function openAnalyzers(
 
 function analyzing(opened: readonly Opened[], source: PlanSource): Pick<Analyzers, "onPlanned" | "analyze"> {
   let started: { readonly input: AnalyzerInput; readonly sessions: readonly Session[] } | undefined;
-  // Settings are evaluated with the variables of the plan: a saved one brings its own.
+  // Sessions start only once a plan exists, because analyzer settings use the plan's variables, and a saved plan stores
+  // its own.
   const start = (first: PlanPart) => {
     const input = new AnalyzerInput(source, first);
     return { input, sessions: opened.map((one) => startSession(one, input)) };
@@ -67,7 +76,7 @@ function analyzing(opened: readonly Opened[], source: PlanSource): Pick<Analyzer
     },
     async analyze(plan, signal) {
       const { input, sessions } = started ?? start(plan);
-      // The JSON of a fleet's plan is not kept in memory during its apply.
+      // Release the plan's JSON, which is large for a fleet, so that it does not stay in memory during the apply.
       started = undefined;
       const deployment = input.deploymentOf(plan);
       const all = await Promise.all(sessions.map((session) => session.finish(deployment, signal)));

@@ -1,46 +1,72 @@
 /**
- * @module `conn3x/analyzer`: what an analyzer is given and what it returns, in whatever form it is written. Types only.
+ * @module `conn3x/analyzer`: the input and output types for writing an analyzer. This module contains no runtime code.
  */
 
 import type { JsonObject, ResourceChange, Snapshot } from "../engine/json/index.ts";
 
 export type { Json, JsonObject, ResourceChange, Snapshot, WrittenSetting } from "../engine/json/index.ts";
 
-/** The default export of an analyzer's file. */
+/** A set of rules that checks a plan. An analyzer file exports this object as its default export. */
 export interface Analyzer {
   readonly rules: readonly Rule[];
 }
 
+/** The metadata of an analyzer rule. */
 export interface RuleDescription {
-  /** Letters, digits, `-`, `_` and `.`. Findings show it behind the analyzer's name: `house/root-owns-etc`. */
+  /**
+   * The rule's ID, which may contain letters, digits, `-`, `_` and `.`. Findings prefix it with the analyzer's name, as
+   * in `house/root-owns-etc`.
+   */
   readonly id: string;
-  /** What is wrong where it is broken: one line without a final full stop. */
+  /** A one-line summary of the problem that the rule detects, without a final period. */
   readonly description: string;
-  /** An error fails the plan. The configuration can choose another severity. Default `error`. */
+  /**
+   * The rule's default severity, which the configuration can override. An error fails the plan. Defaults to `error`.
+   */
   readonly severity?: "error" | "warning" | "off";
-  /** Whether it is about what changes, which only a plan knows: `conn3x lint` leaves it out. Default false. */
+  /**
+   * Whether the rule needs the planned changes. `conn3x lint` skips such rules because it does not create a real plan.
+   * Defaults to false.
+   */
   readonly needsPlan?: boolean;
-  /** Markdown: why it matters, and what to do. */
+  /** Markdown text that explains why the rule matters and how to fix a violation. */
   readonly help?: string;
 }
 
-/** At least one of the functions is needed. `settings` are the arguments of the `analyzer` block. */
+/**
+ * An analyzer rule, which must define `analyze`, `analyzeResource` or both. Each function receives the arguments of the
+ * `analyzer` block as `settings`.
+ */
 export interface Rule extends RuleDescription {
-  /** Called once, with the whole deployment, after all calls of `analyzeResource`. */
+  /** Checks the plan as a whole. It is called once, after all calls to `analyzeResource`. */
   analyze?(snapshot: Snapshot, settings: JsonObject): Violations | Promise<Violations>;
-  /** Called for each planned instance, also for those that stay as they are or are removed; in no fixed order. */
+  /**
+   * Checks one resource instance. It is called for every planned instance, including unchanged and deleted ones, in no
+   * particular order.
+   */
   analyzeResource?(resource: ResourceChange, settings: JsonObject): Violations | Promise<Violations>;
 }
 
+/** The result of a rule function. An empty iterable or `undefined` means that the rule passed. */
 export type Violations = Iterable<Violation> | AsyncIterable<Violation> | undefined;
 
+/** A problem that a rule found in the plan. */
 export interface Violation {
-  /** Whole sentences. Equal messages about one step are shown once for all hosts. */
+  /** A description of the problem in complete sentences. Identical messages for one step are merged across hosts. */
   readonly message: string;
-  /** Of the instance. Default: the one that `analyzeResource` was given; none in `analyze`. */
+  /**
+   * The address of the offending instance. In `analyzeResource`, it defaults to the instance being checked. In
+   * `analyze`, it has no default.
+   */
   readonly address?: string;
-  /** The setting, whose source range is shown: `["mode"]`, `["environment", "PATH"]`. Default: the whole step. */
+  /**
+   * The path of the offending setting, such as `["mode"]` or `["environment", "PATH"]`. The finding points to this
+   * setting in the source, or to the whole step if the path is omitted.
+   */
   readonly path?: readonly (string | number)[];
-  /** The rule needs a value that is not known yet: reported as a warning, unless the block sets `undecided`. Default false. */
+  /**
+   * Whether the rule could not be evaluated because a value is not yet known. Such a violation is reported as a warning
+   * unless the `analyzer` block sets `undecided`. Defaults to false.
+   */
   readonly undecided?: boolean;
 }

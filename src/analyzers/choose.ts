@@ -1,6 +1,4 @@
-/**
- * @module Which analyzers a run has, and the form of each.
- */
+/** @module Selects the analyzers for a run and loads each as a built-in analyzer, CEL policy, script or executable. */
 import { basename, resolve } from "node:path";
 import type { AnalyzerBlock } from "../compiler/index.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
@@ -12,28 +10,32 @@ import { openScript } from "./forms/script.ts";
 import { openShipped, shippedAnalyzers } from "./forms/shipped.ts";
 import { AnalyzerError, type OpenAnalyzer } from "./open-analyzer.ts";
 
+/** An analyzer that is selected for a run but not yet loaded. */
 export interface Choice {
   readonly name: string;
-  /** Path of its file. Undefined: it is shipped, or a program. */
+  /** The path of the analyzer's file. It is undefined for built-in and executable analyzers. */
   readonly source: string | undefined;
   readonly block: AnalyzerBlock | undefined;
-  /** Whether the caller named the file itself, rather than a checkout that may be somebody else's. */
+  /**
+   * Whether the user named the file directly. A file that only the configuration names may come from an untrusted
+   * checkout.
+   */
   readonly isTrusted: boolean;
-  /** Whether the configuration is barred from weakening it. */
+  /** Whether the configuration is prevented from weakening the analyzer's rules. */
   readonly isEnforced: boolean;
 }
 
 /** The analyzers that the caller selects, in addition to those that have a block in the configuration. */
 export interface AnalyzerSelection {
-  /** Names of analyzers and paths of their files. */
+  /** The names of analyzers, or the paths of analyzer files. */
   readonly names: readonly string[];
   /** Whether the configuration may weaken the analyzers in `names`. */
   readonly allowsOverrides?: boolean;
-  /** Names of shipped analyzers that run by default. The configuration may weaken these. */
+  /** The names of the built-in analyzers that run by default. The configuration may weaken their rules. */
   readonly defaults?: readonly string[];
 }
 
-/** Returns the analyzers of a run: those with a block, followed by the other selected ones. */
+/** Returns the analyzers for a run. Analyzers that have a block come first, followed by the others in the selection. */
 export function chooseAnalyzers(
   blocks: readonly AnalyzerBlock[],
   { names, allowsOverrides = false, defaults = [] }: AnalyzerSelection,
@@ -47,7 +49,7 @@ export function chooseAnalyzers(
   }));
   const select = (text: string, isEnforced: boolean): void => {
     const isFile = /[./]/.test(text);
-    // A block with a source must not stand in for a program of the same name that is to be enforced.
+    // A block with a source must not replace an enforced executable analyzer of the same name.
     const index = chosen.findIndex(({ name, source }) =>
       isFile
         ? source !== undefined && resolve(source) === resolve(text)
@@ -57,7 +59,8 @@ export function chooseAnalyzers(
     const known = chosen[index] ?? { name, source: undefined, block: undefined, isTrusted: false };
     chosen[index === -1 ? chosen.length : index] = {
       ...known,
-      // `resolve` ignores links, so the block's spelling of the path (`link/../policy.yaml`) may open another file.
+      // Use the caller's path. `resolve` ignores symlinks, so the block's path (`link/../policy.yaml`) may lead to a
+      // different file.
       source: isFile ? text : known.source,
       isTrusted: known.isTrusted || isFile,
       isEnforced,
@@ -68,7 +71,12 @@ export function chooseAnalyzers(
   return chosen;
 }
 
-/** @param signal ends whatever was started for it @throws AnalyzerError */
+/**
+ * Loads a selected analyzer.
+ *
+ * @param signal stops any process that was started for the analyzer when it is aborted
+ * @throws AnalyzerError if the analyzer is invalid, missing or not allowed to run
+ */
 export async function openChoice(
   { name, source, isTrusted }: Choice,
   signal: AbortSignal,

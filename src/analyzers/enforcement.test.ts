@@ -47,7 +47,7 @@ describe.each([
   ],
   ["allows the finding in the step", policy, 'allow_findings = { "house/mode" = "No." }', ""],
   ["passes a setting that relaxes the rule", policy, "", house("relaxed = true")],
-  ["turns a shipped rule off", "security", "", block("security", 'severity = { world-writable = "off" }')],
+  ["turns a built-in rule off", "security", "", block("security", 'severity = { world-writable = "off" }')],
 ])("a configuration that %s", (_, name, beside, rest) => {
   const text = circuitWith(openDirectory(beside), rest);
 
@@ -57,17 +57,17 @@ describe.each([
     expect(diagnostics).toContainEqual(expect.stringMatching(/^warning: Configuration cannot override/));
   });
 
-  test("overrides it with -allow-analyzer-overrides", async () => {
+  test("overrides the command line when -allow-analyzer-overrides is set", async () => {
     expect(errors(await analyze(text, name, true))).toEqual([]);
   });
 });
 
-test("a block cannot substitute a file for the program that the command line names", async () => {
+test("does not let a block substitute a file for an executable analyzer named on the command line", async () => {
   const text = circuitWith(openDirectory(), block("house", `source = "${lenient}"`));
   expect(await analyze(text, "house")).toEqual(['error: Failed to load analyzer "house"']);
 });
 
-test("a block cannot substitute a file through a link that .. hides", async () => {
+test("does not let a block substitute another file through a symlink followed by ..", async () => {
   mkdirSync(join(directory, "checkout/deep"), { recursive: true });
   symlinkSync("checkout/deep", join(directory, "link"));
   writePolicy("checkout/house.yaml", "true");
@@ -75,7 +75,7 @@ test("a block cannot substitute a file through a link that .. hides", async () =
   expect(errors(await analyze(text, policy))).toEqual([expect.stringContaining("[house/mode]")]);
 });
 
-test("a block can still make a named analyzer stricter", async () => {
+test("lets a block raise the severity of an analyzer named on the command line", async () => {
   const cron = step("cron", 'name = "a";;command = "true";;schedule = "@daily"');
   const text = circuitWith(cron, block("reliability", 'severity = { cron-without-mailto = "error" }'));
   expect(errors(await analyze(text, "reliability"))).toEqual([

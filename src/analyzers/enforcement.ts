@@ -12,7 +12,7 @@ import type { Settings } from "./settings.ts";
 
 const strictness = { off: 0, warning: 1, error: 2 } as const;
 
-/** Returns the settings without exceptions and without severities that are lower than the analyzer's own. */
+/** Returns a copy of the settings without exceptions and without severity overrides that would weaken a rule. */
 export function enforcedSettings(settings: Settings, rules: readonly RuleDescription[]): Settings {
   const raised = rules.flatMap(({ id, severity: own = "error" }) => {
     const configured = settings.severity[id];
@@ -27,8 +27,8 @@ export function enforcedSettings(settings: Settings, rules: readonly RuleDescrip
 }
 
 /**
- * Returns an analyzer that runs each request both with and without the block's own settings. Only the analyzer knows whether
- * a setting tightens or relaxes a rule, so the violations of both runs count.
+ * Wraps an analyzer so that each request runs both with and without the analyzer-specific settings. Conn3x cannot
+ * determine whether a setting tightens or relaxes a rule, so the violations from both runs are reported.
  */
 export const withDefaultSettingsToo = (analyzer: OpenAnalyzer): OpenAnalyzer => ({
   rules: analyzer.rules,
@@ -39,7 +39,10 @@ export const withDefaultSettingsToo = (analyzer: OpenAnalyzer): OpenAnalyzer => 
   },
 });
 
-/** Returns a warning if an enforced analyzer reported something although the configuration has overrides for it. */
+/**
+ * Returns a warning that the configuration's overrides were ignored, if an enforced analyzer that has overrides
+ * reported a problem.
+ */
 export function ignoredOverrides(
   { name, block }: Choice,
   { findings, problems }: Analysis,

@@ -1,39 +1,42 @@
-/**
- * @module Findings: violations with their severity, their location in the configuration, and the reason that allows them.
- */
+/** @module Defines findings, which are rule violations together with their severity and source location. */
 import type { Diagnostic, Severity } from "../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../diagnostics/source.ts";
 import { groupBy } from "../values/group-by.ts";
 import { compareText } from "../values/set-order.ts";
 import type { RuleDescription } from "./analyzer.ts";
 
-/** A rule that ran. Its `id` begins with its analyzer's name. */
+/** A rule that is enabled in this run. Its `id` is prefixed with the analyzer's name. */
 export interface ActiveRule extends RuleDescription {
   readonly severity: Severity;
 }
 
+/** A rule violation in the form in which it is reported to the user. */
 export interface Finding {
   readonly rule: ActiveRule;
   readonly severity: Severity;
   readonly undecided: boolean;
-  /** Without secrets. */
+  /** The rule's message, with secrets masked. */
   readonly message: string;
-  /** Empty for a finding about the whole deployment. */
+  /** The affected instances. The list is empty if the finding applies to the whole deployment. */
   readonly instances: readonly { readonly address: string; readonly host: string | null }[];
   readonly path: readonly (string | number)[];
   readonly range: SourceRange | undefined;
-  /** The `module` blocks that lead to the range, the innermost first. */
+  /** The source ranges of the `module` blocks that lead to the finding's location, innermost first. */
   readonly calls: readonly SourceRange[];
-  /** Whether the lines of the range were found to hold no secret. */
+  /** Whether the source lines of the finding contain no secrets and can therefore be displayed. */
   readonly isQuotable?: boolean;
-  /** Why it is accepted. Undefined: it counts. */
+  /** The reason that the configuration gives for allowing the finding, or undefined if the finding is not allowed. */
   readonly allowed: string | undefined;
 }
 
+/** The result of running analyzers on a plan. */
 export interface Analysis {
   readonly rules: readonly ActiveRule[];
   readonly findings: readonly Finding[];
-  /** What is wrong with the analyzers or their configuration. After an error here, findings may be missing. */
+  /**
+   * The diagnostics about the analyzers themselves or their configuration. If any is an error, the findings may be
+   * incomplete.
+   */
   readonly problems: readonly Diagnostic[];
 }
 
@@ -43,10 +46,11 @@ export const notAnalyzed = (problems: readonly Diagnostic[]): Analysis => ({
   problems,
 });
 
+/** Returns the findings that the configuration does not allow. */
 export const openFindings = ({ findings }: Analysis): readonly Finding[] =>
   findings.filter(({ allowed }) => allowed === undefined);
 
-/** One finding for all instances of which the same is said at the same location; in the order of the files. */
+/** Merges findings that have the same rule, message and location, and sorts the result by file and position. */
 export function merged(findings: readonly Finding[]): readonly Finding[] {
   const same = groupBy(findings, ({ rule, undecided, message, range, allowed }) =>
     JSON.stringify([rule.id, undecided, message, range?.file.name, range?.start, allowed]),

@@ -1,13 +1,15 @@
-/**
- * @module Time limits for analyzers.
- */
+/** @module Applies timeouts and cancellation to analyzer calls. */
 import { createContext, runInContext } from "node:vm";
 import { AnalyzerError } from "./open-analyzer.ts";
 
 const late = (seconds: number) => new AnalyzerError(`The analyzer did not respond within ${seconds} s.`);
 const interrupted = () => new AnalyzerError("The run was interrupted.");
 
-/** @throws AnalyzerError */
+/**
+ * Waits for a promise for at most the given number of seconds.
+ *
+ * @throws AnalyzerError if the timeout expires
+ */
 export function inTime<T>(work: Promise<T>, seconds: number): Promise<T> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(late(seconds)), seconds * 1000).unref();
@@ -15,7 +17,11 @@ export function inTime<T>(work: Promise<T>, seconds: number): Promise<T> {
   });
 }
 
-/** @throws AnalyzerError */
+/**
+ * Waits for a promise until the signal is aborted.
+ *
+ * @throws AnalyzerError if the signal is aborted first
+ */
 export function unlessInterrupted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
     const giveUp = () => reject(interrupted());
@@ -28,9 +34,10 @@ export function unlessInterrupted<T>(work: Promise<T>, signal: AbortSignal | und
 let context: { work?: () => unknown } | undefined;
 
 /**
- * For work that never returns to the event loop, where neither a timer nor a handler of ^C would run.
+ * Runs a synchronous function with a timeout. The function runs through `node:vm` because timers and Ctrl-C handlers
+ * cannot fire while it blocks the event loop.
  *
- * @throws AnalyzerError, or what the work throws
+ * @throws AnalyzerError on timeout or interruption. Errors from the function are rethrown.
  */
 export function computeInTime<T>(work: () => T, seconds: number): T {
   context ??= createContext();
@@ -41,7 +48,7 @@ export function computeInTime<T>(work: () => T, seconds: number): T {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") throw late(seconds);
     if (code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED") throw error;
-    // The signal was meant for the whole run.
+    // Raise SIGINT again, because `node:vm` consumed a signal that should interrupt the whole run.
     process.kill(process.pid, "SIGINT");
     throw interrupted();
   } finally {

@@ -1,29 +1,38 @@
-/**
- * @module An analyzer that is ready to be asked: what all forms have in common.
- */
+/** @module Defines the common interface of built-in, CEL, script and executable analyzers. */
 import type { JsonObject, ResourceChange, Rule, RuleDescription, Snapshot, Violation } from "./analyzer.ts";
 
+/** An analyzer that has been loaded and is ready to receive requests. */
 export interface OpenAnalyzer {
   readonly rules: readonly DescribedRule[];
-  /** One request at a time. @throws AnalyzerError */
+  /**
+   * Runs the requested rules and returns their violations. Calls must not overlap.
+   *
+   * @throws AnalyzerError if the analyzer fails
+   */
   analyze(request: Request): Promise<readonly RuleViolation[]>;
   close?(): Promise<void>;
 }
 
 export interface DescribedRule extends RuleDescription {
-  /** Whether it reads the whole plan. If none does, the snapshot has only `resource_changes` and `conn3x`: a third of the size. */
+  /**
+   * Whether the rule reads the full plan. If no rule does, the snapshot contains only `resource_changes` and `conn3x`,
+   * which is about a third of the size.
+   */
   readonly readsDocument?: boolean;
 }
 
 export interface Request {
-  /** Identifiers of the rules that are to run. */
+  /** The IDs of the rules to run. */
   readonly rules: readonly string[];
-  /** For `AnalyzeResource`. */
+  /** The instances to pass to `analyzeResource`. */
   readonly resources: readonly ResourceChange[];
-  /** For `Analyze`: only in the last request. */
+  /** The plan to pass to `analyze`. It is set only in the last request. */
   readonly snapshot?: Snapshot | undefined;
   readonly settings: JsonObject;
-  /** Seconds. The caller stops waiting by itself, but cannot stop what computes in its own process. */
+  /**
+   * The timeout in seconds. An analyzer that runs synchronously in this process must enforce it, because the caller
+   * cannot interrupt the analyzer.
+   */
   readonly timeout: number;
 }
 
@@ -31,7 +40,7 @@ export interface RuleViolation extends Violation {
   readonly rule: string;
 }
 
-/** An analyzer cannot be loaded, or failed. The message is whole sentences. */
+/** An error that occurred while loading or running an analyzer. The message consists of complete sentences. */
 export class AnalyzerError extends Error {
   override readonly name = "AnalyzerError";
 }
@@ -39,9 +48,9 @@ export class AnalyzerError extends Error {
 /** One call of a rule's function. */
 interface RuleCall<Result> {
   run(): Result | undefined;
-  /** Adds the rule, and the instance unless it names another. */
+  /** Adds the rule ID to a violation, and the address of the checked instance if the violation has no address. */
   complete(violation: Violation): RuleViolation;
-  /** Names the rule and the instance. */
+  /** Creates an error that identifies the rule and the instance. */
   failure(reason: string): AnalyzerError;
 }
 
@@ -50,7 +59,7 @@ export interface RuleWith<Result> extends RuleDescription {
   analyzeResource?(resource: ResourceChange, settings: JsonObject): Result;
 }
 
-/** The calls that answer a request, for rules that are functions of this process. */
+/** Yields the rule function calls that are needed to handle a request in this process. */
 export function* ruleCalls<Result>(
   rules: readonly RuleWith<Result>[],
   { resources, snapshot, settings, rules: wanted }: Request,
@@ -68,7 +77,12 @@ export function* ruleCalls<Result>(
   }
 }
 
-/** @param explain makes a sentence of what a rule has thrown @throws AnalyzerError */
+/**
+ * Runs rules in this process and collects their violations.
+ *
+ * @param explain formats an exception from a rule for the error message
+ * @throws AnalyzerError if a rule throws
+ */
 export async function runRules(
   rules: readonly Rule[],
   request: Request,

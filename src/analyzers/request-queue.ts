@@ -1,17 +1,19 @@
 /**
- * @module The requests to one analyzer: instances while the plan is being made, and the rest when it is complete.
+ * @module Queues the requests to one analyzer. Instances are sent while planning is in progress, and the rest is sent
+ * when the plan is complete.
  */
 import type { ResourceChange, Snapshot } from "./analyzer.ts";
 import type { Request, RuleViolation } from "./open-analyzer.ts";
 
 export interface RequestQueue {
-  /** Returns at once. A failure is thrown by {@link finish}. */
+  /** Queues instances for analysis and returns immediately. If the analysis fails, {@link finish} throws the error. */
   add(instances: readonly ResourceChange[]): void;
   /**
-   * Only answers about the very objects that the snapshot has count: any other instance is asked about now.
+   * Analyzes the complete plan. Earlier results are reused only for instance objects that are still in the snapshot,
+   * and all other instances are analyzed now.
    *
-   * @returns in the order of the snapshot, whichever host was the quickest
-   * @throws AnalyzerError
+   * @returns the violations in snapshot order, regardless of the order in which hosts were planned
+   * @throws AnalyzerError if any request failed
    */
   finish(snapshot: Snapshot): Promise<readonly RuleViolation[]>;
 }
@@ -28,7 +30,7 @@ export function requestQueue(ask: Ask): RequestQueue {
       pending = pending.then(async () => {
         answers.push({ resources, violations: await ask({ resources }) });
       });
-      // A plan that fails never calls `finish`.
+      // Prevent an unhandled rejection, because `finish` is never called if planning fails.
       pending.catch(() => undefined);
     },
     async finish(snapshot) {
@@ -46,6 +48,8 @@ export function requestQueue(ask: Ask): RequestQueue {
   };
 }
 
-/** Not the instances that `when` leaves out and that nothing happens to. */
+/**
+ * Checks whether an instance needs analysis. An instance that `when` disables is skipped unless the plan changes it.
+ */
 const isPlanned = ({ conn3x: { active, effect } }: ResourceChange): boolean =>
   active || !["left_out", "none"].includes(effect);

@@ -1,5 +1,6 @@
 /**
- * @module Recognises secrets in values that nobody marked as sensitive. Every pattern is bounded: texts may have megabytes.
+ * @module Detects secrets in values that are not marked as sensitive. The patterns use bounded repetition because a
+ * value can be megabytes long.
  */
 
 import { isJsonObject } from "../values/json/json-tree.ts";
@@ -8,7 +9,7 @@ import { textOf } from "./input/redact.ts";
 
 export interface FoundSecret {
   readonly path: readonly (string | number)[];
-  /** `a private key` */
+  /** A description of the type of secret, such as `a private key`. */
   readonly what: string;
   readonly text: string;
 }
@@ -18,7 +19,10 @@ const secretWord =
 const secretKey = new RegExp(`(?:${secretWord}|^authorization)$`, "i");
 const value = String.raw`("[^"\n]{1,500}"|'[^'\n]{1,500}'|[^\s"',;&]{1,500})`;
 
-/** The first group is the secret; without one, all of the match. */
+/**
+ * The patterns that detect secrets. The secret is the first capture group, or the entire match if a pattern has no
+ * group.
+ */
 const patterns: readonly (readonly [what: string, pattern: RegExp])[] = [
   [
     "a private key",
@@ -60,15 +64,15 @@ const patterns: readonly (readonly [what: string, pattern: RegExp])[] = [
   ],
 ];
 
-/** Switches, references, paths and placeholders, which stand where a secret could. */
+/** Checks whether a matched value is a keyword, variable reference, path or placeholder instead of a real secret. */
 const isNoSecret = (text: string): boolean =>
   text.length < 4 ||
   /^(?:true|false|none|null|always|never|required|optional|enabled|disabled|\d{1,5}|[x*.]+)$/i.test(text) ||
-  // The sources of `passwd:` in nsswitch.conf(5).
+  // These are the sources that follow `passwd:` in nsswitch.conf(5).
   /^(?:files|compat|cache|ldap|systemd|winbind)$/i.test(text) ||
   /^(?:[$%{<`(/~@!=\\\s-]|\.\.?\/|\w+:\/|(?:env|file|vault):|process\.env\.|[\w.]+[([])|…|\$[{(]/.test(text);
 
-/** Hosts share most of their texts. */
+/** A cache of search results, which is effective because most strings are identical across hosts. */
 const remembered = new Map<string, readonly Omit<FoundSecret, "path">[]>();
 const mostRemembered = 2000;
 
@@ -86,14 +90,18 @@ function secretsInText(text: string): readonly Omit<FoundSecret, "path">[] {
   return found;
 }
 
-/** @param name what the value is called, if not by the end of its path */
+/**
+ * Searches a JSON value recursively and returns the strings that look like secrets.
+ *
+ * @param name the name of the value, which defaults to the last element of `path`
+ */
 export function secretsIn(
   json: Json | undefined,
   path: FoundSecret["path"] = [],
   name = path.at(-1),
 ): readonly FoundSecret[] {
   if (Array.isArray(json)) return json.flatMap((item, index) => secretsIn(item, [...path, index]));
-  // `ini`, `json_value` and the like have the name in a setting of its own.
+  // Kinds such as `ini` and `json_value` store the name of `value` in a separate `key` setting.
   if (isJsonObject(json))
     return Object.entries(json).flatMap(([key, inner]) =>
       inner === null ? [] : secretsIn(inner, [...path, key], key === "value" ? String(json.key) : key),

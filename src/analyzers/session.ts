@@ -16,8 +16,9 @@ import { readSettings, type Settings } from "./settings.ts";
 
 export type Opened = Choice & { readonly analyzer: OpenAnalyzer };
 
+/** The analysis of one plan by one analyzer. */
 export interface Session {
-  /** Asks about instances of a plan that is not complete yet. */
+  /** Queues instances for analysis while planning is still in progress. */
   add(instances: readonly ResourceChange[]): void;
   finish(deployment: Deployment, signal?: AbortSignal): Promise<Analysis>;
 }
@@ -139,7 +140,7 @@ function failed(choice: Choice, error: unknown, { hide }: Deployment): Analysis 
   return notAnalyzed([{ ...problem, detail: hide(problem.detail) }]);
 }
 
-/** @throws the error, unless it is an AnalyzerError */
+/** Converts an `AnalyzerError` to a diagnostic. Any other error is rethrown. */
 export function analyzerFailure({ name, block }: Choice, action: "load" | "run", error: unknown): Diagnostic {
   if (!(error instanceof AnalyzerError)) throw error;
   return errorDiagnostic(

@@ -1,6 +1,4 @@
-/**
- * @module The arguments of an `analyzer` block: those that every analyzer has, and its own.
- */
+/** @module Parses the arguments of an `analyzer` block into common settings and analyzer-specific settings. */
 
 import { isJsonObject } from "../values/json/json-tree.ts";
 import { toPlain } from "../values/plain.ts";
@@ -11,18 +9,22 @@ import { checkFields, type Fields, oneOf, optional } from "./forms/answers.ts";
 import { AnalyzerError } from "./open-analyzer.ts";
 
 export interface Settings {
-  /** By rule. */
+  /** The severity overrides, keyed by rule ID. */
   readonly severity: Readonly<Record<string, RuleDescription["severity"]>>;
-  /** Reasons by rule and by the address of a module, resource or instance: for what has no step to say it at. */
+  /**
+   * The reasons for allowing findings, keyed by rule ID and then by module, resource or instance address. Exceptions
+   * cover resources that have no step on which to set `allow_findings`.
+   */
   readonly exceptions: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** The highest severity that an undecided violation has. */
+  /** The maximum severity of a violation that could not be evaluated because of an unknown value. */
   readonly undecided: NonNullable<RuleDescription["severity"]>;
-  /** Seconds. */
+  /** The timeout for each request, in seconds. */
   readonly timeout: number;
+  /** The analyzer-specific settings, which are passed to the rules. */
   readonly own: JsonObject;
 }
 
-/** Seconds that an analyzer has for loading, and by default for each request. */
+/** The timeout for loading an analyzer, and the default timeout for each request, in seconds. */
 export const defaultTimeout = 60;
 
 const severities = oneOf("error", "warning", "off");
@@ -34,7 +36,11 @@ const reasons: Fields[string] = [
   "a map from addresses to reasons",
 ];
 
-/** @throws AnalyzerError */
+/**
+ * Validates the evaluated arguments of an `analyzer` block and applies the defaults.
+ *
+ * @throws AnalyzerError if an argument is unknown or invalid
+ */
 export function readSettings(
   values: ReadonlyMap<string, Value>,
   rules: readonly RuleDescription[],

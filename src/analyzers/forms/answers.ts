@@ -1,10 +1,11 @@
 /**
- * @module Checks what analyzers of others answer: a mistake there must not pass for "nothing found".
+ * @module Validates the rules and violations that third-party analyzers return, so that a malformed response is never
+ * treated as a pass.
  */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { AnalyzerError, type DescribedRule, type RuleViolation } from "../open-analyzer.ts";
 
-/** By field: whether a value is right, and what is expected. */
+/** Maps each field name to a validation function and a description of the expected value. */
 export type Fields = Readonly<
   Record<string, readonly [isRight: (value: unknown) => boolean, expected: string]>
 >;
@@ -25,7 +26,12 @@ export const listWith = ([isRight, expected]: Field): Field => [
   `a list in which each element is ${expected}`,
 ];
 
-/** @param what begins a sentence: `Rule 2` @throws AnalyzerError */
+/**
+ * Checks that a value is an object whose fields are all known and valid.
+ *
+ * @param subject the name of the object at the start of an error message, such as `Rule 2`
+ * @throws AnalyzerError if the object is invalid
+ */
 export function checkFields(what: string, given: unknown, fields: Fields): void {
   if (!isJsonObject(given)) throw new AnalyzerError(`${what} must be an object.`);
   for (const [name, [isRight, expected]] of Object.entries(fields))
@@ -49,7 +55,12 @@ const described: Fields = {
   help: optional(text),
 };
 
-/** @param more the fields that the form adds to the description of a rule @throws AnalyzerError */
+/**
+ * Validates an analyzer's list of rules and returns it.
+ *
+ * @param extraFields the additional rule fields that this type of analyzer supports
+ * @throws AnalyzerError if the list is empty, a rule is invalid or an ID is duplicated
+ */
 export function checkedRules<R extends DescribedRule>(given: unknown, more: Fields): readonly R[] {
   if (!Array.isArray(given) || given.length === 0)
     throw new AnalyzerError('The analyzer must define a non-empty "rules" list.');
@@ -65,7 +76,12 @@ export function checkedRules<R extends DescribedRule>(given: unknown, more: Fiel
   return given;
 }
 
-/** @param addresses of all instances of the snapshot @throws AnalyzerError */
+/**
+ * Checks that each violation is well formed and refers to an existing rule and instance.
+ *
+ * @param addresses all instances of the plan, keyed by address
+ * @throws AnalyzerError if a violation is invalid
+ */
 export function checkViolations(
   violations: readonly RuleViolation[],
   rules: readonly DescribedRule[],

@@ -1,5 +1,6 @@
 /**
- * @module Snapshots as values of CEL. The library has no unknown values, so reading one is noticed here.
+ * @module Converts plan snapshots to CEL values. The CEL library does not support unknown values, so this module
+ * detects when an expression reads one.
  */
 
 import { asArray, asObject, isJsonObject } from "../../values/json/json-tree.ts";
@@ -7,10 +8,16 @@ import type { ResourceChange } from "../analyzer.ts";
 import { sensitiveValue } from "../input/redact.ts";
 import type { CelInput } from "./cel-library.ts";
 
-/** Called with the name of an unknown or sensitive value when an expression reads it: neither may pass for a harmless one. */
+/**
+ * A callback that receives the name of each unknown or sensitive value that an expression reads. It prevents a rule
+ * from passing because of a placeholder.
+ */
 type OnUnknown = (name: string) => void;
 
-/** Whole numbers are `int`, as in Kubernetes: `port + 1` has no overload for a `double`. */
+/**
+ * Converts JSON to a CEL value. Whole numbers become `int`, as in Kubernetes, because `port + 1` has no overload for
+ * `double`.
+ */
 export function celValue(json: unknown, unknown?: unknown, onUnknown?: OnUnknown): CelInput {
   if (typeof json === "number") return Number.isSafeInteger(json) ? BigInt(json) : json;
   if (Array.isArray(json))
@@ -29,7 +36,10 @@ export function celValue(json: unknown, unknown?: unknown, onUnknown?: OnUnknown
   return entries;
 }
 
-/** The instance, and its objects by themselves. A setting that nobody wrote and the host will fill is null, as in `lint`. */
+/**
+ * Returns the CEL variables `resource`, `before` and `after` for an instance. An unconfigured setting whose value comes
+ * from the host is null instead of unknown, as it is in `lint`.
+ */
 export function celInstance(resource: ResourceChange, onUnknown: OnUnknown) {
   const { change, conn3x } = resource;
   const { before, after, ...rest } = change;
@@ -52,7 +62,11 @@ export function celInstance(resource: ResourceChange, onUnknown: OnUnknown) {
   };
 }
 
-/** @param converted members that are values of CEL already */
+/**
+ * Converts a JSON object to a CEL map.
+ *
+ * @param converted additional entries that are already CEL values
+ */
 export const celObject = (
   json: object,
   converted: Readonly<Record<string, CelInput>>,

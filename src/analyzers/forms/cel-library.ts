@@ -1,5 +1,5 @@
 /**
- * @module The evaluator of the Common Expression Language (https://cel.dev), in a bundle of its own.
+ * @module Wraps the evaluator for the Common Expression Language (https://cel.dev). This module is bundled separately.
  */
 import { type CelInput, celEnv, isCelError, parse, plan } from "@bufbuild/cel";
 import { strings } from "@bufbuild/cel/ext";
@@ -12,7 +12,11 @@ export type CelProgram = (variables: Record<string, CelInput>) => {
 
 const environment = celEnv({ funcs: strings });
 
-/** @throws Error for a syntax error */
+/**
+ * Compiles a CEL expression to a function that evaluates it.
+ *
+ * @throws Error if the expression has a syntax error
+ */
 export function compileCel(text: string): CelProgram {
   const program = plan(environment, parse(text));
   return (variables) => {

@@ -3,7 +3,7 @@ import { circuitWith, step } from "../testing/lint-text.ts";
 import { deploymentOf } from "../testing/plan-text.ts";
 import { openCel } from "./cel.ts";
 
-describe("policies in CEL", { timeout: 60_000 }, () => {
+describe("CEL policies", { timeout: 60_000 }, () => {
   const deployment = deploymentOf(
     circuitWith(step("file", 'path = "/x";;content = var.password;;owner = var.open', "run_once = true")),
   );
@@ -52,7 +52,7 @@ describe("policies in CEL", { timeout: 60_000 }, () => {
       ["undecided"],
     ],
     [{ expression: "plan.variables.password.value != 'admin'", scope: "deployment" }, ["undecided"]],
-  ])("%j", async (fields, expected) => expect(await check(fields)).toEqual(expected));
+  ])("evaluates the rule %j", async (fields, expected) => expect(await check(fields)).toEqual(expected));
 
   test.each([
     [{ expression: "1 >" }, '"expression" field of rule "r" is not a valid CEL expression: at 1:3'],
@@ -65,9 +65,9 @@ describe("policies in CEL", { timeout: 60_000 }, () => {
     [{ expression: "true", when: "true" }, 'unknown field "when"'],
     [{ expression: "false", types: [] }, "one or more"],
     [{ expression: "false", types: ["conn3x_file"], match: "has(after.onwer)" }, 'Did you mean "owner"?'],
-  ])("a mistake does not pass: %j", (fields, problem) => expect(check(fields)).rejects.toThrow(problem));
+  ])("rejects the invalid rule %j", (fields, problem) => expect(check(fields)).rejects.toThrow(problem));
 
-  test("one that would take hours is stopped", async () => {
+  test("stops a long-running expression at the timeout", async () => {
     const expression = `${`[${Array(300).fill(0)}].all(x, `.repeat(4)}true))))`;
     await expect(check({ expression }, 0.05)).rejects.toThrow("did not respond within 0.05 s");
   });

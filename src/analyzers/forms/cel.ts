@@ -1,7 +1,9 @@
 /**
- * @module Analyzers as policies in CEL: a YAML file of rules, whose fields are named as in Kubernetes' validating admission
- * policies. CEL can reach nothing but its input, so it needs no trust and runs in this process. It always ends, but nested
- * comprehensions over a fleet may take hours.
+ * @module Loads CEL policies, which are YAML files of rules that use the field names of Kubernetes validating admission
+ * policies.
+ *
+ * A CEL expression can access only its input, so policies need no permission and run in this process. Evaluation always
+ * terminates, but it needs a timeout because nested comprehensions over a fleet can take hours.
  */
 
 import { providerSchema } from "../../core/index.ts";
@@ -33,7 +35,10 @@ interface Policy extends RuleDescription {
   readonly onUnknown?: "warn" | "fail" | "pass";
 }
 
-/** Those of other providers cannot be checked. A misspelled one of ours would match nothing, and so pass. */
+/**
+ * Checks whether a value is a plausible resource type. Conn3x types must exist, because a misspelled type would match
+ * nothing and the rule would always pass. Types from other providers cannot be verified.
+ */
 const isType = (value: unknown): boolean =>
   typeof value === "string" &&
   (kinds.has(value) || (/^(?!conn3x_)\w+_/.test(value) && !kinds.has(`conn3x_${value}`)));
@@ -52,7 +57,11 @@ const fields: Fields = {
   onUnknown: optional(oneOf("warn", "fail", "pass")),
 };
 
-/** @throws AnalyzerError */
+/**
+ * Parses and compiles the YAML text of a CEL policy file.
+ *
+ * @throws AnalyzerError if the file or one of its rules is invalid
+ */
 export async function openCel(source: string): Promise<OpenAnalyzer> {
   const [{ parse }, { compileCel }] = await Promise.all([import("yaml"), import("./cel-library.ts")]);
   const document = parsing("The policy file is not valid YAML", () => parse(source, { logLevel: "error" }));
@@ -76,7 +85,10 @@ const violationsOf = (rules: readonly CelRule[], request: Request): readonly Rul
     }
   });
 
-/** Reading a misspelled setting is an error, but `has(after.onwer)` is just false, and the rule would pass everything. */
+/**
+ * Rejects `has()` tests on attributes that do not exist. CEL evaluates `has(after.onwer)` to false without an error, so
+ * the typo would silently disable the rule.
+ */
 function checkPresenceTests({ id, types, match = "", expression }: Policy): void {
   const schemas = types?.map((type) => providerSchema.resources.get(type));
   if (schemas === undefined || schemas.includes(undefined)) return;
@@ -96,7 +108,11 @@ function parsing<T>(failure: string, parse: () => T): T {
   }
 }
 
-/** @param bind makes the variables, which report the unknown values that are read */
+/**
+ * Evaluates one policy rule and returns its violations.
+ *
+ * @param bind creates the CEL variables, which call `onUnknown` when an unknown value is read
+ */
 type Check = (bind: (onUnknown: (name: string) => void) => Record<string, CelInput>) => readonly Violation[];
 
 function ruleOf(policy: Policy, check: Check): CelRule {

@@ -1,5 +1,6 @@
 /**
- * @module Analyzers as programs, `conn3x-analyzer-NAME`: found, pinned and started like any plug-in.
+ * @module Loads executable analyzers named `conn3x-analyzer-NAME`. They are discovered, pinned and started like other
+ * plug-ins.
  */
 
 import { createMethod } from "../../platform/grpc/protobuf.ts";
@@ -25,20 +26,29 @@ const analyzerMethods = {
   analyzeResource: createMethod(Analyzer.method.analyzeResource, "refuse"),
 };
 
-/** Indexed by the values of the enum `Severity` in `proto/analyzer.proto`. */
+/** The severity names, indexed by the values of the `Severity` enum in `proto/analyzer.proto`. */
 const severities = ["error", "warning", "off"] as const;
 
-/** Few, since the time of a call counts from when it is made and a server may answer one at a time. */
+/**
+ * The maximum number of concurrent calls. It is low because each timeout starts when the call is sent, and a server may
+ * handle calls sequentially.
+ */
 const callsAtOnce = 8;
 
-/** @param signal ends the program @throws AnalyzerError */
+/**
+ * Starts an executable analyzer and fetches its rules.
+ *
+ * @param signal stops the process when it is aborted
+ * @throws AnalyzerError if the executable cannot be started or returns invalid rules
+ */
 export async function openProgram(
   name: string,
   context: PluginContext,
   signal: AbortSignal,
 ): Promise<OpenAnalyzer> {
   const program = `conn3x-analyzer-${name}`;
-  // First, so that who misspells a shipped analyzer is not asked to trust a program.
+  // Search before checking permission, so that a user who misspells a built-in analyzer is not prompted to allow
+  // plug-ins.
   await findProgram(program, context).catch((error: unknown) =>
     rethrow(
       error,

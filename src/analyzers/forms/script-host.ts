@@ -1,5 +1,6 @@
 /**
- * @module The process in which an analyzer's file runs: answers with its rules, then each request with violations.
+ * @module The entry point of the child process that runs a script analyzer. It sends the analyzer's rules to the
+ * parent, and then responds to each request with violations.
  */
 import { register } from "node:module";
 import { join, relative } from "node:path";
@@ -11,7 +12,7 @@ import { checkedRules, optional } from "./answers.ts";
 export type HostAnswer<T> = { readonly result: T } | { readonly failure: string };
 
 const send = process.send!.bind(process);
-// Libraries that find a channel report on it to what they take for their process manager.
+// Hide the IPC channel, because some libraries assume that it leads to a process manager and send messages on it.
 delete process.send;
 process.on("disconnect", () => process.exit());
 process.on("uncaughtException", (error) => {
@@ -39,7 +40,7 @@ async function loadRules(file: string): Promise<readonly Rule[]> {
   if (file.endsWith("ts")) register(pathToFileURL(join(__dirname, "conn3x-typescript.cjs")));
   const loaded = await import(pathToFileURL(file).href);
   const callable = optional([(value) => typeof value === "function", "a function"]);
-  // What tsc compiles to CommonJS has its default export one level deeper.
+  // When tsc compiles a module to CommonJS, the default export is nested one level deeper.
   const exported = loaded.default?.default ?? loaded.default ?? loaded;
   const rules = checkedRules<Rule>(exported.rules, { analyze: callable, analyzeResource: callable });
   const idle = rules.find(({ analyze, analyzeResource }) => (analyze ?? analyzeResource) === undefined);
@@ -48,7 +49,7 @@ async function loadRules(file: string): Promise<readonly Rule[]> {
   return rules;
 }
 
-/** `TypeError: x is not a function (policy/house.ts:12)` */
+/** Formats an error with its source location, for example `TypeError: x is not a function (policy/house.ts:12)`. */
 function explain(error: unknown): string {
   if (error instanceof AnalyzerError) return error.message;
   const stack = (error instanceof Error && error.stack) || "";

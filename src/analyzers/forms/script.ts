@@ -1,6 +1,6 @@
 /**
- * @module Analyzers in TypeScript or JavaScript. Each runs in a process of its own (`script-host.ts`), which has none of this
- * one's secrets in its memory or environment, and can be ended when it hangs.
+ * @module Loads analyzers that are written in TypeScript or JavaScript. Each runs in a separate process
+ * (`script-host.ts`), which keeps secrets out of its memory and environment and allows it to be killed if it hangs.
  */
 
 import type { ChildProcess } from "node:child_process";
@@ -16,10 +16,15 @@ import {
 } from "../open-analyzer.ts";
 import type { HostAnswer } from "./script-host.ts";
 
-/** Characters at the end of its output that are shown when it fails. */
+/** The maximum number of trailing output characters to show when an analyzer fails. */
 const keptOutput = 2000;
 
-/** @param signal ends the process and those that it started @throws AnalyzerError */
+/**
+ * Starts a script analyzer in a child process and fetches its rules.
+ *
+ * @param signal kills the process and its descendants when it is aborted
+ * @throws AnalyzerError if the script fails to load
+ */
 export async function openScript(file: string, signal: AbortSignal): Promise<OpenAnalyzer> {
   const child = startProgram(process.execPath, [join(__dirname, "conn3x-analyzer.cjs"), resolve(file)], {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
@@ -31,7 +36,7 @@ export async function openScript(file: string, signal: AbortSignal): Promise<Ope
   });
   if (child.pid !== undefined) child.once("exit", watchGroup(child.pid));
   const next = answersOf(child);
-  // A daemon that it has started may keep the pipes open.
+  // Close the pipes explicitly, because a daemon that the analyzer started may keep them open.
   signal.addEventListener("abort", () => [child.stdout?.destroy(), child.stderr?.destroy()], { once: true });
   const rules = await next<readonly DescribedRule[]>();
   const readsDocument = rules.some((rule) => rule.readsDocument);
@@ -44,13 +49,13 @@ export async function openScript(file: string, signal: AbortSignal): Promise<Ope
   };
 }
 
-/** @returns a function that waits for the next answer */
+/** Returns a function that waits for the next response from the child process. */
 function answersOf(child: ChildProcess): <T>() => Promise<T> {
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream?.setEncoding("utf8").on("data", (text: string) => {
       output += text;
-      // Whole lines only: a secret that was cut would not be recognised.
+      // Keep only complete lines, because a truncated secret would not be recognized and masked.
       if (output.length > keptOutput) output = output.slice(-keptOutput).replace(/^.*\n?/, "");
     });
   const ended = new Promise<HostAnswer<never>>((settle) => {

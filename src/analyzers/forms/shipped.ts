@@ -1,6 +1,4 @@
-/**
- * @module The analyzers that come with Conn3x.
- */
+/** @module Defines the built-in analyzers and their rules. */
 import { describeErrorLocation } from "../../diagnostics/internal-error.ts";
 import { type OpenAnalyzer, runRules } from "../open-analyzer.ts";
 import { cronWithoutMailto } from "../rules/cron-without-mailto.ts";

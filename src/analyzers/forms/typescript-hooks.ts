@@ -1,5 +1,6 @@
 /**
- * @module Lets Node 20 import TypeScript: types are removed, not checked, and lines keep their numbers.
+ * @module Module hooks that let Node 20 import TypeScript. They strip types without checking them, and preserve line
+ * numbers.
  * Source: https://nodejs.org/docs/latest-v20.x/api/module.html#customization-hooks
  */
 import { readFile } from "node:fs/promises";
@@ -8,7 +9,7 @@ import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { transform } from "sucrase";
 
-/** As for tsc, `./util` and `./util.js` may mean `./util.ts`. */
+/** Resolves imports as tsc does, so that `./util` and `./util.js` can refer to `./util.ts`. */
 export const resolve: ResolveHook = async (specifier, context, next) => {
   try {
     return await next(specifier, context);

@@ -1,6 +1,6 @@
 /**
- * @module Masks the secrets in the `configuration` of a plan. Constants and defaults carry no marks, so they are recognised by
- * their declaration, their name, or their text.
+ * @module Masks secrets in the `configuration` section of a plan. Constants and variable defaults are not marked as
+ * sensitive, so secrets are recognized by their declaration, name or value.
  * Source: https://opentofu.org/docs/internals/json-format/#configuration-representation
  */
 import { providerSchema } from "../../core/index.ts";
@@ -9,7 +9,11 @@ import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import type { Json, JsonObject } from "../analyzer.ts";
 import { sensitiveValue } from "./redact.ts";
 
-/** @param secrets the texts that are sensitive somewhere in the plan */
+/**
+ * Returns a copy of a plan's `configuration` section in which secret constants are masked.
+ *
+ * @param secrets the strings that are marked as sensitive anywhere in the plan
+ */
 export function maskConstants(configuration: JsonObject, secrets: ReadonlySet<string>): Json {
   const value = (json: Json, isSecret: boolean): Json => {
     if (json === null || typeof json === "boolean" || json === "") return json;
@@ -30,11 +34,14 @@ export function maskConstants(configuration: JsonObject, secrets: ReadonlySet<st
   return part(configuration, [], false);
 }
 
-/** @param declaration of a variable, an output or an attribute */
+/** Checks whether a variable, output or attribute is declared as sensitive, ephemeral or write-only. */
 const isDeclaredSecret = (declaration: unknown): boolean =>
   ["sensitive", "ephemeral", "writeOnly"].some((flag) => asObject(declaration)[flag] === true);
 
-/** Of a resource, provider or module call. What a module declares is not known if another engine fetches it. */
+/**
+ * Checks whether an argument of a resource, provider or module call is secret. All arguments of a remote module count
+ * as secret, because its variable declarations are not available.
+ */
 function isSecretArgument({ mode, type, source, module }: JsonObject, name: string): boolean {
   if (isSecretName(name)) return true;
   if (source !== undefined)

@@ -1,6 +1,4 @@
-/**
- * @module What analyzers get of a run: its plan as `show -json` prints it, with the secrets masked.
- */
+/** @module Builds the input for analyzers, which is the plan in `show -json` format with secrets masked. */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Configuration } from "../../compiler/index.ts";
@@ -35,37 +33,40 @@ import { secretsIn } from "../secret-patterns.ts";
 import { maskConstants } from "./constants.ts";
 import { Redactor, sensitiveValue } from "./redact.ts";
 
-/** What a plan is made from. */
+/** The configuration and variables from which a plan is created. */
 export interface PlanSource {
   readonly configuration: Configuration;
   readonly variables: readonly VariableInput[];
   readonly urnOf?: UrnOf;
-  /** Default: the plan's. */
+  /** The mode that is reported to analyzers. Defaults to the plan's mode. */
   readonly mode?: Snapshot["conn3x"]["mode"];
 }
 
-/** A complete plan. */
+/** A complete plan, prepared for analysis. */
 export interface Deployment {
-  /** The part that is cheap to make: only the members `resource_changes` and `conn3x`. */
+  /** A partial snapshot that is cheap to build because it contains only `resource_changes` and `conn3x`. */
   readonly snapshot: Snapshot;
-  /** The whole of what `show -json` prints of the plan. */
+  /** Returns the full plan in `show -json` format. */
   document(): Snapshot;
-  /** Every instance by its address, including those that the run leaves out. */
+  /** All instances keyed by address, including those that are excluded from this run. */
   readonly instances: ReadonlyMap<string, ResourceChange>;
   readonly declarations: Declarations;
-  /** A message without sensitive values, and without what looks like a secret in any setting. */
+  /** Masks sensitive values in a message, as well as any setting values that look like secrets. */
   hide(text: string): string;
 }
 
-/** Converts the parts of a plan while it is being made, and then the whole. */
+/** Converts a plan to analyzer input, incrementally during planning and then as a whole. */
 export class AnalyzerInput {
   readonly mode: Snapshot["conn3x"]["mode"];
-  /** What is sensitive in a result is hidden in messages. */
+  /**
+   * Evaluates an expression in the root module, and records sensitive parts of the result so that they are masked in
+   * messages.
+   */
   readonly evaluate: EvaluateInRoot;
   readonly #configuration: Configuration;
   readonly #context: { readonly urnOf: UrnOf; readonly declarations: Declarations };
   readonly #redactor = new Redactor();
-  /** By address. */
+  /** The cache of converted changes, keyed by instance address. */
   readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
 
   constructor({ configuration, variables, urnOf = urnsIn(), mode }: PlanSource, first: PlanPart) {
@@ -81,14 +82,17 @@ export class AnalyzerInput {
     };
     this.#configuration = configuration;
     this.#context = { urnOf, declarations: collectDeclarations(configuration) };
-    // The secrets of logins are in no instance, but may be in variables.
+    // Record the login secrets. They are not stored in any instance, but they may appear in variables.
     const { circuitLogins } = configuration;
     if (circuitLogins !== undefined) this.#redactor.named("", evaluate(circuitLogins).value);
     for (const [name, written] of getProviderLogin(configuration))
       this.#redactor.named(name, evaluate(written).value);
   }
 
-  /** Elements of `resource_changes`. A change that is equal to an earlier one gives the same object. */
+  /**
+   * Converts planned changes to `resource_changes` entries. A change that was converted earlier and is still equal
+   * yields the same object.
+   */
   instancesOf(changes: readonly PlannedChange[]): readonly ResourceChange[] {
     return sortInstances(changes).map((change) => {
       const earlier = this.#converted.get(change.address);
@@ -132,18 +136,21 @@ export class AnalyzerInput {
     return {
       ...document,
       configuration: maskConstants(document.configuration, this.#redactor.secrets),
-      // Two secrets look equal once they are masked.
+      // Compute the actions from the unmasked outputs, because different secrets compare as equal after masking.
       output_changes: JSON.parse(outputChangesJson(plan.outputs, named.outputs)),
       applyable: planHasChanges(plan),
     };
   }
 }
 
-/** Numbers keep their digits in private fields, which `isDeepStrictEqual` does not see. */
+/**
+ * Checks whether two planned changes are equal. It also compares the JSON, because numbers store their digits in
+ * private fields that `isDeepStrictEqual` ignores.
+ */
 const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
   isDeepStrictEqual(a, b) && (a.after === b.after || exactJson(a.after) === exactJson(b.after));
 
-/** Whether the lines of a range hold nothing that is, or looks like, a secret. */
+/** Checks whether the source lines of a range can be displayed because they contain no known or suspected secrets. */
 export function isQuotable({ file, start, end }: SourceRange, { hide }: Deployment): boolean {
   const to = file.text.indexOf("\n", end);
   const lines = maskExcerpt(file, file.text.lastIndexOf("\n", start) + 1, to === -1 ? file.text.length : to);

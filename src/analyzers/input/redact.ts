@@ -1,5 +1,6 @@
 /**
- * @module A plan without its secrets. What an analyzer never gets it cannot put into a finding, in whatever encoding.
+ * @module Removes secrets from a plan before analyzers receive it, so that they cannot leak into a finding in any
+ * encoding.
  */
 import { isSecretName } from "../../diagnostics/source-masking.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
@@ -19,21 +20,25 @@ export const textOf = (json: unknown): string | undefined =>
 
 const placeholder = withMark(stringValue(sensitiveValue), "sensitive");
 
-/** Replaces sensitive values, and remembers their texts. */
+/** Replaces sensitive values with a placeholder, and collects the replaced strings in `secrets`. */
 export class Redactor {
   readonly secrets = new Set<string>();
 
-  /** Takes all of a value for a secret. Whether it is set or known is none. */
+  /** Redacts an entire value. Null and unknown values are kept, because they reveal no secret. */
   whole(value: Value): Value {
     for (const text of textsOf(value)) this.secrets.add(text);
     return isNull(value) || isUnknown(value) ? value : placeholder;
   }
 
+  /** Redacts the parts of a value that are marked as sensitive. */
   marked(value: Value): Value {
     return value.marks?.size ? this.whole(value) : rebuild(value, (inner) => this.marked(inner));
   }
 
-  /** For what nobody may have declared sensitive, like a variable with hosts and their passwords: also by names and known texts. */
+  /**
+   * Redacts marked values, values with secret-like names, and strings that equal a known secret. This protects data
+   * that may not be declared sensitive, such as a variable that lists hosts with their passwords.
+   */
   named(name: string, value: Value): Value {
     const { marks, data } = value;
     if (marks?.size || (isSecretName(name) && typeof data !== "boolean")) return this.whole(value);
@@ -53,7 +58,10 @@ export class Redactor {
     return { variables, outputs };
   }
 
-  /** What is sensitive on one side is hidden on all: the host's copy of a secret has no mark. */
+  /**
+   * Redacts a planned change. A path that is sensitive before or after the change is redacted everywhere, because a
+   * secret that was read from the host has no mark.
+   */
   change({ differences: _, ...change }: PlannedChange): PlannedChange {
     const { before, after, stored, decision } = change;
     const marks = [before, after].flatMap((object) => unmarkDeep(object).paths);
@@ -61,7 +69,7 @@ export class Redactor {
     const difference = ({ path, ...sides }: PropertyChange): PropertyChange => {
       const isMarked = marks.some((mark) => within(path, mark.path) || within(mark.path, path));
       const side = (value: Value | undefined) => value && (isMarked ? this.whole(value) : this.marked(value));
-      // The keys of a sensitive map are part of it.
+      // Shorten the path to the marked value, because the keys of a sensitive map are sensitive too.
       const shown = marks.find((mark) => within(path, mark.path))?.path ?? path;
       return { path: shown, before: side(sides.before), after: side(sides.after) };
     };

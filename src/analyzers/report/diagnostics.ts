@@ -1,6 +1,4 @@
-/**
- * @module Findings as the warnings and errors of a run.
- */
+/** @module Converts analyzer findings to warning and error diagnostics. */
 import { formatFileAndLine } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";

@@ -1,5 +1,6 @@
 /**
- * @module Findings as one JSON document. Ranges and diagnostics are those of `validate -json`.
+ * @module Formats analyzer findings as a JSON document. Ranges and diagnostics have the same format as in
+ * `validate -json`.
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson, rangeJson } from "../../diagnostics/json.ts";

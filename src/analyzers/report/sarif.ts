@@ -1,7 +1,10 @@
 /**
- * @module Findings for code hosts. Source: https://docs.oasis-open.org/sarif/sarif/v2.1.0/, and what GitHub's code scanning demands
- * beyond it: a location for every result, and paths from the repository's root. Allowed findings are left out, since GitHub opens
- * alerts for results with `suppressions` as well. There are no excerpts: they could hold a secret.
+ * @module Formats analyzer findings as SARIF for code scanning services.
+ *
+ * GitHub additionally requires a location for every result, and paths relative to the repository root. Allowed findings
+ * are omitted because GitHub opens alerts even for results with `suppressions`. Source excerpts are omitted because
+ * they could contain secrets.
+ * Source: https://docs.oasis-open.org/sarif/sarif/v2.1.0/
  */
 import { createHash } from "node:crypto";
 import { relative, sep } from "node:path";
@@ -15,7 +18,7 @@ export interface SarifContext {
   readonly version: string;
   /** The directory that paths are relative to. */
   readonly root: string;
-  /** Where findings are shown that have no location of their own. */
+  /** The location to report for findings that have no location in the repository. */
   readonly fallback: SourceRange | undefined;
 }
 
@@ -61,7 +64,10 @@ const descriptor = ({ id, description, severity, help = description }: ActiveRul
   defaultConfiguration: { level: severity },
 });
 
-/** A code host has only the repository's files, so a finding in a ready-made circuit is shown where that is called. */
+/**
+ * Returns the innermost location of a finding that is inside the repository. Code scanning services cannot display
+ * other files, so a finding in a ready-made circuit is reported at the module call.
+ */
 const rangeInRepository = ({ range, calls }: Finding, root: string): SourceRange | undefined =>
   [range ?? [], calls].flat().find(
     ({ file }) =>
@@ -84,7 +90,10 @@ function physicalLocation({ file, start, end }: SourceRange, root: string) {
   };
 }
 
-/** The same when lines move and hosts come and go; numbered where a rule finds several things in one setting. */
+/**
+ * Returns a function that computes SARIF fingerprints, which stay stable when lines move or hosts change. Multiple
+ * findings of one rule for the same setting are numbered.
+ */
 function fingerprints(): (finding: Finding) => string {
   const seen = new Map<string, number>();
   return ({ rule, instances: [first], path }) => {

@@ -1,6 +1,4 @@
-/**
- * @module The rule `cron-without-mailto`.
- */
+/** @module The `cron-without-mailto` rule reports cron jobs that do not set `MAILTO`. */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { contentOf, isSet, isWanted, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";

@@ -1,6 +1,4 @@
-/**
- * @module The rule `database-restart`.
- */
+/** @module The `database-restart` rule reports plans that restart a database on all hosts at once. */
 import { groupBy } from "../../values/group-by.ts";
 import { asArray } from "../../values/json/json-tree.ts";
 import type { ResourceChange } from "../analyzer.ts";
@@ -58,7 +56,9 @@ export const databaseRestart: ShippedRule = {
 const installs = ({ change: { after } }: ResourceChange, service: string): boolean =>
   [after?.name, ...asArray(after?.names)].some((name) => productOf(String(name)) === productOf(service));
 
-/** What the names of a service and of its package have in common: `mysql` of `mysqld` and `mysql-server`. */
+/**
+ * Returns the base name that a service shares with its package, such as `mysql` for both `mysqld` and `mysql-server`.
+ */
 const productOf = (name: string): string => name.replace(/(?:db?)?(?:-?[\d.]+)?(?:-server|-org)?$/, "");
 
 function restartedBy(resource: ResourceChange): readonly string[] {

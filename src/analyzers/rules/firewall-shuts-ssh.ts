@@ -1,6 +1,4 @@
-/**
- * @module The rule `firewall-shuts-ssh`.
- */
+/** @module The `firewall-shuts-ssh` rule reports firewall rules that would block SSH access. */
 import { findEffectiveRule, type Rule, ruleFromSettings } from "../../resources/index.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
@@ -43,7 +41,7 @@ export const firewallShutsSsh: ShippedRule = {
 const isKnown = (step: ResourceChange): boolean =>
   ruleSettings.every((name) => !isSet(step, name) || settingOf(step, name) !== undefined);
 
-/** At least one; NaN for one that is not known. */
+/** Returns the SSH ports of a host. The result has at least one element, and an unknown port is NaN. */
 function sshPorts(resources: readonly ResourceChange[], defaults: JsonObject): readonly number[] {
   const configured = resources
     .filter((resource) => isWanted(resource, "sshd"))
@@ -55,7 +53,10 @@ function sshPorts(resources: readonly ResourceChange[], defaults: JsonObject): r
     : [Number(port === null ? (defaults.port ?? 22) : port)];
 }
 
-/** Where the logins come from is not known here: any network that is allowed may be theirs. */
+/**
+ * Returns the firewall rule that blocks a port for all clients, if there is one. The controller's address is not known
+ * here, so any allowed network is assumed to include it.
+ */
 function refusingRule(rules: readonly Rule[], port: number): Rule | undefined {
   const clients = rules.flatMap(({ action, source }) =>
     action === "allow" ? (source?.split("/")[0] ?? []) : [],
@@ -64,5 +65,5 @@ function refusingRule(rules: readonly Rule[], port: number): Rule | undefined {
   return deciding.some((rule) => rule?.action === "allow") ? undefined : deciding[0];
 }
 
-/** In no network that anybody names but `0.0.0.0/0`. */
+/** A sample client address from a reserved range, which in practice only `0.0.0.0/0` matches. */
 const anyClient = "192.88.99.1";

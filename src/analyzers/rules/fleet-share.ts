@@ -1,6 +1,4 @@
-/**
- * @module The rule `fleet-share`.
- */
+/** @module The `fleet-share` rule reports plans that change too large a percentage of the hosts. */
 import { optional } from "../forms/answers.ts";
 import { hostOf, kindOf } from "./instance.ts";
 import type { ShippedRule } from "./rule.ts";

@@ -1,6 +1,4 @@
-/**
- * @module The rule `foreign-file`.
- */
+/** @module The `foreign-file` rule reports steps that write a file which another tool manages. */
 
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { optional } from "../forms/answers.ts";
@@ -34,7 +32,7 @@ const generated: readonly (readonly [path: RegExp, tool: string, instead: string
   ],
 ];
 
-/** The notice that such tools put at the head of their files. */
+/** Matches the header comment that configuration management tools add to the files that they manage. */
 const notice =
   /\b(Ansible)[ _]managed|\b(?:managed|generated|maintained|created) (?:by|with) (Ansible|Puppet|Chef|Salt|CFEngine|cloud-init|NetworkManager)/i;
 
@@ -72,7 +70,8 @@ export const foreignFile: ShippedRule = {
     const named = Object.entries(asObject(settings.foreign_paths)).find(([around]) =>
       `${path}/`.startsWith(around.replace(/\/?$/, "/")),
     );
-    // A notice that was copied into our own content says nothing about the host.
+    // If the configured content contains such a header too, the header on the host does not prove that another tool
+    // manages the file.
     const noticed =
       toolNamedIn(after?.content) === undefined
         ? toolNamedIn((resource.conn3x.existing ?? before)?.content)

@@ -1,6 +1,4 @@
-/**
- * @module The rule `host-key-checking-off`.
- */
+/** @module The `host-key-checking-off` rule reports settings and scripts that disable SSH host key checking. */
 import { asArray, asObject } from "../../values/json/json-tree.ts";
 import { contentOf, isWanted, kindOf, loginOf, settingOf } from "./instance.ts";
 import type { ShippedRule } from "./rule.ts";

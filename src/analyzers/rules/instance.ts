@@ -1,45 +1,55 @@
-/**
- * @module The questions that rules ask of an instance.
- */
+/** @module Helpers that the built-in rules use to inspect resource instances. */
 import { groupBy } from "../../values/group-by.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange, Snapshot } from "../analyzer.ts";
 import { textOf } from "../input/redact.ts";
 
-/** `file` for `conn3x_file`; empty for another provider's. */
+/**
+ * Returns the kind of an instance, such as `file` for `conn3x_file`. Returns an empty string for resources of other
+ * providers.
+ */
 export const kindOf = ({ type }: ResourceChange): string => /^conn3x_(.*)/.exec(type)?.[1] ?? "";
 
-/** Whether it is ours, of one of the kinds if any are given, and puts something on its host. */
+/**
+ * Checks whether an instance is an active Conn3x resource whose `state` is not absent or purged. If `kinds` are given,
+ * the instance must also have one of these kinds.
+ */
 export const isWanted = (resource: ResourceChange, ...kinds: readonly string[]): boolean =>
   resource.conn3x.active &&
   (kinds.length === 0 ? kindOf(resource) !== "" : kinds.includes(kindOf(resource))) &&
   !["absent", "purged"].includes(String(resource.change.after?.state));
 
-/** Whether the configuration gives the setting a value, known or not. */
+/** Checks whether the configuration assigns a value to a setting. The value may be unknown. */
 export const isSet = ({ change, conn3x: { written } }: ResourceChange, name: string): boolean =>
   (written === null ? name in { ...change.after, ...asObject(change.after_unknown) } : name in written) &&
   change.after?.[name] !== null;
 
-/** The value of a text that the configuration sets. */
+/** Returns the configured value of a string setting, or undefined if it is unset, unknown or sensitive. */
 export const settingOf = (resource: ResourceChange, name: string): string | undefined =>
   isSet(resource, name) ? textOf(resource.change.after?.[name]) : undefined;
 
-/** As much of a text as is known, with `…` for the rest. */
+/** Returns the known parts of a string setting, with `…` in place of unknown or sensitive interpolations. */
 export const knownTextOf = (resource: ResourceChange, name: string): string =>
   settingOf(resource, name) ?? resource.conn3x.written?.[name]?.template ?? "";
 
-/** The same without comments. Behind a quote, `#` may be part of a string. */
+/**
+ * Returns the known parts of a string setting without `#` comments. A `#` that follows a quotation mark is kept,
+ * because it may be inside a string.
+ */
 export const contentOf = (resource: ResourceChange, name: string): string =>
   knownTextOf(resource, name).replace(/^([^\n"'#]*)(?<!\S)#.*/gm, "$1");
 
 export const loginOf = ({ change }: ResourceChange): JsonObject =>
   asObject((change.after ?? change.before)?.ssh);
 
-/** Outside of circuits a host has no name but its address. */
+/** Returns the host name of an instance. For a resource outside a circuit, it returns the SSH address instead. */
 export const hostOf = (resource: ResourceChange): string | undefined =>
   resource.conn3x.host ?? textOf(loginOf(resource).address);
 
-/** What applies on each machine after the plan, from whatever circuit, and whether or not this run is about it. */
+/**
+ * Groups the active instances by SSH address and port. Each group spans all circuits and includes instances that are
+ * excluded from this run.
+ */
 export function byMachine({ resource_changes, conn3x }: Snapshot): Iterable<readonly ResourceChange[]> {
   const wanted = [...resource_changes, ...conn3x.left_out].filter((resource) => isWanted(resource));
   return groupBy(wanted, (resource) => {
@@ -48,7 +58,7 @@ export function byMachine({ resource_changes, conn3x }: Snapshot): Iterable<read
   }).values();
 }
 
-/** Kinds that write a whole file at `path`, or a part of it. */
+/** The kinds that write all or part of the file at `path`. */
 export const fileKinds = [
   "file",
   "template",
@@ -63,5 +73,5 @@ export const fileKinds = [
   "toml_value",
 ];
 
-/** `postgresql` for `postgresql@16-main.service`. */
+/** Returns the service name of a systemd unit, such as `postgresql` for `postgresql@16-main.service`. */
 export const serviceName = (unit: string): string => unit.replace(/(?:@.*)?\.service$|@.*/, "");

@@ -1,15 +1,13 @@
-/**
- * @module The rule `key-options-prefix`.
- */
+/** @module The `key-options-prefix` rule reports `authorized_keys` options that precede an interpolated key. */
 import { isWanted } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
-/** A quoted option value. sshd(8) treats `\"` in it as a quotation mark. */
+/** Matches a quoted option value, in which sshd(8) treats `\"` as a literal quotation mark. */
 const quotedValue = /"(?:\\"|[^"\n])*"/g;
 
 /**
- * Options, white space, and then an interpolation (`…`) in place of the key. The first field is not a key type, a comment, or
- * only an interpolation, which may be a key that is followed by its comment.
+ * Matches a line in which options are followed by an interpolation (`…`) in place of the key. It does not match if the
+ * first field is a key type, a comment or a bare interpolation, which could be a key followed by its comment.
  */
 const prefixedInterpolation = /^[ \t]*(?!#|(?:ssh|ecdsa|sk)-)\S*[^\s…]\S*[ \t]+…/m;
 

@@ -1,11 +1,9 @@
-/**
- * @module The rule `missing-handler`.
- */
+/** @module The `missing-handler` rule reports service configuration files that do not notify a handler. */
 import type { ResourceChange } from "../analyzer.ts";
 import { byMachine, fileKinds, isWanted, serviceName, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
-/** Services whose configuration is not named after them. */
+/** The configuration paths of services whose files are not named after the service. */
 const otherNames: readonly (readonly [service: RegExp, path: RegExp])[] = [
   [/^sshd?$/, /^\/etc\/ssh\/sshd_config/],
   [/^(?:mariadb|mysqld?)$/, /^\/etc\/(?:mysql\/|my\.cnf)/],
@@ -15,7 +13,7 @@ const otherNames: readonly (readonly [service: RegExp, path: RegExp])[] = [
   [/^systemd-timesyncd$/, /^\/etc\/systemd\/timesyncd\.conf/],
 ];
 
-/** Paths that programs read anew by themselves: a change needs no reload. */
+/** Matches files that take effect without a service reload. */
 const readByItself = /^\/etc\/(?:cron|ssh\/(?!sshd_config))|htpasswd|\.(?:html?|sh)$/;
 
 const config = { path: '"/etc/nginx/conf.d/gzip.conf"', content: '"gzip_vary on;"' };
@@ -58,7 +56,7 @@ function runningService(resource: ResourceChange): readonly string[] {
 }
 
 function pathOf(resource: ResourceChange): string | undefined {
-  // The other sections of a unit say when it starts, not how it runs.
+  // Only the [Service] section affects a running service. The other sections of a unit control when it starts.
   if (isWanted(resource, "systemd_unit") && settingOf(resource, "content")?.includes("[Service]") !== false)
     return `/etc/systemd/system/${settingOf(resource, "name")}`;
   return isWanted(resource, ...fileKinds, "tree", "link") ? settingOf(resource, "path") : undefined;

@@ -1,11 +1,12 @@
-/**
- * @module The rule `open-sudoers`.
- */
+/** @module The `open-sudoers` rule reports overly permissive sudo rules. */
 import { asArray } from "../../values/json/json-tree.ts";
 import { contentOf, fileKinds, isWanted, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
-/** `ALL`, or a shell without arguments, which sudoers(5) takes for any. */
+/**
+ * Matches sudo commands that grant unrestricted access: `ALL`, or a shell without arguments, for which sudoers(5)
+ * allows any arguments.
+ */
 const anything = /^(?:ALL|\/(?:usr\/)?bin\/(?:(?:ba|da|z)?sh|su|env)(?: \*)?)$/;
 const inOpenDirectory = /^\/(?:tmp|var\/tmp|dev\/shm)\//;
 
@@ -55,7 +56,10 @@ function* problemsOf(command: string, isForAll: boolean, isWithoutPassword: bool
     yield "The sudo rule allows any command without a password. Restrict it to specific commands.";
 }
 
-/** `USERS HOSTS = (RUNAS) TAG: COMMAND, …`; a tag holds for the commands after it, too. */
+/**
+ * Yields the problems in a sudoers line of the form `USERS HOSTS = (RUNAS) TAG: COMMAND, …`. A tag also applies to the
+ * commands that follow it.
+ */
 function* problemsOfLine(line: string): Iterable<string> {
   if (/^Defaults\s.*!authenticate\b/.test(line))
     yield "The !authenticate option disables the password prompt for all sudo rules. Set NOPASSWD on specific commands instead.";

@@ -1,6 +1,4 @@
-/**
- * @module The rule `pipe-to-shell`.
- */
+/** @module The `pipe-to-shell` rule reports scripts that pass a download directly to an interpreter. */
 import type { ResourceChange } from "../analyzer.ts";
 import { contentOf, isWanted, knownTextOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
@@ -19,9 +17,11 @@ const scriptSettings = [
 
 const download = String.raw`(?:/[\w/]*/)?(?:curl|wget)\s`;
 const shell = "(?:ba|da|z|k|a)?sh";
-/** `sudo -E`, `env A="b c"`, and a directory. */
+/** Matches the text that may precede an interpreter's name, such as `sudo -E`, `env A="b c"` or a directory. */
 const prefix = String.raw`(?:(?:sudo|doas|env|busybox|-u \w+|-\w+|\w+=(?:"[^"\n]{0,500}"|'[^'\n]{0,500}'|[^\s|]*)) +){0,8}(?:/[\w/]*/)?`;
-/** No script of its own follows, so the input is the program. */
+/**
+ * Matches interpreter arguments that do not name a script, in which case the interpreter executes its standard input.
+ */
 const readsInput = String.raw`(?: +-[eEluvx]+| +-[eEuvx]*o \w+){0,8}(?: +-\w{0,4}s\b| +(?:--?|/dev/stdin)(?=\s|$)| *(?:$|[;&|)"'#>]|\d>))`;
 const patterns = [
   new RegExp(
@@ -32,7 +32,10 @@ const patterns = [
   new RegExp(String.raw`(?:\b${shell}|\bsource|(?<!\S)\.)(?: -\w+){0,8} +(?:< )?<\( *${download}`),
 ];
 
-/** Any other content may be a text that only mentions such a command. */
+/**
+ * Checks whether an instance's `content` is a script or a systemd unit. Other files are skipped because they may only
+ * mention a command.
+ */
 const holdsScript = (resource: ResourceChange): boolean =>
   isWanted(resource, "systemd_unit") || knownTextOf(resource, "content").startsWith("#!");
 

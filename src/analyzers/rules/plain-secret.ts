@@ -1,15 +1,16 @@
-/**
- * @module The rule `plain-secret`.
- */
+/** @module The `plain-secret` rule reports secrets that are hard-coded or not marked as sensitive. */
 import { at, formatPath } from "../../values/path.ts";
 import { secretsIn } from "../secret-patterns.ts";
 import { contentOf, isSet, isWanted, kindOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
 
-/** Settings that are masked in plans, which does not help once they are in the repository. */
+/** Matches credential settings. Plans mask them, but a literal value is still exposed in the repository. */
 const credential = /^(?:ssh\.)?(?:\w*password|passphrase|private_key|authorization)$/;
 
-/** Patterns say what to look for; the others are not the step's own values. */
+/**
+ * The settings that are not searched for secrets, because they contain search patterns or values that do not belong to
+ * the step itself.
+ */
 const notSearched = [
   "regexp",
   "insert_after",

@@ -1,19 +1,21 @@
-/**
- * @module A rule that comes with Conn3x. Its page in the reference is made of this.
- */
+/** @module Defines the type of built-in rules, from which their reference documentation is generated. */
 import type { Rule } from "../analyzer.ts";
 import type { Fields } from "../forms/answers.ts";
 
 export interface ShippedRule extends Rule {
   readonly severity: "error" | "warning";
   readonly help: string;
-  /** The arguments of the `analyzer` block that it reads. */
+  /** The arguments of the `analyzer` block that the rule reads. */
   readonly settings?: Fields;
-  /** Members of a circuit that break the rule, and the same put right. The tests run both. */
+  /** An HCL example that violates the rule, and its corrected version. The tests check both. */
   readonly example?: { readonly wrong: string; readonly right: string };
 }
 
-/** A `step` block for an example. @param beside an argument of the step itself */
+/**
+ * Formats a `step` block for use in a rule's example.
+ *
+ * @param stepArgument an optional line to add to the `step` block, outside the kind's block
+ */
 export function exampleStep(
   name: string,
   kind: string,

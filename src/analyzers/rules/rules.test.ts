@@ -8,7 +8,7 @@ const found = async (members: string, rest = "") =>
   outcomeOf(await lintText(circuitWith(members, `${settings}\n${rest}`)));
 
 test.each([...shippedAnalyzers.values()].flat().filter(({ needsPlan }) => !needsPlan))(
-  "the examples of $id",
+  "$id reports its incorrect example and accepts the corrected one",
   async ({ id, example }) => {
     expect(await found(example!.wrong + step("timezone", 'name = "UTC"'))).toEqual([id]);
     expect(await found(example!.right + step("timezone", 'name = "UTC"'))).toEqual([]);
@@ -263,11 +263,11 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
 };
 
 describe.each(Object.entries(cases))("%s", (id, { wrong, right }) => {
-  test.each(wrong)("finds %j", async (members) => expect(await found(members)).toEqual([id]));
+  test.each(wrong)("reports %j", async (members) => expect(await found(members)).toEqual([id]));
   test.each(right)("accepts %j", async (members) => expect(await found(members)).toEqual([]));
 });
 
-test("the provider's login settings count where a circuit has none", async () => {
+test("uses the provider's login settings when the circuit does not override them", async () => {
   const provider = 'provider "conn3x" {\nssh {\nhost_key_checking = "off"\n}\n}';
   expect(await found(text("x"), provider)).toEqual(["host-key-checking-off"]);
   expect(await found(`ssh {\nhost_key_checking = "strict"\n}\n${text("x")}`, provider)).toEqual([]);

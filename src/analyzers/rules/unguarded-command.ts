@@ -1,6 +1,4 @@
-/**
- * @module The rule `unguarded-command`.
- */
+/** @module The `unguarded-command` rule reports command steps that have no run condition. */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { isSet, isWanted } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";

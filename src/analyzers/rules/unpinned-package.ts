@@ -1,6 +1,4 @@
-/**
- * @module The rule `unpinned-package`.
- */
+/** @module The `unpinned-package` rule reports packages in `pinned_packages` that are installed without a version. */
 
 import { asArray } from "../../values/json/json-tree.ts";
 import { listWith, optional, text } from "../forms/answers.ts";

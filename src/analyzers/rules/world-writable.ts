@@ -1,6 +1,4 @@
-/**
- * @module The rule `world-writable`.
- */
+/** @module The `world-writable` rule reports modes that give every user write access. */
 import { isOctalMode, parseModeChange } from "../../values/file-mode.ts";
 import { isSet, isWanted, kindOf, settingOf } from "./instance.ts";
 import { exampleStep, type ShippedRule } from "./rule.ts";
@@ -27,7 +25,8 @@ export const worldWritable: ShippedRule = {
     if (!isWanted(resource)) return;
     for (const name of modeSettings.filter((one) => isSet(resource, one))) {
       const mode = settingOf(resource, name);
-      // Without the step's text, an unknown mode may be one that the host fills in.
+      // If the step's source is unavailable, an unknown mode may simply be unset and read from the host, so it is not
+      // reported.
       if (mode === undefined && resource.conn3x.written !== null)
         yield {
           path: [name],
@@ -37,7 +36,8 @@ export const worldWritable: ShippedRule = {
       const bits = parseModeChange(mode ?? "")?.(0, false) ?? 0;
       const isDirectory =
         name === "directory_mode" ||
-        // Only the host knows what is there; the sticky bit says that a directory is meant.
+        // A `permissions` step does not declare the file type, so assume that a mode with the sticky bit is meant for a
+        // directory.
         kindOf(resource) === "permissions" ||
         (kindOf(resource) === "directory" && resource.change.after?.recurse !== true);
       if ((bits & othersWrite) === 0 || (isDirectory && (bits & sticky) !== 0)) continue;

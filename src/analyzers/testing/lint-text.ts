@@ -1,13 +1,13 @@
-/**
- * @module Analyzers over a configuration that is given as text.
- */
+/** @module Test helpers that run analyzers on an inline configuration. */
 import { lint } from "../../cli/analysis/lint.ts";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
 import { type Analysis, openFindings } from "../finding.ts";
 
-/** `var.open` has no value. The members begin on line 3. */
+/**
+ * Returns a configuration with a two-host circuit whose members start on line 3. The variable `var.open` has no value.
+ */
 export const circuitWith = (members: string, rest = ""): string => `circuit "web" {
   hosts = { a = "10.0.0.1", b = "10.0.0.2" }
 ${members}
@@ -22,11 +22,20 @@ variable "password" {
 ${rest}
 `;
 
-/** @param settings separated by `;;` */
+/**
+ * Returns the HCL of a `step` block.
+ *
+ * @param settings the kind's settings, separated by `;;`
+ */
 export const step = (kind: string, settings: string, beside = "", name = kind): string =>
   `step "${name}" {\n${kind} {\n${settings.replaceAll(";;", "\n")}\n}\n${beside}\n}\n`;
 
-/** @param module the text of `./m` @param directory where that is found */
+/**
+ * Compiles an inline configuration.
+ *
+ * @param module the source code of the module `./m`
+ * @param directory the directory in which the module is located
+ */
 export function sourceOf(text: string, module?: string, directory = "m") {
   const called =
     module === undefined
@@ -50,7 +59,7 @@ export function sourceOf(text: string, module?: string, directory = "m") {
 export const lintText = (text: string, module?: string): Promise<Analysis> =>
   lint(sourceOf(text, module), { names: [] });
 
-/** Problems as `SUMMARY: DETAIL`, then the rules of the findings that count. */
+/** Returns each problem as `SUMMARY: DETAIL`, followed by the rule ID of each finding that is not allowed. */
 export const outcomeOf = (analysis: Analysis): readonly string[] => [
   ...analysis.problems.map(({ summary, detail }) => `${summary}: ${detail}`),
   ...openFindings(analysis).map(({ rule }) => rule.id.split("/")[1]!),

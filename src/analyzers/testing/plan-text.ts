@@ -1,6 +1,4 @@
-/**
- * @module Plans of a configuration that is given as text, without hosts.
- */
+/** @module Test helpers that plan an inline configuration without connecting to hosts. */
 import { expect } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { buildStaticPlan, type Plan } from "../../engine/index.ts";
@@ -8,7 +6,9 @@ import { createSessionPool } from "../../host/ssh/index.ts";
 import { AnalyzerInput } from "../input/deployment.ts";
 import { sourceOf } from "./lint-text.ts";
 
-/** A plan that creates everything, unless `edit` makes another of it. */
+/**
+ * Returns a plan that creates every resource in the configuration. The optional `edit` function can modify the plan.
+ */
 export function planOf(text: string, edit = (plan: Plan) => plan) {
   const source = sourceOf(text);
   const { plan, diagnostics } = buildStaticPlan({
