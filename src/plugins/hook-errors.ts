@@ -9,9 +9,9 @@ import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 
 /**
- * Returns a copy of the kind whose hooks throw a `ExternalCodeError` that names the plug-in. The error gives the location of the
- * exception but not its message, which may contain a secret. Functions that a hook returns, such as the parts of a split query, are
- * not covered.
+ * Returns a copy of the kind whose hooks throw an `ExternalCodeError` that names the plug-in. The error includes the
+ * location of the exception but not its message, which may contain a secret. Functions that a hook returns, such as the
+ * parts of a split query, are not wrapped.
  *
  * @param plugin the plug-in's name in `conn3x.json`
  */
@@ -30,7 +30,7 @@ export function attributeHookErrors(plugin: string, kind: Kind): Kind {
         try {
           return member.apply(this, args);
         } catch (error) {
-          // This is how a parser reports an unreadable object.
+          // Parsers throw a ResponseError to report an unreadable object, so it is not a plug-in failure.
           throw isResponseError(error) ? error : fault(error);
         }
       };

@@ -1,12 +1,12 @@
-/**
- * @module Reads the JSON files that name and pin plug-ins.
- */
+/** @module Reads the JSON files that configure and pin plug-ins. */
 import { basename } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { readRegularSync } from "../platform/files/read-regular.ts";
 
-/** @returns `json` is undefined when there is no such file */
+/**
+ * Reads and parses a JSON file. Returns a diagnostic on failure, and an undefined `json` if the file does not exist.
+ */
 export function readJsonFile(path: string): { readonly json: unknown } | Diagnostic {
   try {
     return { json: JSON.parse(readRegularSync(path).toString("utf8")) };

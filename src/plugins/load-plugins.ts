@@ -1,5 +1,6 @@
 /**
- * @module Plug-ins: modules and programs with kinds of their own, named in `conn3x.json`.
+ * @module Loads the plug-ins listed in `conn3x.json`, which are JavaScript modules or executables that provide
+ * additional kinds.
  */
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
@@ -14,13 +15,19 @@ import { PluginSet } from "./plugin-set.ts";
 import { readSettings, resourcePrefix, settingsFile } from "./settings-file.ts";
 
 export interface LoadedPlugins {
-  /** What went wrong; without a `conn3x.json` nothing does. */
+  /** The diagnostics from loading the plug-ins. The list is empty if `conn3x.json` does not exist. */
   readonly problems: readonly Diagnostic[];
-  /** Removes the kinds and ends the programs, once no other run uses them. Without it they end with this process. */
+  /**
+   * Unregisters the kinds and stops the plug-in processes, unless another run still uses them. If this method is never
+   * called, the plug-ins stop when this process exits.
+   */
   close(): Promise<void>;
 }
 
-/** Kinds belong to the process, so runs that overlap share the plug-ins of their directory. */
+/**
+ * The plug-ins of one configuration directory. Concurrent runs share them because the kind registry is global to the
+ * process.
+ */
 interface Shared {
   readonly set: PluginSet;
   readonly problems: Promise<readonly Diagnostic[]>;
@@ -30,9 +37,10 @@ interface Shared {
 const byDirectory = new Map<string, Shared>();
 
 /**
- * Adds the kinds of the plug-ins that the directory's `conn3x.json` names, before a run asks for kinds.
+ * Loads the plug-ins listed in a directory's `conn3x.json` and registers their kinds. Call this function before the run
+ * looks up any kind.
  *
- * @param refused why no code may be run at all, whatever the environment says
+ * @param refused the reason why plug-ins must not run, even if the environment allows them
  */
 export async function loadPlugins(
   directory: string,
@@ -88,12 +96,15 @@ function loadPlugin(name: string, load: NodeJS.Require, set: PluginSet): readonl
   return [];
 }
 
-/** The message of an arbitrary error is not shown, because it may contain a secret. */
+/**
+ * Explains why a plug-in module failed to load. Arbitrary exception messages are omitted because they may contain
+ * secrets.
+ */
 function describeLoadFailure(name: string, error: unknown): string {
   const { code } = error as Partial<NodeJS.ErrnoException>;
   if (code === "MODULE_NOT_FOUND" || code === "ERR_MODULE_NOT_FOUND")
     return "The module or one of its imports was not found. Paths must start with ./ and are relative to conn3x.json. Packages must be installed in the same directory.";
-  // The plug-in has its own copy of the class.
+  // Compare the name instead of using `instanceof`, because the plug-in has its own copy of the class.
   if (error instanceof Error && error.name === "KindDefinitionError") return sanitizeLine(error.message);
   return `The module threw ${error instanceof Error ? `an exception (${error.name})` : "an exception"}. To see the full error, run: node -e 'require(${JSON.stringify(name)})'`;
 }

@@ -1,23 +1,23 @@
 /**
- * @module Whether plug-ins may run. They are code with the rights of whoever calls the command, also for `validate`. A checkout of
- * somebody else's must not bring any along unseen, so the environment has to allow them.
+ * @module Decides whether plug-ins may run. Plug-ins execute with the user's privileges, even during `validate`. The
+ * user must opt in through an environment variable, so that an untrusted checkout cannot run code unnoticed.
  */
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { quoted } from "../diagnostics/quoted.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The run that wants plug-ins. */
+/** The context in which a run loads plug-ins. */
 export interface PluginContext {
-  /** The configuration's directory: it has `conn3x.json` and the lock file. */
+  /** The configuration directory, which contains `conn3x.json` and the lock file. */
   readonly directory: string;
   /** The environment that Conn3x was started with. */
   readonly environment: Environment;
-  /** Why no code may be run at all, whatever the environment says: `-no-exec was given`. */
+  /** The reason why plug-ins must not run even if the environment allows them, such as `-no-exec is set`. */
   readonly refused?: string | undefined;
 }
 
-/** @returns undefined if they may run */
+/** Returns an error diagnostic if the named plug-ins are not allowed to run, and undefined otherwise. */
 export function refusalOf(
   names: readonly string[],
   { environment, refused }: PluginContext,

@@ -1,23 +1,25 @@
-/**
- * @module Whether what a plug-in exports are kinds that can be used.
- */
+/** @module Validates the kinds that a JavaScript plug-in exports. */
 import type { Kind } from "../resources/framework/kind.ts";
 
-/** Names of kinds are names of blocks and parts of resource types. */
+/**
+ * Checks whether a string is a valid kind name, which must be usable as a block type and as part of a resource type.
+ */
 export const isKindName = (name: string): boolean => /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/.test(name);
 
-/** What a kind has whatever its role is. */
+/** The properties that every kind must have, with their JavaScript types. */
 const everyKind = { name: "string", type: "string", schema: "object", id: "object" } as const;
-/** What a kind has by its role. */
+/** The additional properties that step and action kinds must have, with their JavaScript types. */
 const byRole = {
   step: { facts: "object", observe: "function", operate: "function", remove: "function" },
   action: { run: "function" },
 } as const;
 
 /**
- * @param exported what the module exports
- * @param taken types of kinds that there are already
- * @returns the kinds, or what is wrong with them as the rest of a sentence about the plug-in
+ * Validates and returns the `kinds` export of a plug-in module.
+ *
+ * @param exported the module's exports
+ * @param taken the resource types that are already registered
+ * @returns the kinds, or an error phrase that completes the sentence "The plug-in NAME …"
  */
 export function kindsOf(exported: unknown, taken: ReadonlySet<string>): readonly Kind[] | string {
   const kinds = property(exported, "kinds");

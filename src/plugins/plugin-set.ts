@@ -1,6 +1,4 @@
-/**
- * @module The kinds and processes that the plug-ins of one configuration have added, to be taken away together.
- */
+/** @module Tracks the kinds and processes of one configuration's plug-ins, so that they can be cleaned up together. */
 
 import type { Kind } from "../resources/framework/kind.ts";
 import { addKind, removeKind } from "../resources/index.ts";
@@ -19,7 +17,10 @@ export class PluginSet {
     this.#processes.push(plugin);
   }
 
-  /** The kinds are removed at once, so that the next run can add its own while the processes end. */
+  /**
+   * Unregisters the kinds and stops the processes. The kinds are removed synchronously, so the next run can register
+   * its kinds while the processes are still exiting.
+   */
   async close(): Promise<void> {
     for (const type of this.#types) removeKind(type);
     await Promise.all(this.#processes.map((plugin) => plugin.close()));

@@ -1,7 +1,8 @@
 /**
- * @module `conn3x.json` in a configuration directory: settings of Conn3x itself, which both the command and a provider that an
- * engine started can read. (An engine starts its providers in that directory and hands them nothing of the configuration
- * before it asks for their schema.)
+ * @module Reads `conn3x.json`, the plug-in settings file in a configuration directory.
+ *
+ * The settings are in a separate file so that both the CLI and the provider can read them. An engine starts providers
+ * in the configuration directory, but requests their schemas before it sends them any configuration.
  */
 import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -13,26 +14,32 @@ import { readJsonFile } from "./json-file.ts";
 export const settingsFile = "conn3x.json";
 
 export interface Settings {
-  /** Modules that export `kinds`: paths that start with `./` or `../`, or names of packages. */
+  /**
+   * The JavaScript plug-ins, which export `kinds`. Each entry is a package name or a path that starts with `./` or
+   * `../`.
+   */
   readonly plugins: readonly string[];
-  /** Plug-ins that are programs, by name: `conn3x-resource-motd`. */
+  /** The settings of executable plug-ins, keyed by a name such as `conn3x-resource-motd`. */
   readonly programs: Readonly<Record<string, ProgramSettings>>;
 }
 
 export interface ProgramSettings {
-  /** Names of the environment variables that it may have, if it declares them. */
+  /** The names of the environment variables that the plug-in may receive, provided that it also declares them. */
   readonly environment?: readonly string[];
-  /** Seconds for its start, and for each call. */
+  /** The timeout for startup and for each call, in seconds. */
   readonly timeout?: number;
 }
 
-/** Before the name of a kind, in the name of its program. */
+/** The prefix that precedes the kind's name in the name of a resource plug-in. */
 export const resourcePrefix = "conn3x-resource-";
 
 export const isProgramName = (name: string): boolean =>
   /^conn3x-(?:resource|analyzer)-[a-z][\w-]*$/.test(name);
 
-/** @returns a diagnostic when the directory's file has no valid settings; without a file nothing is set */
+/**
+ * Reads `conn3x.json` from a directory. Returns empty settings if the file does not exist, and a diagnostic if it is
+ * invalid.
+ */
 export function readSettings(directory: string): Settings | Diagnostic {
   const read = readJsonFile(resolve(directory, settingsFile));
   if (!("json" in read)) return read;

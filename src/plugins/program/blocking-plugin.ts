@@ -1,6 +1,6 @@
 /**
- * @module Synchronous calls to a plug-in. The functions of a kind are pure and synchronous, and those of a program have to look
- * the same. So a worker thread owns the process, with its connection, output and time limits, and this thread waits for it.
+ * @module Makes synchronous calls to an executable plug-in, because the functions of a kind must be synchronous. A
+ * worker thread manages the process, its connection, its output and its timeouts, while the calling thread blocks.
  */
 
 import { once } from "node:events";
@@ -14,16 +14,19 @@ import type { Launch } from "./launch.ts";
 import type { Send } from "./method.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 
-/** The bundle of `thread.ts` as text, since the provider has to be a single file. */
+/** The bundled source code of `thread.ts`. It is embedded as a string because the provider must be a single file. */
 declare const pluginThreadSource: string;
 
 /** The data that the worker thread starts with. */
 export interface ThreadData {
   readonly launch: Launch;
   readonly certificate: PemCertificate;
-  /** Carries a {@link Reply} with the process id, then one with the answer for each {@link ThreadRequest}. Closing it ends the plug-in. */
+  /**
+   * The message port to the calling thread. The worker sends one {@link Reply} with the process ID, and then one for
+   * each {@link ThreadRequest}. Closing the port stops the plug-in.
+   */
   readonly port: MessagePort;
-  /** Shared memory: the number of calls that have been answered. */
+  /** A counter of completed calls, stored in shared memory. */
   readonly answered: Int32Array;
 }
 
@@ -39,14 +42,21 @@ export type Reply<T> =
 export interface BlockingPlugin {
   readonly pid: number;
   readonly send: Send;
-  /** Ends it now. Otherwise it ends with this process, which it does not keep alive. */
+  /**
+   * Stops the plug-in. If this method is never called, the plug-in stops when this process exits, and does not delay
+   * the exit.
+   */
   close(): Promise<void>;
 }
 
-/** Seconds beyond the plug-in's time limit, after which the thread itself is taken for dead. */
+/** The number of seconds to wait beyond the plug-in's timeout before the worker thread is considered dead. */
 const threadGrace = 30;
 
-/** @throws PluginError */
+/**
+ * Starts a plug-in from a worker thread and returns a synchronous client for it.
+ *
+ * @throws PluginError if the plug-in fails to start
+ */
 export async function startBlockingPlugin(launch: Launch): Promise<BlockingPlugin> {
   const { port1: port, port2 } = new MessageChannel();
   const answered = new Int32Array(new SharedArrayBuffer(4));
@@ -60,7 +70,7 @@ export async function startBlockingPlugin(launch: Launch): Promise<BlockingPlugi
   worker.unref();
   const exited = once(worker, "exit").catch(() => undefined);
   let abandoned: PluginError | undefined;
-  // Not `terminate`: only the thread can collect its child processes, which would stay as zombies.
+  // Do not call `worker.terminate()`. Only the worker can reap its child processes, so they would remain as zombies.
   const close = async (): Promise<void> => {
     abandoned ??= pluginError(
       launch.name,
@@ -99,7 +109,10 @@ function unwrap<T>(reply: Reply<T>): T {
   return reply.value;
 }
 
-/** Signal handlers cannot run in a blocked thread, so a long wait is made one that ^C breaks. */
+/**
+ * Blocks until a shared counter changes or the timeout expires. Signal handlers cannot run in a blocked thread, so long
+ * waits run through `node:vm`, which Ctrl-C can interrupt.
+ */
 function waitForChange(counter: Int32Array, before: number, seconds: number): void {
   const wait = (milliseconds: number): boolean => {
     // The notification for the previous call may arrive late.

@@ -1,5 +1,6 @@
 /**
- * @module The process of a plug-in: started in a private directory, its output read, and ended with Conn3x however that ends.
+ * @module Runs a plug-in as a child process in a private directory and captures its output. A watchdog kills the
+ * process even if Conn3x crashes.
  */
 
 import { EventEmitter, once } from "node:events";
@@ -15,25 +16,30 @@ import type { Launch } from "./launch.ts";
 import { pluginError } from "./plugin-error.ts";
 
 export interface Child {
-  /** Also that of its process group. */
+  /** The process ID, which is also the process group ID. */
   readonly pid: number;
   readonly directory: string;
-  /** The first line of its standard output: the handshake. */
+  /** The first line of the plug-in's standard output, which is the handshake. */
   readonly firstLine: Promise<string>;
-  /** Settles when there is more on its standard output than that. */
+  /** Resolves when the plug-in writes anything to standard output after the handshake. */
   readonly strayOutput: Promise<void>;
-  /** How it ended: `exited with status 3`. */
+  /** Resolves with a description of how the process ended, such as `exited with status 3`. */
   readonly ended: Promise<string>;
-  /** The end of what it has printed, without the first line. */
+  /** Returns the most recent output of the plug-in, excluding the handshake. */
   output(): string;
-  /** Kills it and all that it started, and removes its directory. */
+  /** Kills the plug-in's process group and removes its private directory. */
   end(): Promise<void>;
 }
 
-/** Characters of output that are kept, and that a first line may have. */
+/** The maximum number of output characters to keep, which is also the maximum length of the handshake. */
 const mostOutput = 4000;
 
-/** @throws PluginError */
+/**
+ * Starts a plug-in process.
+ *
+ * @param protocol the environment variables that the plug-in protocol defines
+ * @throws PluginError if the process cannot be started
+ */
 export async function startChild(launch: Launch, protocol: Environment): Promise<Child> {
   const { program, directory } = await spawned(launch, protocol);
   const pid = program.pid!;
@@ -41,10 +47,10 @@ export async function startChild(launch: Launch, protocol: Environment): Promise
   const exited = once(program, "exit");
   const end = async (): Promise<void> => {
     await killGroup();
-    // In case that somebody has killed the watchdog.
+    // Also kill the process directly, in case the watchdog is no longer running.
     program.kill("SIGKILL");
     await exited;
-    // A daemon that it started may hold them open.
+    // Close the pipes explicitly, because a daemon that the plug-in started may keep them open.
     program.stdout.destroy();
     program.stderr.destroy();
   };
@@ -70,7 +76,7 @@ async function spawned({ name, path, environment }: Launch, protocol: Environmen
       cwd: directory,
       env: { TMPDIR: directory, ...environment, ...protocol },
       stdio: ["ignore", "pipe", "pipe"],
-      // A session of its own: it has no terminal, and outlives a ^C so that steps under way can finish.
+      // In a separate session, the plug-in has no terminal and survives Ctrl-C, so that running steps can finish.
       detached: true,
     });
     await once(program, "spawn");
@@ -82,7 +88,7 @@ async function spawned({ name, path, environment }: Launch, protocol: Environmen
   }
 }
 
-/** Source: execve(2). */
+/** The explanations for errors that occur when starting an executable, keyed by error code. Source: execve(2). */
 const startProblems: Readonly<Record<string, string>> = {
   ENOENT: "the file, its interpreter or its dynamic loader does not exist.",
   EACCES: "the file is not executable, or its file system is mounted with noexec.",

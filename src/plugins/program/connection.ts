@@ -1,6 +1,6 @@
 /**
- * @module The connection to a plug-in, closed to other users of this machine: a socket by its private directory, a port by TLS
- * with a certificate that only the two sides have.
+ * @module Connects to a plug-in in a way that excludes other local users. A Unix socket is protected by its private
+ * directory, and a TCP port by mutual TLS.
  */
 import type { ClientHttp2Session } from "node:http2";
 import { connect } from "node:net";
@@ -10,7 +10,11 @@ import { connectOverSocket } from "../../platform/grpc/client.ts";
 import type { Address } from "./handshake.ts";
 import { protocolError } from "./plugin-error.ts";
 
-/** @throws PluginError */
+/**
+ * Opens an HTTP/2 session to the address from a plug-in's handshake.
+ *
+ * @throws PluginError if no server responds, or if a TCP server does not require a client certificate
+ */
 export async function connectTo(
   name: string,
   address: Address,
@@ -25,7 +29,7 @@ export async function connectTo(
     );
   }
   const { certificatePem: cert, privateKeyPem: key } = certificate;
-  // `rejectUnauthorized` is the default, unless NODE_TLS_REJECT_UNAUTHORIZED says otherwise.
+  // Set `rejectUnauthorized` explicitly, because NODE_TLS_REJECT_UNAUTHORIZED can change the default.
   const server = {
     ...address,
     ca: cert,
@@ -46,7 +50,10 @@ export async function connectTo(
   );
 }
 
-/** Under TLS 1.3 a client learns of its refusal only after the handshake, so it has to say something: HTTP/2's preface. */
+/**
+ * Checks whether a server accepts clients without a certificate. TLS 1.3 reports a rejection only after the handshake,
+ * so the check sends the HTTP/2 preface and waits for a response.
+ */
 function servesStrangers(server: ConnectionOptions): Promise<boolean> {
   const socket = connectTls(server, () =>
     socket.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0"),
@@ -57,7 +64,7 @@ function servesStrangers(server: ConnectionOptions): Promise<boolean> {
   }).finally(() => socket.destroy());
 }
 
-/** An HTTP/2 server begins with its settings (RFC 9113, section 3.4). */
+/** Checks whether an HTTP/2 server responds, by waiting for its initial SETTINGS frame (RFC 9113, section 3.4). */
 const isServed = (session: ClientHttp2Session): Promise<boolean> =>
   new Promise((resolve) => {
     session.once("remoteSettings", () => resolve(true));

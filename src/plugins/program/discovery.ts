@@ -1,6 +1,4 @@
-/**
- * @module Finds the program of a plug-in by its name.
- */
+/** @module Locates the executable of a plug-in by name. */
 import { createHash } from "node:crypto";
 import { createReadStream, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
@@ -12,16 +10,20 @@ import { pluginError } from "./plugin-error.ts";
 import { isPrivateGroup } from "./private-group.ts";
 
 export interface FoundProgram {
-  /** Absolute, without symbolic links. */
+  /** The absolute path of the executable, with symbolic links resolved. */
   readonly path: string;
-  /** `sha256:` and 64 hexadecimal digits. */
+  /** The checksum of the executable, written as `sha256:` followed by 64 hexadecimal digits. */
   readonly checksum: string;
 }
 
-/** @throws PluginError when it is nowhere, cannot be read, or another user could replace it */
+/**
+ * Searches the plug-in directories and the PATH for an executable, and computes its checksum.
+ *
+ * @throws PluginError if the file is missing or unreadable, or if another user could replace it
+ */
 export async function findProgram(name: string, context: PluginContext): Promise<FoundProgram> {
   const own = pluginDirectories(context);
-  // Relative entries depend on the current directory, which may be anybody's.
+  // Ignore relative PATH entries, because the current directory may be untrusted.
   const searched = [...own, ...(context.environment.PATH ?? "").split(":").filter(isAbsolute)];
   const found = isProgramName(name)
     ? searched.map((directory) => join(directory, name)).find(isFile)
@@ -48,7 +50,10 @@ export async function findProgram(name: string, context: PluginContext): Promise
   return { path, checksum: `sha256:${hash.digest("hex")}` };
 }
 
-/** Source: XDG Base Directory Specification, which has empty and relative values ignored. */
+/**
+ * Returns the plug-in directories in search order. Empty and relative values are ignored, as the XDG Base Directory
+ * Specification requires.
+ */
 function pluginDirectories({ directory, environment }: PluginContext): readonly string[] {
   const user = environment.XDG_DATA_HOME || join(environment.HOME ?? "", ".local/share");
   const system = (environment.XDG_DATA_DIRS || "/usr/local/share:/usr/share").split(":");
@@ -64,7 +69,10 @@ function isFile(path: string): boolean {
   }
 }
 
-/** Whoever can write the file or a directory above it could swap the program between its checksum and its start. */
+/**
+ * Describes the first unsafe owner or mode of a file or its parent directories, or returns undefined if all are safe. A
+ * user with write access could replace the executable after its checksum is verified.
+ */
 function exposedPart(path: string, owners: readonly (number | undefined)[]): string | undefined {
   const status = statSync(path);
   if (!owners.includes(status.uid)) return `${path} is owned by user ${status.uid}`;

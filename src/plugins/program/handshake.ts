@@ -1,6 +1,7 @@
 /**
- * @module A plug-in's first line: `conn3x|PROTOCOL|VERSION|unix|PATH` or `conn3x|PROTOCOL|VERSION|tcp|127.0.0.1:PORT`,
- * optionally followed by `|VARIABLE,VARIABLE`.
+ * @module Parses the handshake, which is the first line that a plug-in prints. Its format is
+ * `conn3x|PROTOCOL|VERSION|unix|PATH` or
+ * `conn3x|PROTOCOL|VERSION|tcp|127.0.0.1:PORT`, optionally followed by `|VARIABLE,VARIABLE`.
  */
 import { dirname, resolve } from "node:path";
 import { quoted } from "../../diagnostics/quoted.ts";
@@ -12,16 +13,18 @@ export const protocolVersion = "1";
 export type Address = { readonly path: string } | { readonly host: string; readonly port: number };
 
 export interface Handshake {
-  /** The plug-in's own version, not that of the protocol. */
+  /** The version of the plug-in itself, as opposed to the protocol version. */
   readonly version: string;
   readonly address: Address;
-  /** Names of the environment variables that it declares; sorted. */
+  /** The sorted names of the environment variables that the plug-in declares. */
   readonly variables: readonly string[];
 }
 
 /**
- * @param directory the plug-in's private one, where it runs
- * @throws PluginError
+ * Parses and validates a plug-in's handshake line.
+ *
+ * @param directory the plug-in's private working directory
+ * @throws PluginError if the format, a version or the address is invalid
  */
 export function parseHandshake(
   line: string,

@@ -1,21 +1,19 @@
-/**
- * @module All that is needed to start a plug-in, as data.
- */
+/** @module Defines the options for starting an executable plug-in. */
 import type { Environment } from "../permission.ts";
 import type { ProgramSettings } from "../settings-file.ts";
 
 export interface Launch {
-  /** `conn3x-resource-motd` */
+  /** The name of the plug-in, such as `conn3x-resource-motd`. */
   readonly name: string;
-  /** Absolute. */
+  /** The absolute path of the executable. */
   readonly path: string;
-  /** What it gets of Conn3x's environment. */
+  /** The environment variables that are passed to the plug-in. */
   readonly environment: Environment;
-  /** Seconds for its start, and for each call. */
+  /** The timeout for startup and for each call, in seconds. */
   readonly timeout: number;
-  /** Whether errors quote what it printed after it was given values, which may be secret. */
+  /** Whether errors include the plug-in's output even after it has received values that may be secret. */
   readonly showsOutput: boolean;
-  /** The version that it has to report. Unset: any. */
+  /** The version that the plug-in must report. If it is unset, any version is accepted. */
   readonly version?: string;
 }
 
@@ -25,7 +23,7 @@ export function launchOf(
   own: Environment,
   { environment = [], timeout = 30 }: ProgramSettings = {},
 ): Launch {
-  // Scripts find their interpreter by the PATH.
+  // Always pass PATH, because scripts need it to find their interpreter.
   const passed = ["PATH", ...environment].map((variable) => [variable, own[variable]]);
   return {
     name,
@@ -36,7 +34,7 @@ export function launchOf(
   };
 }
 
-/** Of the variables that the user allows, keeps those that the plug-in declares. */
+/** Returns launch options whose environment is limited to PATH and the variables that the plug-in declares. */
 export function withDeclared<L extends Launch>(launch: L, declared: readonly string[]): L {
   const passed = Object.entries(launch.environment).filter(
     ([variable]) => variable === "PATH" || declared.includes(variable),

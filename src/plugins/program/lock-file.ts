@@ -1,6 +1,4 @@
-/**
- * @module `conn3x.lock.json`: the version and the checksums of each plug-in that is a program.
- */
+/** @module Reads and writes `conn3x.lock.json`, which pins the version and checksums of each executable plug-in. */
 import { resolve } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
@@ -11,25 +9,32 @@ import { PluginError } from "./plugin-error.ts";
 
 export const lockFile = "conn3x.lock.json";
 
-/** `linux_x64` */
+/** The current platform as it is named in the lock file, such as `linux_x64`. */
 export const platform = `${process.platform}_${process.arch}`;
 
 export interface Pin {
   readonly version: string;
-  /** By platform. */
+  /** The checksums of the executable, keyed by platform. */
   readonly checksums: Readonly<Record<string, string>>;
-  /** Names of the variables that it declares. Absent: none. */
+  /** The names of the environment variables that the plug-in declares. It is omitted if the list is empty. */
   readonly environment?: readonly string[];
 }
 
-/** By the name of the program. */
+/** The lock file entries, keyed by plug-in name. */
 export type Pins = Readonly<Record<string, Pin>>;
 
-/** A script is the same file everywhere, so a platform without an entry accepts those of the others. */
+/**
+ * Checks whether a checksum matches a lock file entry. If the entry has no checksum for this platform, that of any
+ * other platform is accepted, because a script is identical everywhere.
+ */
 export const accepts = ({ checksums }: Pin, checksum: string): boolean =>
   platform in checksums ? checksums[platform] === checksum : Object.values(checksums).includes(checksum);
 
-/** @returns none without a file @throws PluginError */
+/**
+ * Reads the lock file in a directory. Returns an empty object if the file does not exist.
+ *
+ * @throws PluginError if the file is unreadable or invalid
+ */
 export function readPins(directory: string): Pins {
   const read = readJsonFile(resolve(directory, lockFile));
   if (!("json" in read)) throw new PluginError({ ...read, detail: `${read.detail} ${repair}` });
@@ -57,7 +62,11 @@ const isPin = (json: unknown): boolean =>
   isJsonObject(json.checksums) &&
   Object.values(json.checksums).every((checksum) => /^sha256:[0-9a-f]{64}$/.test(String(checksum)));
 
-/** Sorted, so that the file does not depend on who wrote it. @throws PluginError */
+/**
+ * Writes the lock file, with sorted keys so that its content is deterministic.
+ *
+ * @throws PluginError if the file cannot be written
+ */
 export async function writePins(directory: string, programs: Pins): Promise<void> {
   const sorted = (_: string, json: unknown) =>
     isJsonObject(json) ? Object.fromEntries(Object.entries(json).sort(([a], [b]) => (a < b ? -1 : 1))) : json;

@@ -1,17 +1,23 @@
-/**
- * @module Calls to a plug-in's gRPC service: sending requests and decoding responses.
- */
+/** @module Helpers for calling a plug-in's gRPC methods and decoding the responses. */
 import type { DescMessage, MessageShape } from "@bufbuild/protobuf";
 import { PlainError } from "../../diagnostics/internal-error.ts";
 import type { Method } from "../../platform/grpc/protobuf.ts";
 import { protocolError } from "./plugin-error.ts";
 
-/** A synchronous call with encoded messages. @throws PluginError */
+/**
+ * Sends an encoded gRPC request synchronously and returns the encoded response.
+ *
+ * @throws PluginError if the call fails
+ */
 export type Send = (path: string, request: Uint8Array) => Uint8Array;
 
 export const methodName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
-/** @throws PluginError when the bytes are not the method's response */
+/**
+ * Decodes a plug-in's response to a gRPC method.
+ *
+ * @throws PluginError if the bytes are not a valid response message
+ */
 export function decodeAnswer<Request extends DescMessage, Response extends DescMessage>(
   plugin: string,
   method: Method<Request, Response>,

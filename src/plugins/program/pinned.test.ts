@@ -21,7 +21,7 @@ import { fakeProgram, writeProgram } from "./testing/fake-program.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 const name = "conn3x-resource-x";
-/** FIPS 180-2, appendix B.1. */
+/** The SHA-256 checksum of "abc", from FIPS 180-2, appendix B.1. */
 const ofAbc = "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 let directory: string;
 let context: PluginContext;
@@ -40,7 +40,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true }));
 
-test("the nearest directory wins, and relative entries of the PATH do not count", async () => {
+test("prefers the most specific plug-in directory and ignores relative PATH entries", async () => {
   install("abc", "relative");
   await expect(findProgram(name, context)).rejects.toThrow(`${name} is not installed`);
   for (const where of [
@@ -54,20 +54,26 @@ test("the nearest directory wins, and relative entries of the PATH do not count"
   }
 });
 
-test.each([".conn3x", `.conn3x/plugins/${name}`])("%s must not be writable by everybody", async (path) => {
-  install("abc");
-  chmodSync(at(path), 0o777);
-  await expect(findProgram(name, context)).rejects.toThrow(`${at(path)} is world-writable`);
-});
+test.each([".conn3x", `.conn3x/plugins/${name}`])(
+  "rejects a plug-in if %s is world-writable",
+  async (path) => {
+    install("abc");
+    chmodSync(at(path), 0o777);
+    await expect(findProgram(name, context)).rejects.toThrow(`${at(path)} is world-writable`);
+  },
+);
 
-test.skipIf(process.getuid?.() !== 0)("nor by a group of others, which only root can arrange", async () => {
-  install("abc");
-  chmodSync(at(".conn3x"), 0o775);
-  chownSync(at(".conn3x"), 0, 0);
-  await findProgram(name, context);
-  chownSync(at(".conn3x"), 0, 100);
-  await expect(findProgram(name, context)).rejects.toThrow(".conn3x is writable by group 100");
-});
+test.skipIf(process.getuid?.() !== 0)(
+  "rejects a plug-in directory that a shared group can write to",
+  async () => {
+    install("abc");
+    chmodSync(at(".conn3x"), 0o775);
+    chownSync(at(".conn3x"), 0, 0);
+    await findProgram(name, context);
+    chownSync(at(".conn3x"), 0, 100);
+    await expect(findProgram(name, context)).rejects.toThrow(".conn3x is writable by group 100");
+  },
+);
 
 test.each([
   ["ann:x:7:8:", "ann:x:8:", true],
@@ -77,13 +83,13 @@ test.each([
   ["ann:x:7:8:", "users:x:8:", false],
   ["bob:x:9:8:", "bob:x:8:", false],
   ["ann:x:7:8:", "", false],
-])("with the users %j the group %j is private: %s", (passwd, group, isPrivate) => {
+])("given passwd %j and group %j, isPrivateGroup returns %s", (passwd, group, isPrivate) => {
   writeFileSync(at("passwd"), passwd);
   writeFileSync(at("group"), group);
   expect(isPrivateGroup({ uid: 7, gid: 8 }, directory)).toBe(isPrivate);
 });
 
-test("a program is pinned once, and another is not even started until an upgrade", async () => {
+test("pins an executable once, and does not start a modified one until it is upgraded", async () => {
   install(fakeProgram(""));
   await expect(pinnedProgram(name, context)).rejects.toThrow("is not pinned");
   await pinPrograms([name], context, false);
@@ -103,7 +109,7 @@ test("a program is pinned once, and another is not even started until an upgrade
   expect(readFileSync(at("conn3x.lock.json"), "utf8")).not.toContain(name);
 });
 
-test("a program gets the variables that it declares and the user allows, and none before it has declared them", async () => {
+test("passes only the environment variables that the plug-in has declared and the user allows", async () => {
   const declaring = fakeProgram("").replace("|unix|s", "|unix|s|BOTH,DECLARED");
   install(`${declaring}if (process.env.ALLOWED || process.env.BOTH) process.exit(1)`);
   writeFileSync(
@@ -120,7 +126,7 @@ test("a program gets the variables that it declares and the user allows, and non
   });
 });
 
-test("the same file needs no pin for each platform", async () => {
+test("accepts an identical file that was pinned on another platform", async () => {
   await pinElsewhere();
   install("abc");
   expect(await pinnedProgram(name, context)).toMatchObject({ version: "1.0.0" });
@@ -133,13 +139,13 @@ test("the same file needs no pin for each platform", async () => {
 test.each([
   ["1.0.0", ["aix_ppc64", platform]],
   ["1.1.0", [platform]],
-])("an upgrade to %s leaves checksums for %j", async (version, platforms) => {
+])("after an upgrade to %s, keeps the checksums for %j", async (version, platforms) => {
   await pinElsewhere();
   install(fakeProgram("", { version }));
   expect(Object.keys((await pinPrograms([name], context, true))[name]!.checksums)).toEqual(platforms);
 });
 
-test("programs need permission", async () => {
+test("refuses to pin or run an executable unless plug-ins are allowed", async () => {
   await expect(pinPrograms([name], { directory, environment: {} }, true)).rejects.toThrow(
     "CONN3X_PLUGINS=allow",
   );
@@ -159,7 +165,7 @@ test.each([
     `{"programs":{"${name}":{"environment":["SSH_AUTH_SOCK"]}}}`,
     "cannot be passed to a plug-in",
   ],
-])("%s with %s", async (file, text, error) => {
+])("rejects a %s that contains %s", async (file, text, error) => {
   install("abc");
   writeFileSync(at(file), text);
   await expect(pinnedProgram(name, context)).rejects.toThrow(error);

@@ -1,8 +1,8 @@
 /**
- * @module From the name of a plug-in to the program that may be started: permitted, found, and as the lock file pins it.
+ * @module Pins executable plug-ins in the lock file, and verifies them against it before they are started.
  *
  * @example
- * const plugin = await startPlugin(await pinnedProgram("conn3x-analyzer-costs", context));
+ * const plugin = await startPlugin(await resolvePinnedProgram("conn3x-analyzer-costs", context));
  * try { await plugin.call(method, request); } finally { await plugin.close(); }
  */
 import { isDeepStrictEqual } from "node:util";
@@ -13,7 +13,12 @@ import { type Launch, launchOf, withDeclared } from "./launch.ts";
 import { accepts, lockFile, type Pin, type Pins, platform, readPins, writePins } from "./lock-file.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 
-/** Runs nothing. @param name `conn3x-ROLE-NAME` @throws PluginError */
+/**
+ * Finds a plug-in, verifies it against the lock file and returns its launch options. The plug-in is not started.
+ *
+ * @param name the plug-in's name, in the form `conn3x-ROLE-NAME`
+ * @throws PluginError if the plug-in is not allowed, not installed or does not match the lock file
+ */
 export async function pinnedProgram(name: string, context: PluginContext): Promise<Launch & FoundProgram> {
   const program = await permittedProgram(name, context);
   const pin = readPins(context.directory)[name];
@@ -28,10 +33,11 @@ export async function pinnedProgram(name: string, context: PluginContext): Promi
 }
 
 /**
- * Makes the lock file pin these programs and no others. New ones are started, for their version and variables.
+ * Updates the lock file to contain exactly the named plug-ins. New and upgraded plug-ins are started to read their
+ * version and declared variables.
  *
- * @param upgrade whether a program that differs from its pin is accepted
- * @throws PluginError; the file is then unchanged
+ * @param upgrade whether to accept an executable that differs from its lock file entry
+ * @throws PluginError if a plug-in cannot be pinned, in which case the lock file is unchanged
  */
 export async function pinPrograms(
   names: readonly string[],

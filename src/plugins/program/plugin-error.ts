@@ -1,12 +1,14 @@
-/**
- * @module Errors about a plug-in that is a program. Each names it.
- */
+/** @module Defines the errors that report a failure of an executable plug-in. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { ExternalCodeError } from "../../diagnostics/internal-error.ts";
 
 export class PluginError extends ExternalCodeError {
-  /** @param status of gRPC, if the plug-in answered a call with one: `UNIMPLEMENTED` */
+  /**
+   * Creates an error from a diagnostic.
+   *
+   * @param status the gRPC status that the plug-in returned, if any, such as `UNIMPLEMENTED`
+   */
   constructor(
     diagnostic: Diagnostic,
     readonly status?: string,
@@ -15,10 +17,18 @@ export class PluginError extends ExternalCodeError {
   }
 }
 
-/** @param what the rest of the summary, after the name: `does not answer` */
+/**
+ * Creates an error whose summary names the plug-in.
+ *
+ * @param problem the phrase that follows the name in the summary, such as `did not respond`
+ */
 export const pluginError = (name: string, what: string, detail: string, status?: string): PluginError =>
   new PluginError(errorDiagnostic("plugin-failed", `Plug-in ${name} ${what}`, detail), status);
 
-/** @param detail which rule, and how */
+/**
+ * Creates an error that reports a violation of the plug-in protocol.
+ *
+ * @param detail a description of the violation
+ */
 export const protocolError = (name: string, detail: string): PluginError =>
   pluginError(name, "violated the protocol", detail);

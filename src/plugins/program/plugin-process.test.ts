@@ -26,7 +26,7 @@ async function start(text: string, changes: Partial<Launch> = {}) {
   return plugin;
 }
 
-describe("the start", () => {
+describe("starting a plug-in", () => {
   test.each([
     ["echo Welcome; echo more", /conn3x-resource-x violated the protocol: The first line .* is "Welcome"/],
     ["yes | tr -d '\\n'", /The first line .* is "y{200}"/],
@@ -40,23 +40,23 @@ describe("the start", () => {
       "echo 'no module grpc' >&2; exit 3",
       /crashed: .* status 3 during startup. Check that it is built for .* Plug-in output:\n {2}no module grpc/,
     ],
-  ])("%s", async (script, error) => {
+  ])("fails with a specific error if the plug-in runs %s", async (script, error) => {
     await expect(start(`#!/bin/sh\n${script}\nsleep 60`, { version: "1.0" })).rejects.toThrow(error);
   });
 
-  test("silence", async () => {
+  test("times out if the plug-in prints no handshake", async () => {
     await expect(start("#!/bin/sh\nsleep 60", { timeout: 0.05 })).rejects.toThrow(
       "0.05 s without a response during startup",
     );
   });
 
-  test("a missing interpreter", async () => {
+  test("reports a missing interpreter", async () => {
     await expect(start("#!/no/python")).rejects.toThrow(/failed to start: .* its interpreter/);
   });
 });
 
-describe("a call", () => {
-  test("carries more than gRPC's usual 4 MiB, however much is logged meanwhile", async () => {
+describe("calling a plug-in", () => {
+  test("transfers messages above gRPC's default limit of 4 MiB while the plug-in logs heavily", async () => {
     const plugin = await start(fakeProgram('process.stderr.write("x".repeat(1e6), () => answer(request))'));
     expect((await plugin.call(echo, { text: "é".repeat(6e6) })).text.length).toBe(6e6);
   });
@@ -68,13 +68,13 @@ describe("a call", () => {
     ["answerRaw(Buffer.from([0, 6, 64, 0, 0, 1]))", /is 100 MiB, but the limit is 64/],
     ["answerRaw(Buffer.alloc(10))", /not a single uncompressed gRPC message/],
     ['stream.respond({ "grpc-status": 12 }, { endStream: true })', /gRPC status UNIMPLEMENTED/],
-  ])("%s", async (onCall, error) => {
+  ])("fails this call and the next if the plug-in runs %s", async (onCall, error) => {
     const plugin = await start(fakeProgram(onCall));
     await expect(plugin.call(echo, { text: "a" })).rejects.toThrow(error);
     await expect(plugin.call(echo, { text: "b" })).rejects.toThrow(error);
   });
 
-  test("is given up within 60 s of silence", async () => {
+  test("times out within 60 s if the plug-in does not respond", async () => {
     const plugin = await start(fakeProgram(""));
     vi.useFakeTimers({ toFake: ["setTimeout"] });
     const answer = plugin.call(echo, { text: "a" });
@@ -84,18 +84,21 @@ describe("a call", () => {
     );
   });
 
-  test.each([false, true])("a trace with values is shown on request only: %s", async (showsOutput) => {
-    const plugin = await start(fakeProgram("throw new Error(request)"), { showsOutput });
-    const error = await plugin.call(echo, { text: "hunter2" }).catch(String);
-    expect(error).toContain("exited with status 1");
-    expect(String(error).includes("hunter2")).toBe(showsOutput);
-  });
+  test.each([false, true])(
+    "includes a stack trace with request values only if showsOutput is true (%s)",
+    async (showsOutput) => {
+      const plugin = await start(fakeProgram("throw new Error(request)"), { showsOutput });
+      const error = await plugin.call(echo, { text: "hunter2" }).catch(String);
+      expect(error).toContain("exited with status 1");
+      expect(String(error).includes("hunter2")).toBe(showsOutput);
+    },
+  );
 });
 
-describe("a port", () => {
+describe("connecting over TCP", () => {
   const other = selfSignedCertificate();
 
-  test("with mutual TLS is used", async () => {
+  test("succeeds with mutual TLS", async () => {
     const plugin = await start(
       fakeProgram("answer(request)", { tls: "{ cert, key, ca: cert, requestCert: true }" }),
     );
@@ -103,18 +106,22 @@ describe("a port", () => {
   });
 
   test.each([
-    ["that serves everybody", "{ cert, key }", "accepts connections without a client certificate"],
     [
-      "of an impostor",
+      "does not require a client certificate",
+      "{ cert, key }",
+      "accepts connections without a client certificate",
+    ],
+    [
+      "presents the wrong certificate",
       JSON.stringify({ cert: other.certificatePem, key: other.privateKeyPem }),
       "No gRPC server with the TLS certificate",
     ],
-  ])("%s is refused", async (_, tls, error) => {
+  ])("rejects a server that %s", async (_, tls, error) => {
     await expect(start(fakeProgram("", { tls }))).rejects.toThrow(error);
   });
 });
 
-test("it gets the declared variables and a private directory, and nothing of it outlives its end", async () => {
+test("gives a plug-in only its declared variables and a private directory, and cleans up everything on close", async () => {
   const plugin = await start(
     fakeProgram(
       'answer(JSON.stringify({ env: process.env, helper: require("child_process").spawn("sleep", ["600"]).pid }))',

@@ -1,5 +1,6 @@
 /**
- * @module A running plug-in, whatever its role: the handshake, and calls with limits of time and size.
+ * @module Starts a resource or analyzer plug-in, performs the handshake, and makes gRPC calls with time and size
+ * limits.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
@@ -14,27 +15,35 @@ import { decodeAnswer, methodName } from "./method.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 import { Supervisor } from "./supervisor.ts";
 
-/** What a plug-in says about itself in its first line. */
+/** The version and environment variables that a plug-in declares in its handshake. */
 type Manifest = Omit<Handshake, "address">;
 
 export interface PluginProcess {
   readonly pid: number;
   readonly manifest: Manifest;
-  /** Calls may overlap; the time of each counts from when it is made. @throws PluginError */
+  /**
+   * Calls a gRPC method. Calls may overlap, and the timeout of each starts when it is sent.
+   *
+   * @throws PluginError if the call fails
+   */
   call<Request extends DescMessage, Response extends DescMessage>(
     method: Method<Request, Response>,
     request: NoInfer<MessageInitShape<Request>>,
   ): Promise<MessageShape<Response>>;
-  /** The same with encoded messages. */
+  /** Calls a gRPC method with an encoded request and returns the encoded response. */
   send(path: string, request: Uint8Array): Promise<Uint8Array>;
-  /** Ends it. Until then it keeps the event loop alive. */
+  /** Stops the plug-in. A running plug-in keeps the event loop alive. */
   close(): Promise<void>;
 }
 
 const mebibyte = 2 ** 20;
 const largestAnswer = 64 * mebibyte;
 
-/** @throws PluginError; nothing is then left of it */
+/**
+ * Starts a plug-in and connects to it.
+ *
+ * @throws PluginError if startup fails, in which case the process and its directory are cleaned up
+ */
 export const startPlugin = async (launch: Launch): Promise<PluginProcess> =>
   startPluginWith(launch, selfSignedCertificate());
 
@@ -80,14 +89,22 @@ export async function startPluginWith(launch: Launch, certificate: PemCertificat
   };
 }
 
-/** Starts it without any variable that it would have to declare, and ends it. @throws PluginError */
+/**
+ * Starts a plug-in, reads its manifest and stops it again. The plug-in receives none of the user's environment
+ * variables except PATH.
+ *
+ * @throws PluginError if the plug-in fails to start
+ */
 export async function readManifest(launch: Launch): Promise<Manifest> {
   const { manifest, close } = await startPlugin(withDeclared(launch, []));
   await close();
   return manifest;
 }
 
-/** Lets the supervisor report first: output that came with the answer, or the crash behind a broken connection. */
+/**
+ * Waits so that the supervisor can report a more specific error first, such as unexpected output or the crash that
+ * broke the connection.
+ */
 const causesNoticed = (result: CallResult, child: Child): Promise<unknown> =>
   result.is === "broken" ? Promise.race([child.ended, sleep(5000, undefined, { ref: false })]) : nextTurn();
 

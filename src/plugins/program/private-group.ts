@@ -1,13 +1,15 @@
 /**
- * @module User private groups: where each user has one, the umask is 002, and a group's right to write means nobody else.
+ * @module Detects user private groups. Systems that give each user a group typically use umask 002, and group write
+ * permission then grants no other user access.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * The rule that holds on hosts (`c3x_is_own_group`): the group has the user's number, or the user's name and no other member.
+ * Checks whether a group belongs to one user only. Its GID must equal the UID, or it must have the user's name and no
+ * other members. `c3x_is_own_group` applies the same rule on hosts.
  *
- * @param etc the directory with passwd(5) and group(5)
+ * @param etc the directory that contains the passwd(5) and group(5) files
  */
 export function isPrivateGroup(
   { uid, gid }: { readonly uid: number; readonly gid: number },

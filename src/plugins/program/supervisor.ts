@@ -1,6 +1,6 @@
 /**
- * @module Watches a plug-in while something is expected of it. Its first fault ends it, and fails all that waits or comes later:
- * it is never started again within a run.
+ * @module Monitors a plug-in for crashes, timeouts and unexpected output. The first failure stops the plug-in and fails
+ * all pending and future calls. A plug-in is never restarted within a run.
  */
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Child } from "./child.ts";
@@ -13,14 +13,15 @@ export class Supervisor {
   readonly #waiting = new Set<{ readonly during: string; readonly reject: (error: PluginError) => void }>();
   #fault: PluginError | undefined;
   #hasStarted = false;
-  /** Whether it was sent anything of a configuration or a host. */
+  /** Whether the plug-in has received data from the configuration or a host, which may include secrets. */
   knowsValues = false;
 
   constructor(launch: Launch, child: Child) {
     this.#launch = launch;
     this.#child = child;
     void child.ended.then((how) => {
-      // execvp(3) hands a program for another processor to sh, whose syntax error explains nothing.
+      // execvp(3) passes a binary for another architecture to sh, which prints a misleading syntax error, so add a
+      // hint.
       const advice = this.#hasStarted
         ? ""
         : ` Check that it is built for ${process.platform} on ${process.arch} and that its dependencies are installed.`;
@@ -29,7 +30,7 @@ export class Supervisor {
     });
   }
 
-  /** After its first line, anything on its standard output is a fault. */
+  /** Records that the handshake is complete. Any further data on standard output is a protocol violation. */
   markStarted(): void {
     this.#hasStarted = true;
     void this.#child.strayOutput.then(() => {
@@ -39,8 +40,10 @@ export class Supervisor {
   }
 
   /**
-   * @param during a method's name, or `startup`
-   * @throws PluginError when the plug-in has had a fault, or has one before the work is done
+   * Runs an operation that depends on the plug-in, subject to the plug-in's timeout.
+   *
+   * @param during the name of the method, or `startup`, for error messages
+   * @throws PluginError if the plug-in has already failed or fails before the operation completes
    */
   watch<T>(during: string, work: () => Promise<T>): Promise<T> {
     if (this.#fault !== undefined) return Promise.reject(this.#fault);
@@ -63,7 +66,10 @@ export class Supervisor {
     });
   }
 
-  /** A text of the plug-in for the end of a detail, unless it may hold secrets: traces and exceptions quote values. */
+  /**
+   * Formats plug-in output for the end of an error message. The output is hidden if it may contain secrets, because
+   * stack traces and exceptions often include values.
+   */
   quote(text: string): string {
     if (text.trim() === "") return "";
     if (this.knowsValues && !this.#launch.showsOutput)

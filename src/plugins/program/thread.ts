@@ -1,5 +1,5 @@
 /**
- * @module The worker thread that runs one plug-in for `blocking-plugin.ts`. A bundle of its own (`scripts/bundle.mjs`).
+ * @module The worker thread that runs one plug-in for `blocking-plugin.ts`. `scripts/bundle.mjs` bundles it separately.
  */
 import { workerData } from "node:worker_threads";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
@@ -24,11 +24,11 @@ async function reply<T>(work: Promise<T>): Promise<void> {
 void reply(started.then(({ pid }) => pid));
 port.once("close", async () => {
   await started.then(({ close }) => close()).catch(() => undefined);
-  // Ends this thread alone.
+  // In a worker, `process.exit` ends only the current thread.
   process.exit();
 });
 port.on("message", async ({ path, request }: ThreadRequest) => {
-  // A copy: a view would be cloned with the whole buffer behind it.
+  // Copy the bytes, because posting a view would clone its entire underlying buffer.
   await reply(started.then(async ({ send }) => new Uint8Array(await send(path, request))));
   Atomics.add(answered, 0, 1);
   Atomics.notify(answered, 0);

@@ -1,6 +1,4 @@
-/**
- * @module The operations that a kind's program asks for: Operate, Remove.
- */
+/** @module Implements the `operate` and `remove` hooks by calling a resource plug-in's Operate and Remove methods. */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
@@ -39,7 +37,8 @@ export function actingParts(
         return call(service.operate, request, operationsIn);
       } catch (error) {
         if (!(error instanceof ReportedError)) throw error;
-        // As an operation it fails no plan, which also asks about objects that a replacement or an earlier step removes.
+        // Return the error as an operation so that it does not fail the plan. Planning also calls Operate for objects
+        // that a replacement or an earlier step will remove.
         const { code, summary, detail } = error.diagnostic;
         return [
           { do: "refuse", code, summary, detail: `${detail}\n\nThis step made no changes to the host.` },
@@ -93,7 +92,7 @@ function scriptOf({ script, purpose, timeout }: WireScript) {
   if (script === "" || purpose === "")
     throw new BadAnswer("contains an operation without a script or a purpose");
   if (timeout > secondsOfWeek) throw new BadAnswer("contains a timeout that is longer than one week");
-  // The plug-in may have encoded a secret into the script, where no log would recognise it.
+  // Log only the purpose, because the script may contain an encoded secret that masking would not recognize.
   const written = `(plug-in script: ${sanitizeLine(purpose)})`;
   return {
     script: shellText(script),

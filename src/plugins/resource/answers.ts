@@ -1,5 +1,6 @@
 /**
- * @module Checks and converts the values in a plug-in's answers. Every function throws `BadAnswer`.
+ * @module Validates and converts the values in a resource plug-in's responses. All functions throw
+ * `InvalidResponseError` for invalid input.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { fromJson } from "../../values/json/json.ts";
@@ -11,12 +12,16 @@ import type { Type } from "../../values/type.ts";
 import { friendlyName } from "../../values/type-text.ts";
 import { BadAnswer } from "./client.ts";
 
-/** The attributes that a plug-in has declared, without those that every kind has. */
+/** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every kind. */
 export type OwnAttributes = ReadonlyMap<string, AttributeSchema>;
 
 type Flag = "computed" | "observed" | "identity";
 
-/** @param flag that it must have */
+/**
+ * Returns the schema of an attribute that the plug-in declares.
+ *
+ * @param flag a flag that must be set on the attribute
+ */
 export function ownAttribute(own: OwnAttributes, name: string, flag?: Flag): AttributeSchema {
   const attribute = own.get(name);
   if (attribute === undefined)
@@ -34,7 +39,10 @@ export function typedValue(name: string, json: Json | undefined, type: Type): Pl
   );
 }
 
-/** @param text a JSON object of attributes with the flag; empty for none */
+/**
+ * Parses a JSON object of attribute values, and checks that each attribute has the given flag. An empty string is
+ * treated as an empty object.
+ */
 export function settingsIn(text: string, own: OwnAttributes, flag: Flag): PlainObject {
   const json = tryParseJson(text || "{}");
   if (!isJsonObject(json)) throw new BadAnswer("contains attributes that are not encoded as a JSON object");
@@ -46,7 +54,7 @@ export function settingsIn(text: string, own: OwnAttributes, flag: Flag): PlainO
   );
 }
 
-/** Text that goes into a shell script. */
+/** Checks that a string contains no NUL character, which a shell cannot handle, and returns the string. */
 export function shellText(text: string): string {
   if (text.includes("\0"))
     throw new BadAnswer("contains a NUL character in a string that is passed to the shell");

@@ -1,6 +1,4 @@
-/**
- * @module Calls a method of a kind's program, and turns what is wrong with the answer into an error that names the program.
- */
+/** @module Calls the methods of a resource plug-in, and converts invalid responses to errors that name the plug-in. */
 import { type DescMessage, isMessage, type MessageInitShape, type MessageShape } from "@bufbuild/protobuf";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -9,15 +7,20 @@ import { decodeAnswer, type Send } from "../program/method.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";
 import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
 
-/** Thrown while an answer is read. The message continues "The plug-in's METHOD response", and quotes no value. */
+/**
+ * An error that indicates an invalid plug-in response. The message completes the sentence "The plug-in's METHOD
+ * response …" and must not include attribute values.
+ */
 export class BadAnswer extends Error {}
 
-/** The `error` of a response: the plug-in works, and refuses. */
+/** An error that a plug-in deliberately returned in the `error` field of a response. */
 export class ReportedError extends PluginError {}
 
 /**
- * @param read checks and converts the answer; throws {@link BadAnswer}
- * @throws PluginError
+ * Calls a method of a resource plug-in and returns the converted response.
+ *
+ * @param read validates and converts the response, and throws {@link InvalidResponseError} if it is invalid
+ * @throws PluginError if the call fails, or if the response is an error or is invalid
  */
 export type Call = <Request extends DescMessage, Response extends DescMessage, Result>(
   method: Method<Request, Response>,

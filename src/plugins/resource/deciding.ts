@@ -1,5 +1,6 @@
 /**
- * @module How a kind that is a program takes part in a plan: Check, Plan, Changed, PlanCheck.
+ * @module Implements the planning hooks of a kind by calling a resource plug-in's Check, Plan, Changed and PlanCheck
+ * methods.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
@@ -79,7 +80,7 @@ function amendPlan(own: OwnAttributes, diff: ResourceDiff, answer: PlanResponse)
   const computed = settingsIn(answer.computedJson, own, "computed");
   for (const name of [...Object.keys(computed), ...answer.unknown]) {
     const { optional } = ownAttribute(own, name, "computed");
-    // It has the host's value, whatever the plug-in would like.
+    // An ignored attribute keeps the host's value, so the plug-in cannot override it.
     if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
       throw new BadAnswer(`sets ${quoted(name)}, which is already set in the configuration`);

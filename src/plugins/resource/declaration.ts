@@ -1,5 +1,6 @@
 /**
- * @module A plug-in's answer to GetSchema, checked: one invalid schema would make an engine refuse the whole provider.
+ * @module Validates a plug-in's GetSchema response. Validation is strict because a single invalid schema would make the
+ * engine reject the whole provider.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -26,7 +27,7 @@ export interface Declaration {
   readonly schema: ResourceSchema;
   readonly own: OwnAttributes;
   readonly id: Identifier;
-  /** The attributes that a query is given. */
+  /** The names of the attributes that are passed to the Query and Parse methods. */
   readonly queried: readonly string[];
   readonly exclusive?: (object: PlainObject) => string;
   readonly has: (method: OptionalMethod) => boolean;
@@ -34,7 +35,11 @@ export interface Declaration {
 
 const anything: Occupies = () => ({ what: "anything", followsLinks: false });
 
-/** @throws BadAnswer */
+/**
+ * Converts a GetSchema response to the schema and metadata of a kind.
+ *
+ * @throws InvalidResponseError if the schema is invalid
+ */
 export function declarationOf(answer: GetSchemaResponse): Declaration {
   const own = new Map(answer.attributes.map((attribute) => [attribute.name, attributeOf(attribute)]));
   const namesOf = (has: (attribute: WireAttribute) => boolean) =>

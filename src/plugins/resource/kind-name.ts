@@ -1,20 +1,18 @@
-/**
- * @module The name of a kind, from that of its program.
- */
+/** @module Derives the name of a kind from the name of its plug-in. */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import { isKindName } from "../plugin-kinds.ts";
 import { pluginError } from "../program/plugin-error.ts";
 import { resourcePrefix } from "../settings-file.ts";
 
-/** Blocks of a step that are not its kind. */
+/** The block types inside a `step` block that are reserved and cannot be used as kind names. */
 const stepBlocks = ["allow", "drift", "dynamic", "lifecycle", "retries", "ssh"];
 
 /**
  * Returns the name of the kind that a plug-in provides.
  *
  * @param program the name of the plug-in, which must begin with `prefix`
- * @throws PluginError when no new kind can have that name
+ * @throws PluginError if the name is invalid or already in use
  */
 export function kindNameOf(program: string, prefix = resourcePrefix): string {
   const name = program.slice(prefix.length);

@@ -1,6 +1,4 @@
-/**
- * @module Starts the programs that provide kinds, side by side, and adds their kinds.
- */
+/** @module Loads executable resource plug-ins. */
 import { createHash } from "node:crypto";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
@@ -11,14 +9,17 @@ import type { Send } from "../program/method.ts";
 import { pinnedProgram } from "../program/pinned.ts";
 import { programKind } from "./program-kind.ts";
 
-/** @returns what went wrong */
+/**
+ * Starts the named resource plug-ins concurrently and registers their kinds. Returns an error diagnostic if loading
+ * fails.
+ */
 export async function loadPrograms(
   names: readonly string[],
   context: PluginContext,
   set: PluginSet,
 ): Promise<readonly Diagnostic[]> {
   try {
-    // None is started unless all are as pinned.
+    // Verify every plug-in against the lock file before starting any of them.
     const launches = await Promise.all(names.map((name) => pinnedProgram(name, context)));
     const starts = launches.map(startBlockingPlugin);
     for (const start of await Promise.allSettled(starts))
@@ -33,12 +34,15 @@ export async function loadPrograms(
   }
 }
 
-/** Bytes after which the cache starts anew. */
+/** The size in bytes above which the response cache is cleared. */
 const capacity = 16 * 2 ** 20;
-/** About what an entry takes besides its answer. */
+/** The approximate overhead of a cache entry in bytes, excluding the response. */
 const entryBytes = 300;
 
-/** Caches a plug-in's responses. Its methods are pure, hosts share queries, and the core repeats some requests. */
+/**
+ * Wraps `send` with a response cache. Caching is safe because plug-in methods are pure, and useful because many
+ * requests are repeated across hosts and phases.
+ */
 export function cachingAnswers(send: Send): Send {
   const answers = new Map<string, Uint8Array>();
   let size = 0;

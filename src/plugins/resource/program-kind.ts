@@ -1,5 +1,5 @@
 /**
- * @module A program `conn3x-resource-NAME` as a kind like any other: each function of the kind is a call.
+ * @module Adapts a `conn3x-resource-NAME` executable to the `Kind` interface. Each hook of the kind makes a gRPC call.
  */
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { Send } from "../program/method.ts";
@@ -11,7 +11,12 @@ import { kindNameOf } from "./kind-name.ts";
 import { type ProgramKind, readingParts } from "./reading.ts";
 import { service } from "./service.ts";
 
-/** Asks for the schema. @throws PluginError, as do the functions of the kind */
+/**
+ * Fetches a resource plug-in's schema and creates a kind that delegates to the plug-in.
+ *
+ * @throws PluginError if the plug-in's name or schema is invalid. The kind's hooks also throw this error if a call
+ *   fails.
+ */
 export function programKind(program: string, send: Send): Kind {
   const name = kindNameOf(program);
   const call = callerOf(program, send);

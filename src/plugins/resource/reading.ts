@@ -1,5 +1,6 @@
 /**
- * @module How a kind that is a program reads its objects: Query, Parse, Observe, Import. Facts are its own JSON text.
+ * @module Implements the read hooks of a kind by calling a resource plug-in's Query, Parse, Observe and Import methods.
+ * The facts are a JSON string whose structure the plug-in defines.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -19,7 +20,10 @@ import { fingerprint, missingSecrets } from "./write-only.ts";
 
 export type ProgramKind = StepKind<string, WireValue>;
 
-/** Follows the output of a query that succeeded: a failed one must not look like the absence of its objects. */
+/**
+ * The marker that is printed after a successful query. It prevents a failed query from being mistaken for absent
+ * objects.
+ */
 const complete = "conn3x-query-complete";
 
 export function readingParts(call: Call, declaration: Declaration) {
@@ -45,7 +49,8 @@ export function readingParts(call: Call, declaration: Declaration) {
 const factsOf = (call: Call, { schema, queried }: Declaration): FactQuery<string, WireValue> => ({
   subject: (object) =>
     wireObject(schema, Object.fromEntries(queried.map((name) => [name, object[name] ?? null]))),
-  // Not in the shell that other kinds share, where a script that hangs or exits would fail them all.
+  // Use a separate channel, because a script that hangs or exits in the shared shell would break the queries of other
+  // kinds.
   ownChannel: () => ({ timeout: 60 }),
   buildScript: (subjects, acts = false) =>
     call(
@@ -83,7 +88,7 @@ function withObserved(own: OwnAttributes, object: PlainObject, seen: PlainObject
     if (!observed) continue;
     const value = seen[name];
     if (value === undefined) throw new BadAnswer(`is missing the observed attribute ${quoted(name)}`);
-    // An unset setting is not managed, or stands for its default.
+    // An unset setting stays null, unless it has a default and the host's value differs from that default.
     const isUnset = optional && !computed && (object[name] ?? null) === null;
     if (!isUnset || (standard !== undefined && !isDeepStrictEqual(value, standard))) result[name] = value;
   }

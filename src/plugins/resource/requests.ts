@@ -1,5 +1,5 @@
 /**
- * @module What a kind's functions are given, as parts of requests. All of it is passed on but the login's secrets (X12).
+ * @module Converts the arguments of a kind's hooks to plug-in request messages. Login secrets are never included (X12).
  */
 import { secretSettings } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -15,10 +15,13 @@ import { actions, type WireValue } from "./service.ts";
 
 const loginBlock = "ssh";
 
-/** Of a host and its jump hosts. A proxy command counts, since it may have a password among its arguments. */
+/**
+ * Checks whether a login setting of a host or bastion is secret. `proxy_command` is included because its arguments may
+ * contain a password.
+ */
 const isLoginSecret = (name: string): boolean => secretSettings.includes(name) || name === "proxy_command";
 
-/** @param login an `ssh` block, or any part of one */
+/** Returns a copy of an `ssh` block, or of any part of it, without the secret settings. */
 function withoutSecrets(login: Plain): Plain {
   if (Array.isArray(login)) return login.map(withoutSecrets);
   if (!isPlainObject(login)) return login;
@@ -26,7 +29,7 @@ function withoutSecrets(login: Plain): Plain {
   return Object.fromEntries(settings.map(([name, value]) => [name, withoutSecrets(value)]));
 }
 
-/** One step of a JSON Pointer (RFC 6901). */
+/** Encodes a key as one segment of a JSON Pointer (RFC 6901). */
 const pointerStep = (key: unknown): string => `/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`;
 
 function wireValue(plain: Plain): WireValue {
@@ -45,7 +48,10 @@ function wireValue(plain: Plain): WireValue {
   return { json: write(plain, ""), unknown };
 }
 
-/** With defaults for what is unset. */
+/**
+ * Encodes an object for a plug-in request. Unset attributes are replaced with their defaults, and login secrets are
+ * removed.
+ */
 export function wireObject({ attributes }: BlockSchema, object: PlainObject): WireValue {
   const settings = Object.entries(object).map(([name, value]) => [
     name,
@@ -74,7 +80,10 @@ function wireChange({ path, before, after, sensitive }: ChangeContext["changes"]
   return [{ path: steps.map(pointerStep).join(""), before: side(before), after: side(after), sensitive }];
 }
 
-/** Without `removals`, which holds only what the kind itself has reported by `removedNames` and `sideEffects`. */
+/**
+ * Encodes the plan context for a PlanCheck request. It omits `removals`, which contains only data that the kind itself
+ * reports through `removedNames` and `sideEffects`.
+ */
 export function wireAround(
   schema: BlockSchema,
   { prior, hasOtherChanges: others = false, login, provided }: Partial<PlanContext> = {},

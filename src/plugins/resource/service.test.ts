@@ -22,7 +22,7 @@ function filled({ fieldsArray }: protobuf.Type, choice: number): object {
 }
 
 test.each(root.lookupService("Resource").methodsArray)(
-  "the messages of $name are those of the .proto",
+  "encodes and decodes the messages of $name as resource.proto defines them",
   (method) => {
     const { request, response } = Object.values(service).find(
       ({ path }) => path === `/conn3x.resource.v1.Resource/${method.name}`,
@@ -40,7 +40,7 @@ test.each(root.lookupService("Resource").methodsArray)(
   },
 );
 
-test("docs/guides/write-a-plugin.md has each field as the .proto describes it", () => {
+test("docs/guides/write-a-plugin.md documents each field with its comment from resource.proto", () => {
   const page = readFileSync(join(protoFile, "../../docs/guides/write-a-plugin.md"), "utf8");
   const fields = [...source.matchAll(/^ +((?:repeated )?\w+) (\w+) = (\d+);(?: \/\/ (.*))?/gm)];
   const rows = fields
@@ -50,7 +50,7 @@ test("docs/guides/write-a-plugin.md has each field as the .proto describes it", 
   expect(rows.filter((row) => !page.includes(row))).toEqual([]);
 });
 
-test("an equal request is sent once", () => {
+test("sends identical requests to the plug-in only once", () => {
   const send = vi.fn((path: string, request: Uint8Array) => Buffer.from(`${path}${request}`));
   const cached = cachingAnswers(send);
   const calls = ["a1", "a2", "b1", "a1"];

@@ -1,5 +1,6 @@
 /**
- * @module The methods of `proto/resource.proto`, which describes each field.
+ * @module Defines the gRPC methods of resource plug-ins. See `proto/resource.proto` for the documentation of each
+ * field.
  */
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import { Resource } from "./resource.generated.ts";
@@ -10,13 +11,16 @@ export type WireValue = {
   readonly unknown: string[];
 };
 
-/** Indexed by the values of the enum `Action`. */
+/** The action names, indexed by the values of the `Action` enum in `proto/resource.proto`. */
 export const actions = [undefined, "none", "update", "replace"] as const;
 
 export const optionalMethods = ["Check", "Plan", "Changed", "PlanCheck", "Import"] as const;
 export type OptionalMethod = (typeof optionalMethods)[number];
 
-/** Responses are instructions, so an unknown field is an error. */
+/**
+ * The gRPC methods of a resource plug-in. Unknown response fields are rejected, because ignoring part of an instruction
+ * could change a host incorrectly.
+ */
 export const service = {
   getSchema: createMethod(Resource.method.getSchema, "refuse"),
   query: createMethod(Resource.method.query, "refuse"),

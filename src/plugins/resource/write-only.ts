@@ -1,5 +1,6 @@
 /**
- * @module Write-only attributes of a kind that is a program. Its facts have the fingerprint of each under the attribute's name.
+ * @module Supports write-only attributes in resource plug-ins. A plug-in reports the fingerprint of each such attribute
+ * in its facts, under the attribute's name.
  */
 import { createHash } from "node:crypto";
 import { tryParseJson } from "../../values/json/json-text.ts";
@@ -11,7 +12,10 @@ import type { Attribute as WireAttribute } from "./resource.generated.ts";
 
 export const intactName = (name: string): string => `${name}_intact`;
 
-/** The computed attributes that go with write-only ones. Core sets them, not the plug-in. */
+/**
+ * Returns a computed `NAME_intact` attribute for each write-only attribute. Conn3x sets these attributes, not the
+ * plug-in.
+ */
 export const intactAttributes = (attributes: readonly WireAttribute[]): BlockSchema["attributes"] =>
   Object.fromEntries(
     attributes
@@ -28,7 +32,10 @@ export function fingerprint(factsJson: string, name: string): string | undefined
   return typeof found === "string" ? found : undefined;
 }
 
-/** `NAME_intact: false` for each value of a wanted object that the facts show not to be on the host. */
+/**
+ * Returns `NAME_intact: false` for each desired write-only value that is missing or different on the host, according to
+ * the facts.
+ */
 export function missingSecrets(schema: BlockSchema, factsJson: string, want: PlainObject): PlainObject {
   const missing = writeOnlySettings(schema).filter(({ name, intact }) => {
     const value = want[name];

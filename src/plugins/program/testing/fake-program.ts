@@ -1,5 +1,6 @@
 /**
- * @module Plug-ins for tests that can misbehave in any way: scripts with a bare HTTP/2 server.
+ * @module Generates fake plug-ins for tests. They are scripts with a bare HTTP/2 server, so they can violate the
+ * protocol in any way.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -12,11 +13,19 @@ export function writeProgram(path: string, text: string): string {
 
 export interface FakeOptions {
   readonly version?: string;
-  /** JavaScript for the options of a TLS server on a port; `cert` and `key` are Conn3x's. Unset: a socket. */
+  /**
+   * A JavaScript expression for the TLS server options, which can use Conn3x's `cert` and `key`. If it is unset, the
+   * plug-in listens on a Unix socket.
+   */
   readonly tls?: string;
 }
 
-/** @param onCall JavaScript that has `method`, `request`, `stream`, `answer(message)` and `answerRaw(frames)` */
+/**
+ * Returns the source code of a fake plug-in.
+ *
+ * @param onCall JavaScript that handles each call, and can use `method`, `request`, `stream`, `answer(message)` and
+ *   `answerRaw(frames)`
+ */
 export const fakeProgram = (
   onCall: string,
   { version = "1.0.0", tls }: FakeOptions = {},
@@ -48,7 +57,10 @@ ${
 }
 `;
 
-/** A zombie does not run: in a container nobody may be there to collect it. */
+/**
+ * Checks whether a process is running. Zombies count as stopped, because a container may have no init process to reap
+ * them.
+ */
 export function isRunning(pid: number): boolean {
   try {
     return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, "utf8"));

@@ -1,6 +1,6 @@
 /**
- * @module The answers of an honest plug-in for a file of one word, of which tests replace some. They are encoded by protobufjs
- * from the shipped `.proto`, so that our codec is held to that file.
+ * @module A fake resource plug-in that manages a one-word file. Tests can override individual methods. Messages are
+ * encoded with protobufjs from the published `.proto` file, which verifies that Conn3x's codec matches that file.
  */
 import { join } from "node:path";
 import protobuf from "protobufjs";
@@ -11,7 +11,9 @@ const root = protobuf.loadSync(protoFile);
 const { methods } = root.lookupService("Resource");
 
 export type Request = ReturnType<protobuf.Type["toObject"]>;
-/** By method. A Buffer is sent as it is. */
+/**
+ * The handlers of the fake plug-in, keyed by method name. If a handler returns a Buffer, it is sent without encoding.
+ */
 export type Answers = Readonly<Record<string, (request: Request) => object>>;
 
 export const fakeSchema = {
@@ -43,7 +45,11 @@ const honest: Answers = {
   }),
 };
 
-/** @param onRequest sees each request, decoded */
+/**
+ * Creates a `Send` function that is backed by the fake plug-in.
+ *
+ * @param onRequest a callback that receives each decoded request
+ */
 export const fakeSend =
   (answers: Answers = {}, onRequest?: (method: string, request: Request) => void): Send =>
   (path, bytes) => {
