@@ -1,6 +1,4 @@
-/**
- * @module Circuits → files for OpenTofu and Terraform, as texts.
- */
+/** @module Compiles circuits to OpenTofu and Terraform files in memory. */
 import { join } from "node:path";
 import { emitHcl, emitJson, emitTree, loadConfiguration } from "../../compiler/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -8,20 +6,26 @@ import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { kinds } from "../../resources/index.ts";
 
 export interface CompileOptions {
-  /** The configuration's directory. Default: the current one. */
+  /** The configuration directory. Defaults to the current directory. */
   readonly directory?: string;
-  /** Default `hcl`. */
+  /** The syntax of the generated files. Defaults to `hcl`. */
   readonly format?: "hcl" | "json";
 }
 
 export interface Compiled {
-  /** Texts by path, relative to the directory; empty when there were errors. Nothing is written. */
+  /**
+   * The contents of the generated files, keyed by path relative to the configuration directory. The map is empty if
+   * there were errors.
+   */
   readonly files: ReadonlyMap<string, string>;
-  /** Everything that can be found without a host, a state and the values of variables. */
+  /** The errors and warnings that can be detected without access to hosts, state or variable values. */
   readonly diagnostics: readonly Diagnostic[];
 }
 
-/** Never rejects for what is wrong with the configuration: that is in the diagnostics. */
+/**
+ * Compiles the circuits in a directory and returns the generated files without writing them to disk. Configuration
+ * errors are returned as diagnostics and do not reject the promise.
+ */
 export async function compile({ directory = ".", format = "hcl" }: CompileOptions = {}): Promise<Compiled> {
   const plugins = await loadPlugins(directory, process.env);
   try {

@@ -1,8 +1,9 @@
 /**
- * @module `conn3x`: compile, plan and apply as functions, for programs. What is exported here follows semantic versioning.
+ * @module `conn3x`: the programmatic API for compiling, planning and applying a configuration. Its exports follow
+ * semantic versioning.
  *
  * @example
- * import { openPlan } from "conn3x";
+ * import { openPlan, planHasChanges } from "conn3x";
  *
  * const run = await openPlan({ events: (event) => console.log(event.kind) });
  * if (run.plan !== undefined && planHasChanges(run.plan)) await run.apply();

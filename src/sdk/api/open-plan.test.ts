@@ -21,7 +21,7 @@ afterEach(() => {
 });
 
 test.each([["it's ${var.given} %{ if true }"], [12345678901], [null], [true]])(
-  "a program's %j is that value, inside of objects and lists as well",
+  "passes the variable value %j literally inside objects and lists",
   async (value) => {
     const given = { "a ${b}": [value, { deep: value }] };
     const run = await openPlan({ variables: { given } });
@@ -31,7 +31,7 @@ test.each([["it's ${var.given} %{ if true }"], [12345678901], [null], [true]])(
   },
 );
 
-test("another workspace's state is not taken for this one's", async () => {
+test("refuses to use the default state when another workspace is selected", async () => {
   process.env.TF_WORKSPACE = "prod";
   const run = await openPlan({ variables: { given: 1 } });
   expect(run.plan).toBeUndefined();
@@ -40,7 +40,7 @@ test("another workspace's state is not taken for this one's", async () => {
   expect(existsSync("terraform.tfstate")).toBe(false);
 });
 
-test("the configuration's analyzers hold for programs too", { timeout: 60_000 }, async () => {
+test("enforces the configuration's analyzers", { timeout: 60_000 }, async () => {
   writeFileSync("main.circuit.hcl", 'analyzer "small" { source = "small.yaml" }');
   writeFileSync(
     "small.yaml",

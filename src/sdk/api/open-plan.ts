@@ -1,6 +1,4 @@
-/**
- * @module A run of the embedded engine for a program: its plan, to be looked at, and then applied or not.
- */
+/** @module Creates a plan with the embedded engine, so that a program can inspect it and decide whether to apply it. */
 
 import type { PlanSource } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
@@ -23,43 +21,57 @@ import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { kinds } from "../../resources/index.ts";
 
 export interface PlanOptions extends Omit<SelectionNames, "skipped"> {
-  /** Values of input variables: texts as for `-var`, anything else as JSON has it. */
+  /**
+   * The values of input variables. Strings are interpreted like `-var` arguments, and other values are converted
+   * through JSON.
+   */
   readonly variables?: Readonly<Record<string, unknown>>;
-  /** `destroy` plans to remove everything, `refresh-only` takes in what the hosts have. Default `normal`. */
+  /**
+   * The planning mode. `destroy` plans to remove all objects, and `refresh-only` only updates the state to match the
+   * hosts. Defaults to `normal`.
+   */
   readonly mode?: Plan["mode"];
-  /** False: no host is read. Default true. */
+  /** Whether to refresh the state from the hosts before planning. Defaults to true. */
   readonly refresh?: boolean;
-  /** Addresses of instances that are replaced in any case. */
+  /** The addresses of instances to replace even if they are unchanged, as with `-replace`. */
   readonly replace?: readonly string[];
-  /** How many instances are worked on at once. Default 64. */
+  /** The maximum number of instances to process concurrently. Defaults to 64. */
   readonly parallelism?: number;
-  /** How many milliseconds to wait for a lock on the state. Default 0. */
+  /** The time to wait for the state lock, in milliseconds. Defaults to 0. */
   readonly lockTimeout?: number;
-  /** Gets everything that happens, in order, before the call that it belongs to returns. */
+  /** A callback that receives progress events in order. All events of a call are delivered before that call returns. */
   readonly events?: EventSink;
-  /** Aborted: what runs on hosts finishes, nothing new starts, the state is saved. */
+  /** A signal that stops the run gracefully. Running operations finish, no new ones start, and the state is saved. */
   readonly signal?: AbortSignal;
 }
 
-/** Holds the lock on the state, connections to hosts and the processes of plug-ins until it is closed. */
+/**
+ * A plan that is ready to be applied. It holds the state lock, the host connections and the plug-in processes until it
+ * is closed.
+ */
 export interface OpenPlan {
-  /** Undefined when there were errors. */
+  /** The planned changes, or undefined if planning failed. */
   readonly plan: Plan | undefined;
+  /** The errors and warnings from loading, planning and analyzing the configuration. */
   readonly diagnostics: readonly Diagnostic[];
-  /** Makes the planned changes. Call at most once. Never rejects for what a host does: that is in the outcome. */
+  /**
+   * Applies the planned changes. Call this method at most once. Failures on hosts are reported in the outcome and do
+   * not reject the promise.
+   */
   apply(): Promise<ApplyOutcome>;
-  /** @returns what kept the lock from being released */
+  /** Releases the state lock and all other resources. Returns diagnostics if the lock could not be released. */
   close(): Promise<readonly Diagnostic[]>;
 }
 
-/** The configuration's directory, where its state and files are found as well. */
+/** The configuration directory, which also contains the local state and the referenced files. */
 const directory = ".";
 
 /**
- * Reads the configuration of the current directory, as commands do, and the hosts, and decides. Nothing is changed on any host before {@link OpenPlan.apply}.
+ * Loads the configuration in the current directory, reads the hosts and creates a plan. No host is changed until
+ * {@link OpenPlan.apply} is called. Always close the result to release the state lock.
  *
- * @throws TypeError for the value of a variable that JSON cannot have
- * @throws RangeError when `apply` is called without a plan
+ * @throws TypeError if a variable's value cannot be encoded as JSON
+ * @throws RangeError from `apply` if planning failed
  */
 export async function openPlan(options: PlanOptions = {}): Promise<OpenPlan> {
   const plugins = await loadPlugins(directory, process.env);
@@ -79,7 +91,9 @@ async function planDirectory(options: PlanOptions): Promise<OpenPlan> {
   return openAnalyzedRun(input, options);
 }
 
-/** The analyzers that a configuration names hold for programs as they do for commands. */
+/**
+ * Creates a plan and checks it with the configuration's analyzers, which apply to the API just as they do to the CLI.
+ */
 async function openAnalyzedRun(input: PlanSource, options: PlanOptions): Promise<OpenPlan> {
   const { openAnalyzers } = await import("../../analyzers/analyze.ts");
   const analyzers = await openAnalyzers(input);
@@ -132,13 +146,13 @@ async function openRun(
 function inputOf([name, value]: [string, unknown]): VariableInput {
   if (typeof value === "string") return { name, text: value, form: "raw", source };
   const parsed = parseJson(new SourceFile(source, JSON.stringify(value ?? null)));
-  // What JSON.stringify writes is JSON.
+  // This check only narrows the type, because JSON.stringify produces valid JSON.
   if ("problem" in parsed)
     throw new RangeError(`The value of the variable "${name}" cannot be encoded as JSON.`);
   return { name, text: toNativeSyntax(parsed.node), form: "expression", source };
 }
 
-/** Where the values are from, in messages. */
+/** The name that diagnostics show as the source of the variable values. */
 const source = "variables";
 
 const withoutPlan = (diagnostics: readonly Diagnostic[]): OpenPlan => ({

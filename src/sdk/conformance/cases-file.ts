@@ -1,6 +1,4 @@
-/**
- * @module `conformance.json`: the objects that a plug-in is tested with (docs/guides/write-a-plugin.md).
- */
+/** @module Reads `conformance.json`, which defines the test cases for a plug-in. See docs/guides/write-a-plugin.md. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
@@ -12,13 +10,16 @@ import type { LifeCase } from "../testing/life-case.ts";
 
 export interface CasesFile {
   readonly cases: readonly Case[];
-  /** Settings of an `ssh` block. Unset: this machine is the host. */
+  /** The settings of the `ssh` block for the test host. If it is unset, the tests run on the local machine. */
   readonly ssh?: PlainObject;
-  /** Names of the variables that the plug-in may have, if it declares them. */
+  /** The names of the environment variables that the plug-in may receive, provided that it also declares them. */
   readonly environment?: readonly string[];
 }
 
-/** As {@link LifeCase}, with `{root}` in texts. `edited` and `another` have only the settings that differ. */
+/**
+ * The JSON form of a {@link LifecycleCase}. Strings can contain `{root}` as a placeholder for the test directory.
+ * `edited` and `another` list only the settings that differ from `settings`.
+ */
 interface Case {
   readonly settings: PlainObject;
   readonly proof: string;
@@ -49,7 +50,11 @@ const caseShape: Shape = {
   drifted: "list",
 };
 
-/** @throws PluginError */
+/**
+ * Reads and validates a `conformance.json` file.
+ *
+ * @throws PluginError if the file is missing or invalid
+ */
 export function readCases(path: string): CasesFile {
   const read = readJsonFile(path);
   if (!("json" in read)) throw new PluginError(read);

@@ -1,5 +1,6 @@
 /**
- * @module The suite of `conn3x plugin test`: the contract of every kind, and faults. A bundle of its own (`scripts/build.mjs`).
+ * @module Implements `conn3x plugin test`, which runs the contract tests for kinds and additional fault tests.
+ * `scripts/build.mjs` bundles it separately.
  */
 import { basename, resolve } from "node:path";
 import { createProvider } from "../../core/index.ts";
@@ -21,15 +22,17 @@ import { afterAll, describe, runTests, type TestResult } from "./runner.ts";
 import { PluginUnderTest } from "./subject.ts";
 
 export interface Conformance {
-  /** Path of the plug-in. */
+  /** The path of the plug-in executable. */
   readonly program: string;
-  /** Path of its `conformance.json`. */
+  /** The path of the plug-in's `conformance.json`. */
   readonly cases: string;
-  /** Seconds for which it is left without a call. */
+  /** The number of seconds for which the idle test leaves the plug-in without a call. */
   readonly silence: number;
 }
 
-/** Once in a process. */
+/**
+ * Runs the conformance suite against a plug-in and yields each test result. Call this function only once per process.
+ */
 export async function* testPlugin(options: Conformance): AsyncGenerator<TestResult> {
   const name = "test cases, handshake and schema";
   try {
@@ -44,7 +47,7 @@ export async function* testPlugin(options: Conformance): AsyncGenerator<TestResu
 
 async function defineTests({ program, cases, silence }: Conformance): Promise<void> {
   const file = readCases(cases);
-  // The cases have no secrets.
+  // It is safe to show the plug-in's output, because test cases contain no secrets.
   const allowed = { ...launchOf(basename(program), resolve(program), process.env, file), showsOutput: true };
   const launch = withDeclared(allowed, (await readManifest(allowed)).variables);
   const subject = new PluginUnderTest(launch, await startBlockingPlugin(launch));

@@ -1,6 +1,6 @@
 /**
- * @module What only a program can get wrong: memory between calls, garbage, being killed, being left waiting.
- * The tests use the calls that the contract suite has made before them.
+ * @module Tests the failure modes that are specific to executable plug-ins: keeping state between calls, malformed
+ * input, being killed and long idle periods. The tests replay calls that were recorded during the contract suite.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
@@ -27,7 +27,7 @@ export function messageTests(subject: PluginUnderTest): void {
     expect(Buffer.from(subject.plugin.send(path, request)).toString("latin1"), methodName(path)).toBe(
       Buffer.from(answer).toString("latin1"),
     );
-  /** @throws for any fault but a gRPC status */
+  /** Sends a request and returns its gRPC status name. Failures that have no gRPC status are rethrown. */
   const statusOf = (path: string, request: Uint8Array): string => {
     try {
       subject.plugin.send(path, request);
@@ -89,7 +89,9 @@ export function killTests(subject: PluginUnderTest, fixture: Fixture): void {
   });
 }
 
-/** Create, edit and removal, each a run from what the one before has stored. */
+/**
+ * Creates, updates and deletes the test object in separate runs, each of which starts from the previous run's state.
+ */
 async function wholeLife(
   fixture: Fixture,
   carryOut: (run: () => Promise<void>) => Promise<void>,
@@ -107,7 +109,10 @@ async function wholeLife(
   }
 }
 
-/** As while a person reads a plan. Its process is started now, and waits while the other tests run. */
+/**
+ * Defines a test that the plug-in survives an idle period, such as while a user reviews a plan. The process starts
+ * immediately and idles while the other tests run.
+ */
 export async function silenceTest(launch: Launch, seconds: number): Promise<void> {
   const idle = await startBlockingPlugin(launch);
   const schema = idle.send(service.getSchema.path, empty);

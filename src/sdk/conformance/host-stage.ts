@@ -1,6 +1,4 @@
-/**
- * @module The contract suite's stage on a real host, for kinds that must not be tried on the developer's machine.
- */
+/** @module Runs the contract suite on a remote host, for kinds that are unsafe to test on the developer's machine. */
 import { resolveConfiguredLogin } from "../../core/index.ts";
 import { sshBlock } from "../../host/login/index.ts";
 import { quote } from "../../host/shell/script.ts";
@@ -11,7 +9,11 @@ import type { Stage } from "../testing/fixture.ts";
 import { asConfigured } from "../testing/harness.ts";
 import { afterAll, beforeAll, expect } from "./runner.ts";
 
-/** @param ssh settings of an `ssh` block */
+/**
+ * Registers hooks that connect to a remote test host, and returns a function that provides the host to tests.
+ *
+ * @param ssh the settings of the `ssh` block for the host
+ */
 export function hostStage(ssh: PlainObject): () => Stage {
   const sessions = createSessionPool();
   let session: Session;

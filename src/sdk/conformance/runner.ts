@@ -1,12 +1,12 @@
 /**
- * @module Stands in for `vitest` in the bundle of `conn3x plugin test`, so that a program goes through the very contract suite of
- * the shipped kinds, with nothing installed. The assertions are vitest's own.
+ * @module A minimal test runner that replaces `vitest` in the `conn3x plugin test` bundle. It lets plug-ins run the
+ * same contract suite as the built-in kinds without installing vitest. The assertions come from `@vitest/expect`.
  */
 import { type ExpectStatic, JestAsymmetricMatchers, JestChaiExpect } from "@vitest/expect";
 import * as chai from "chai";
 
 chai.use(JestChaiExpect).use(JestAsymmetricMatchers);
-// A failure is shown as its message alone.
+// Do not truncate values in assertion messages, because failures are shown without a diff.
 chai.config.truncateThreshold = 0;
 export const expect = chai.expect as unknown as ExpectStatic;
 
@@ -16,7 +16,7 @@ interface Suite {
   readonly name: string;
   readonly before: Body[];
   readonly after: Body[];
-  /** A test without a body is skipped. */
+  /** The nested suites and tests. A test without a body is skipped. */
   readonly members: (Suite | { readonly name: string; readonly body?: Body })[];
 }
 
@@ -48,7 +48,7 @@ describe.each =
     for (const row of rows) describe(name.replace("%s", String(row[0])), () => define(...row));
   };
 
-/** Runs what has been defined, one test after another. */
+/** Runs the registered tests sequentially and yields their results. */
 export async function* runTests(suite = current): AsyncGenerator<TestResult> {
   const named = (name: string) => (suite.name === "" ? name : `${suite.name}: ${name}`);
   const prepared = await attempt(named("setup"), suite.before);

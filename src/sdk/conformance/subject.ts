@@ -1,6 +1,4 @@
-/**
- * @module The plug-in under test, with a record of its calls.
- */
+/** @module Wraps the plug-in under test, so that tests can record its calls, kill it and restart it. */
 import { type BlockingPlugin, startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
 import type { Launch } from "../../plugins/program/launch.ts";
 import type { Send } from "../../plugins/program/method.ts";
@@ -12,9 +10,9 @@ export interface RecordedCall {
 }
 
 export class PluginUnderTest {
-  /** Those that {@link send} has had answered, in order. */
+  /** The successful calls that were made through {@link send}, in order. */
   readonly calls: RecordedCall[] = [];
-  /** The path of the method in whose next call the process is killed. */
+  /** The path of a gRPC method. The plug-in is killed the next time that this method is called. */
   killedIn: string | undefined;
 
   constructor(

@@ -1,26 +1,27 @@
-/**
- * @module The root of a tree of constructs where there is no CDK.
- */
+/** @module Defines the root construct for programs that do not use a CDK. */
 import { resolve } from "node:path";
 import { Construct, type IConstruct } from "constructs";
 import { addTarget, SynthesisError } from "./target.ts";
 import { writeAndCompile } from "./write.ts";
 
-/** Checks or changes constructs before synthesis. The same object works as an `IAspect` of either CDK. */
+/**
+ * A visitor that validates or modifies constructs before synthesis. It is compatible with `IAspect` in CDK Terrain and
+ * CDKTF.
+ */
 export interface Aspect {
   visit(node: IConstruct): void;
 }
 
 export interface AppProps {
-  /** The directory to write. Other files in it stay, among them a local state. Default `conn3x.out`. */
+  /** The output directory. Other files in it, such as a local state file, are preserved. Defaults to `conn3x.out`. */
   readonly outdir?: string;
-  /** Each visits every construct, parents first. */
+  /** The aspects to apply before synthesis. Each aspect visits every construct, parents before children. */
   readonly aspects?: readonly Aspect[];
 }
 
-/** One configuration directory, with one state. */
+/** The root of a construct tree. An app is synthesized to one configuration directory, which has its own state. */
 export class App extends Construct {
-  /** Absolute. */
+  /** The absolute path of the output directory. */
   readonly outdir: string;
   readonly #pendingAspects: Aspect[];
 
@@ -31,7 +32,11 @@ export class App extends Construct {
     addTarget({ root: this, directory: () => this.outdir });
   }
 
-  /** Runs the aspects, once, and the validations of all constructs. @throws SynthesisError */
+  /**
+   * Applies the aspects and validates all constructs. Aspects are applied only on the first call.
+   *
+   * @throws SynthesisError if a validation fails
+   */
   prepare(): this {
     for (const aspect of this.#pendingAspects.splice(0))
       for (const construct of this.node.findAll()) aspect.visit(construct);
@@ -42,7 +47,11 @@ export class App extends Construct {
     return this;
   }
 
-  /** Prepares, writes and compiles. @throws SynthesisError with all that the compiler finds wrong */
+  /**
+   * Calls {@link prepare}, writes the configuration to the output directory and compiles it.
+   *
+   * @throws SynthesisError if validation or compilation fails. The message includes all compiler errors.
+   */
   synth(): void {
     writeAndCompile(this.prepare());
   }

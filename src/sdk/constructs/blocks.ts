@@ -1,30 +1,37 @@
-/**
- * @module OpenTofu's own blocks, for programs that have no CDK to declare them with.
- */
+/** @module Constructs for standard OpenTofu blocks, intended for programs that do not use a CDK. */
 import type { Construct, IConstruct } from "constructs";
 import { Element, type ElementProps } from "./element.ts";
 import { reference } from "./expression.ts";
 import type { Condition } from "./members.ts";
 
 export interface BlockProps extends ElementProps {
+  /** The block type, such as `resource` or `terraform`. */
   readonly type: string;
-  /** Default: its name; none for types that have no label, such as `terraform` and `locals`. */
+  /**
+   * The block's labels. Defaults to the construct's name, or to no labels for types such as `terraform` and `locals`.
+   */
   readonly labels?: readonly string[];
-  /** In the structure of OpenTofu's JSON syntax, but strings are literal. */
+  /**
+   * The block's body, structured as in OpenTofu's JSON syntax. Unlike in that syntax, strings are literals and not
+   * templates.
+   */
   readonly body: object;
 }
 
 const unlabelled = ["terraform", "locals", "moved", "removed", "import"];
 
 /**
- * Any top-level block, without types.
+ * An arbitrary top-level block whose body is not type-checked.
  *
  * @example
  * new Block(app, "state", { type: "terraform", body: { backend: { pg: { schema_name: "web" } } } });
  */
 export class Block<T = unknown> extends Element {
   readonly #props: BlockProps;
-  /** The value of a variable, or the attributes of a resource, data source or module. */
+  /**
+   * A reference to the block, which evaluates to a variable's value or to the attributes of a resource, data source or
+   * module.
+   */
   readonly value = reference<T>((scope) => this.addressFrom(scope));
 
   constructor(scope: Construct, id: string, props: BlockProps) {
@@ -50,7 +57,7 @@ export class Block<T = unknown> extends Element {
 }
 
 export interface VariableProps<T> {
-  /** A type constraint in HCL: `map(string)`. */
+  /** The variable's type constraint in HCL syntax, such as `map(string)`. */
   readonly type?: string;
   readonly default?: T;
   readonly description?: string;
@@ -60,7 +67,10 @@ export interface VariableProps<T> {
   readonly validation?: readonly Condition[];
 }
 
-/** A value that is given at plan time, and so is in no synthesized file: the way to pass secrets. */
+/**
+ * An input variable. Use variables for secrets, because their values are supplied at plan time and are not written to
+ * the synthesized files.
+ */
 export class Variable<T = unknown> extends Block<T> {
   constructor(scope: Construct, id: string, body: VariableProps<T> = {}) {
     super(scope, id, { type: "variable", body });
@@ -73,7 +83,7 @@ export interface OutputProps {
   readonly sensitive?: boolean;
 }
 
-/** A value for `conn3x output`, or for the caller of a module. */
+/** An output value, which is available through `conn3x output` or to the caller of a module. */
 export class Output extends Block<never> {
   constructor(scope: Construct, id: string, body: OutputProps) {
     super(scope, id, { type: "output", body });

@@ -42,7 +42,7 @@ describe.each([
       ["${contains(host.groups, var.v)}", (v) => Fn.contains(host.groups, v.value)],
       ["${((1 + var.v) * 2)}", (v) => Op.mul(expr`1 + ${v.numberValue}`, 2)],
       ["on ${host.name}", () => Lazy.stringValue({ produce: () => `on ${host.name}` })],
-    ])("tokens: %j", (expected, value) => {
+    ])("resolves CDK tokens to %j", (expected, value) => {
       const { stack, web, blocks } = open();
       web.step(
         "a",
@@ -51,7 +51,7 @@ describe.each([
       expect(blocks()[1]).toEqual({ step: { a: { command: { run: "true", triggers: expected } } } });
     });
 
-    test("a circuit waits for a resource, and an output refers to a step", () => {
+    test("lets a circuit depend on a CDK resource and a CDK output refer to a step", () => {
       const { stack, web, blocks } = open();
       web.options.depends_on = [new DataResource(stack, "machine")];
       new TerraformOutput(stack, "o", {
@@ -61,7 +61,7 @@ describe.each([
       expect(stack.toTerraform().output).toEqual({ o: { value: '${conn3x_command.web__a["web1"].stdout}' } });
     });
 
-    test("a host from another stack comes through its state", () => {
+    test("reads a host address from another stack through remote state", () => {
       const { app, stack, web, blocks } = open();
       const other = new TerraformStack(app, "other");
       web.options.hosts = { a: new DataResource(other, "machine").id };
@@ -73,7 +73,7 @@ describe.each([
       });
     });
 
-    test("a placeholder in the CDK's own file is refused", () => {
+    test("rejects a Conn3x expression that is interpolated into a string of a CDK construct", () => {
       const { app, stack } = open();
       new TerraformOutput(stack, "o", { value: `at ${expr`path.root`}` });
       expect(() => app.synth()).toThrow("Wrap the expression in Token.asString(expression)");

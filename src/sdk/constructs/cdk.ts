@@ -1,8 +1,9 @@
 /**
- * @module Circuits in stacks of CDK Terrain and CDKTF. The two have the same API; only the one that a stack comes from is loaded.
+ * @module Integrates circuits with CDK Terrain and CDKTF stacks. Both libraries have the same API, and only the one
+ * that created the stack is loaded.
  *
- * Circuits get files of their own beside `cdk.tf.json`: in that one they would be mere resources, without the rollouts, tags and
- * groups that `conn3x` works with.
+ * Circuits are written to separate files next to `cdk.tf.json`. Inside that file they would be plain resources, without
+ * the rollouts, tags and groups that `conn3x` needs.
  */
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
@@ -20,13 +21,13 @@ import { writeAndCompile } from "./write.ts";
 type Cdk = typeof import("cdktn");
 
 export interface Conn3xProviderProps {
-  /** Login settings for all circuits of the stack. */
+  /** The default login settings for all circuits in the stack. */
   readonly ssh?: Inputs<Ssh>;
 }
 
 /**
- * Lets a `TerraformStack` have circuits. Create it before them, and as with any provider, keep it until the last of them has been
- * removed from the hosts.
+ * Enables circuits in a `TerraformStack`. Create this construct before any circuit. As with any provider, keep it in
+ * the stack until all of its resources have been destroyed.
  */
 export class Conn3xProvider extends Construct {
   constructor(scope: Construct, id: string, props: Conn3xProviderProps = {}) {
@@ -36,14 +37,16 @@ export class Conn3xProvider extends Construct {
     extendSynthesis(cdk, stack);
     new Block(this, "provider", { type: "provider", labels: ["conn3x"], body: props });
 
-    // A CDK does not clean its output. Files that outlive this construct must fail, not go on being applied.
+    // A CDK does not clean its output directory. If this construct is removed, the missing local value makes the stale
+    // circuit files fail instead of being applied.
     new cdk.TerraformLocal(this, "present", true).overrideLogicalId("stack_has_a_Conn3xProvider");
     new Block(this, "guard", {
       type: "locals",
       body: { conn3x_files_are_current: expr`local.stack_has_a_Conn3xProvider` },
     });
 
-    // References between stacks are found while the CDK converts its elements, before any stack is written.
+    // The CDK discovers cross-stack references while it converts its elements, before it writes any stack, so the
+    // circuits must be resolved in that phase too.
     new cdk.TerraformElement(this, "references").toTerraform = () => {
       synthesize(stack);
       return {};
@@ -51,7 +54,10 @@ export class Conn3xProvider extends Construct {
   }
 }
 
-/** jsii marks each class with the name of its package. */
+/**
+ * Loads the CDK library that created a construct's stack. The library is identified by the package name that jsii
+ * attaches to each class.
+ */
 function cdkOf(construct: Construct): Cdk {
   for (const scope of construct.node.scopes) {
     for (let type = scope.constructor; type !== null; type = Object.getPrototypeOf(type)) {
@@ -94,7 +100,7 @@ function tokensOf({ Tokenization, DefaultTokenResolver, StringConcat }: Cdk): To
   return {
     isToken(value) {
       if (!Array.isArray(value)) return Tokenization.reverse(value).length > 0;
-      // `reverse` takes every array for one of strings.
+      // `Tokenization.reverse` assumes that every array is a list of strings.
       if (typeof value[0] === "string") return Tokenization.reverseList(value) !== undefined;
       return typeof value[0] === "number" && Tokenization.reverseNumberList(value) !== undefined;
     },

@@ -1,6 +1,4 @@
-/**
- * @module A circuit as a construct.
- */
+/** @module Defines the `Circuit` construct and the `host` and `each` references. */
 import type { Construct } from "constructs";
 import { type CommonOptions, type Dependency, Element } from "./element.ts";
 import { expr } from "./expression.ts";
@@ -16,36 +14,47 @@ import {
   type StepOptions,
 } from "./members.ts";
 
-/** A number of hosts, or a percentage of them. */
+/** A number of hosts, given as a count or as a percentage. */
 type Share = number | `${number}%`;
 
 export interface CircuitProps extends CommonOptions {
-  /** By name. Addresses may be attributes of resources that the same plan creates. Without hosts it is a module for others. */
+  /**
+   * The circuit's hosts, keyed by name. An address may refer to a resource that the same plan creates. Omit the hosts
+   * to define a circuit module.
+   */
   hosts?: Input<Record<string, string | Host>>;
-  /** The login of all hosts. */
+  /** The default login settings for all hosts of the circuit. */
   ssh?: Input<Ssh>;
+  /** The resources, modules and circuits that must be applied before this circuit. */
   depends_on?: readonly Dependency[];
-  /** Hosts in batches, each through all steps and handlers before the next. `pause` is a duration such as `"30s"`. */
+  /**
+   * Applies the circuit in batches of hosts. Each batch completes all steps and handlers before the next one starts.
+   * `pause` is a duration such as `"30s"`.
+   */
   rollout?: Inputs<{
     batch?: Share | readonly Share[];
     max_failures?: Share;
     pause?: string;
     first?: readonly string[];
   }>;
-  /** `step` (default): a step starts when the one before has finished on every host. `host`: hosts do not wait. */
+  /**
+   * The execution order. With `step` (the default), each step finishes on all hosts before the next one starts. With
+   * `host`, hosts proceed independently.
+   */
   order?: "step" | "host";
-  /** `host` (default): a failure stops its own host. `stop`: it stops everything. */
+  /** The effect of a failure. `host` (the default) stops only the host that failed, and `stop` stops all hosts. */
   on_failure?: "host" | "stop";
-  /** For a host that is no longer listed and does not answer. Default `fail`. */
+  /** The behavior when a host has been removed from `hosts` and is unreachable. Defaults to `fail`. */
   on_host_gone?: "fail" | "forget";
-  /** For a listed host that does not answer. Default `fail`. */
+  /** The behavior when a host in `hosts` is unreachable. Defaults to `fail`. */
   on_unreachable?: "fail" | "skip";
-  /** Renamed members and hosts, the oldest first: `{ from: "step.old", to: "step.new" }`. */
+  /** The renames of members and hosts in chronological order, such as `{ from: "step.old", to: "step.new" }`. */
   moved?: readonly { from: string; to: string | Element }[];
 }
 
 /**
- * Hosts, with steps that run in the order in which they are created.
+ * A set of hosts and the steps to run on them, comparable to an Ansible play. Steps run in the order in which they are
+ * created.
  *
  * @example
  * const web = new Circuit(app, "web", { hosts: { web1: "10.0.1.5" } });
@@ -53,7 +62,7 @@ export interface CircuitProps extends CommonOptions {
  * web.step("config", file({ path: "/etc/nginx/nginx.conf", content }), { notify: [reload] });
  */
 export class Circuit extends Element {
-  /** Aspects may change them. */
+  /** The circuit's options, which aspects may modify before synthesis. */
   readonly options: Omit<CircuitProps, "name">;
 
   constructor(scope: Construct, id: string, { name, ...options }: CircuitProps = {}) {
@@ -61,6 +70,7 @@ export class Circuit extends Element {
     this.options = options;
   }
 
+  /** Appends a step to the circuit and returns it. */
   step<S, A>(
     id: string,
     definition: Definition<"step", S, A>,
@@ -69,6 +79,7 @@ export class Circuit extends Element {
     return new Step(this, id, definition, options);
   }
 
+  /** Adds a handler to the circuit and returns it, so that steps can list it in `notify`. */
   handler<S, A>(
     id: string,
     definition: Definition<"handler", S, A>,
@@ -77,6 +88,7 @@ export class Circuit extends Element {
     return new Handler(this, id, definition, options);
   }
 
+  /** Appends a call to a circuit module and returns it. */
   module<Outputs = unknown, Source extends string = string>(
     id: string,
     options: ModuleOptions<Source>,
@@ -89,17 +101,19 @@ export class Circuit extends Element {
   }
 }
 
-/** An entry of a circuit's `hosts`. */
+/** An entry in a circuit's `hosts` map. */
 export interface Host extends Ssh {
-  /** Host name or IP address. */
+  /** The host name or IP address to connect to. */
   address: string;
-  /** For `host.groups`, `-limit` and a rollout's `first`. */
+  /**
+   * The groups that the host belongs to. They can be used in `host.groups`, `-limit` and a rollout's `first` setting.
+   */
   groups?: readonly string[];
-  /** Any data about the host, for `host.vars`. */
+  /** Arbitrary data about the host, which expressions can read as `host.vars`. */
   vars?: unknown;
 }
 
-/** The host of each instance of a step or handler. */
+/** A reference to the current host, for use in steps and handlers. */
 export const host = expr<{
   name: string;
   address: string;
@@ -109,5 +123,5 @@ export const host = expr<{
   facts: Facts;
 }>`host`;
 
-/** The key and value of each instance of a step or module with `for_each`. */
+/** A reference to the current key and value in a step or module that has `for_each`. */
 export const each = expr<{ key: string; value: unknown }>`each`;

@@ -1,20 +1,21 @@
-/**
- * @module A construct that becomes one block of the configuration.
- */
+/** @module Defines the base class for constructs that are synthesized to one configuration block. */
 import { Construct, type IConstruct } from "constructs";
 import { SynthesisError, targetOf } from "./target.ts";
 
 export interface ElementProps {
   /**
-   * Its name in the configuration and the state. Default: its id, after those of the constructs between it and its circuit
-   * (or app, or stack), joined by underscores. Set it to keep the name when you move the construct.
+   * The block's name in the configuration and the state. Defaults to the construct's path below its circuit, app or
+   * stack, joined with underscores. Set it explicitly to keep the name stable when you move the construct.
    */
   readonly name?: string;
 }
 
-/** What circuits and all their members have. */
+/** The options that circuits, steps, handlers and modules have in common. */
 export interface CommonOptions extends ElementProps {
-  /** Rules of analyzers that it may break, each with the reason: `{ "security/world-writable": "…" }`. */
+  /**
+   * The analyzer rules that this construct may violate, each mapped to a reason, such as
+   * `{ "security/world-writable": "…" }`.
+   */
   allow_findings?: Record<`${string}/${string}`, string>;
 }
 
@@ -22,10 +23,14 @@ let created = 0;
 
 export abstract class Element extends Construct {
   readonly name: string;
-  /** Steps run in the order of their creation, wherever they are in the tree. */
+  /** The creation sequence number. Steps run in this order, regardless of their position in the construct tree. */
   readonly #position = created++;
 
-  /** @param owner the construct within which its name is unique */
+  /**
+   * Creates an element and derives its default name from the construct path.
+   *
+   * @param owner the circuit, app or stack within which the element's name is unique
+   */
   protected constructor(
     scope: Construct,
     id: string,
@@ -38,7 +43,7 @@ export abstract class Element extends Construct {
     this.name = name ?? path.map(({ node }) => node.id).join("_");
   }
 
-  /** The elements of an app, a stack or a circuit, in the order of their creation. */
+  /** Returns the elements of an app, stack or circuit in creation order. */
   static ownedBy(owner: IConstruct): readonly Element[] {
     return owner.node
       .findAll()
@@ -50,10 +55,16 @@ export abstract class Element extends Construct {
     return [this.name];
   }
 
-  /** The arguments and nested blocks. Called at synthesis, after aspects. */
+  /**
+   * Returns the block's arguments and nested blocks. It is called during synthesis, after aspects have been applied.
+   */
   abstract toBody(): object;
 
-  /** How `scope` refers to it in HCL. @throws SynthesisError where it cannot */
+  /**
+   * Returns the HCL address by which `scope` refers to this element.
+   *
+   * @throws SynthesisError if `scope` is in a different app or stack
+   */
   addressFrom(scope: IConstruct): string {
     this.requireSameTarget(scope);
     return [this.blockType, ...this.labels].join(".");
@@ -68,5 +79,5 @@ export abstract class Element extends Construct {
   }
 }
 
-/** Something to wait for: a construct of Conn3x, a resource or module of a CDK, or an address such as `aws_instance.web`. */
+/** An entry in `depends_on`: a Conn3x construct, a CDK resource or module, or an address such as `aws_instance.web`. */
 export type Dependency = Element | { readonly fqn: string } | string;

@@ -1,6 +1,4 @@
-/**
- * @module Expressions as objects.
- */
+/** @module Represents HCL expressions as JavaScript objects. */
 import { resolve } from "node:path";
 import type { IConstruct } from "constructs";
 import { isIdentifier } from "../../values/strings.ts";
@@ -9,14 +7,19 @@ import { expressions, placeholderFor, type Render } from "./placeholder.ts";
 import { embeddable, operandOf, requireOperandsBetween, sourceOf } from "./source.ts";
 import { pathFromTarget } from "./target.ts";
 
-/** @param isIndexed whether its members must be written `["name"]`, as the instances of a resource must */
+/**
+ * Creates a proxy that represents an HCL expression. Reading a property of the proxy returns a reference to that
+ * attribute.
+ *
+ * @param isIndexed whether properties are rendered as `["name"]`, which HCL requires for resource instances
+ */
 export function reference<T>(render: Render, isIndexed = false): Reference<T> {
   let placeholder: string | undefined;
   const asText = () => (placeholder ??= placeholderFor(render));
   const protocols: Record<PropertyKey, unknown> = {
     toString: asText,
     toJSON: asText,
-    // Not a promise, for an async function that returns it.
+    // Without this, returning a reference from an async function would treat it as a promise.
     then: undefined,
     [Symbol.toPrimitive](hint: string) {
       if (hint !== "number") return asText();
@@ -24,7 +27,7 @@ export function reference<T>(render: Render, isIndexed = false): Reference<T> {
         "Cannot convert an expression to a number because its value is not known during synthesis. Do the calculation in HCL instead, for example: expr`${host.facts.cpus} * 2`.",
       );
     },
-    // A token, for the functions and resources of a CDK.
+    // These two members implement `IResolvable`, so that CDK functions and resources accept the reference as a token.
     creationStack: [],
     resolve: ({ scope, suppressBraces }: { scope: IConstruct; suppressBraces?: boolean }) =>
       suppressBraces ? operandOf(self, scope) : `\${${render(scope)}}`,
@@ -48,8 +51,8 @@ function accessor(key: string, scope: IConstruct): string {
 }
 
 /**
- * An expression in HCL, with any of its operators and functions. What is interpolated is a value, never code: strings are quoted
- * for you. Backslashes are HCL's.
+ * Creates an HCL expression from a tagged template, which can use any HCL operator or function. Interpolated values are
+ * always treated as data, so strings are quoted automatically. Backslash escapes follow HCL's rules.
  *
  * @example
  * expr<boolean>`contains(${host.groups}, ${group}) && ${host.facts.cpus} > 2`
@@ -68,10 +71,10 @@ export function expr<T = unknown>(
 }
 
 /**
- * A file of the project, for settings such as `source`. Engines run in the synthesized directory, where a plain relative path
- * would not find it.
+ * Returns an expression for the path of a project file, for use in settings such as `source`. A plain relative path
+ * would not work, because the engine runs in the output directory.
  *
- * @param path absolute, or relative to the working directory of the program
+ * @param path an absolute path, or a path relative to the program's working directory
  */
 export function localPath(path: string): Expression<string> {
   const absolute = resolve(path);

@@ -1,23 +1,25 @@
-/**
- * @module The types of what can be given to a setting, and of what can be referred to.
- */
+/** @module Defines the types of setting values and of references. */
 
 declare const valueType: unique symbol;
 
 /**
- * A value that the engine computes, usually once for each host. Give it to a setting or put it into a template literal.
- * JavaScript's own operators cannot see its value: conditions and arithmetic are written with `expr`.
+ * A value that the engine computes at plan or apply time, usually once per host. Assign it to a setting or interpolate
+ * it into a template literal. JavaScript operators cannot access the value, so use `expr` for conditions and
+ * arithmetic.
  */
 export interface Expression<T = unknown> {
   readonly [valueType]: T;
 }
 
-/** An expression whose type only the engine knows. It fits every setting, and so do its attributes. */
+/**
+ * An expression whose type is not known at compile time. The expression and its attributes can be assigned to any
+ * setting.
+ */
 export interface Untyped extends Expression<never> {
   readonly [attribute: string]: Untyped;
 }
 
-/** An expression whose attributes and elements are expressions too: `host.facts.os.family`. */
+/** An expression whose attributes and elements can be accessed as further expressions, as in `host.facts.os.family`. */
 export type Reference<T> = unknown extends T ? Untyped : Expression<T> & Members<T>;
 
 type Members<T> = [T] extends [readonly (infer Element)[]]
@@ -26,13 +28,16 @@ type Members<T> = [T] extends [readonly (infer Element)[]]
     ? { readonly [Name in keyof T]-?: Reference<Required<T>[Name]> }
     : unknown;
 
-/** `IResolvable` of CDK Terrain and CDKTF. Their other tokens have the type of the value that they stand for. */
+/**
+ * The `IResolvable` interface of CDK Terrain and CDKTF. Other CDK tokens need no special type, because they are typed
+ * as the value that they represent.
+ */
 interface Resolvable {
   readonly creationStack: string[];
   resolve(context: never): unknown;
 }
 
-/** A `T`, written out or computed, as a whole or in parts. */
+/** A value of type `T` that can be a literal, an expression, or a collection that mixes both. */
 export type Input<T> = unknown extends T
   ? unknown
   : WrittenOut<T> | Expression<T extends string ? string : Exclude<T, undefined>> | Resolvable;
@@ -43,5 +48,8 @@ type WrittenOut<T> = T extends readonly (infer Element)[]
     ? Inputs<T>
     : T;
 
-/** An object whose attributes are each an {@link Input}. `undefined` is the same as leaving one out. */
+/**
+ * An object in which every attribute accepts an {@link Input}. Setting an attribute to `undefined` is the same as
+ * omitting it.
+ */
 export type Inputs<T> = { [Name in keyof T]: Input<T[Name]> };

@@ -1,13 +1,11 @@
-/**
- * @module Kinds as functions from settings to the definition of a step or handler.
- */
+/** @module Represents each kind as a function that turns settings into a step or handler definition. */
 import type { Inputs } from "./input.ts";
 
 declare const attributesType: unique symbol;
 
 type Role = "step" | "handler";
 
-/** What a step or handler does: `file({ path: "/etc/motd" })`. */
+/** The kind and settings of a step or handler, as returned by a call such as `file({ path: "/etc/motd" })`. */
 export interface Definition<R extends Role, Settings, Attributes> {
   readonly role: R;
   readonly kind: string;
@@ -15,17 +13,19 @@ export interface Definition<R extends Role, Settings, Attributes> {
   readonly [attributesType]?: [Settings, Attributes];
 }
 
+/** A function, such as `file`, that creates step or handler definitions of one kind. */
 export interface Kind<R extends Role, Settings, Attributes> {
   (settings: Inputs<Settings>): Definition<R, Settings, Attributes>;
-  /** The type of its block in HCL. */
+  /** The name of the kind, which is its block type in HCL. */
   readonly kind: string;
 }
 
 /**
- * Declares the kind of a plug-in.
+ * Creates a typed function for a kind that a plug-in provides.
  *
  * @example
- * const profileVariable: Kind<"step", { name: string; value: string }, unknown> = declareKind("step", "profile_variable");
+ * const profileVariable: Kind<"step", { name: string; value: string }, unknown> = declareKind("step",
+ * "profile_variable");
  */
 export const declareKind = <R extends Role, Settings, Attributes>(
   role: R,

@@ -1,5 +1,6 @@
 /**
- * @module The members of a circuit: steps, handlers and modules. Options have the names and meanings of docs/reference/language.md.
+ * @module Defines the constructs for steps, handlers and module calls. Their options have the same names and meanings
+ * as in docs/reference/language.md.
  */
 import { isAbsolute, resolve } from "node:path";
 import type { Construct, IConstruct } from "constructs";
@@ -13,46 +14,56 @@ import type { CallOf, KnownSource, OutputsOf } from "./ready-made.ts";
 import { pathFromTarget, SynthesisError } from "./target.ts";
 
 export interface HandlerOptions extends CommonOptions {
-  /** Login settings that differ from the circuit's. */
+  /** The login settings that override those of the circuit. */
   ssh?: Input<Ssh>;
 }
 
 interface SequenceOptions extends CommonOptions {
-  /** An instance for each key of a map, or each string of an array; see `each`. */
+  /**
+   * A map or an array of strings. One instance is created per entry on each host, and `each` refers to the current
+   * entry.
+   */
   for_each?: Input<Record<string, unknown> | readonly string[]>;
-  /** Where it is false, nothing is read or changed. */
+  /** A condition that is evaluated per host. Hosts on which it is false are skipped. */
   when?: Input<boolean>;
-  /** Run on one host only. */
+  /** Whether to run on only one of the circuit's hosts. */
   run_once?: boolean;
-  /** Handlers to run on the hosts where this changes something. */
+  /** The handlers to run on each host that this step or module changes. */
   notify?: readonly AnyHandler[];
-  /** Further dependencies. A handler named here runs right before this. */
+  /** Additional dependencies. A handler in this list runs immediately before this step or module. */
   depends_on?: readonly Dependency[];
-  /** For `-tags` and `-skip-tags`. */
+  /** The tags that `-tags` and `-skip-tags` match against. */
   tags?: readonly string[];
 }
 
 type AnyHandler = Element & { readonly role: "handler" };
 
+/** A custom condition for a variable validation, precondition or postcondition. */
 export interface Condition {
   condition: Input<boolean>;
   error_message: Input<string>;
 }
 
 export interface StepOptions<Settings = Record<string, unknown>> extends SequenceOptions, HandlerOptions {
-  /** Another host to run on: a name in the circuit, or a login. */
+  /** The host to delegate the step to, given as the name of a host in the circuit or as login settings. */
   run_on?: Input<string | (Ssh & { address: string })>;
-  /** What removing the step does. Default: objects that Conn3x created are deleted, others stay. */
+  /**
+   * Whether to delete or keep the object when the step is removed. By default, objects that Conn3x created are deleted
+   * and adopted objects are kept.
+   */
   on_remove?: Input<"delete" | "keep">;
-  /** `ignore` lists the settings that somebody else owns. */
+  /** Controls how drift is handled. `ignore` lists the settings that are managed externally. */
   drift?: Inputs<Pick<Drift, "mode">> & {
     ignore?: readonly `${keyof Settings & string}${"" | `${"." | "["}${string}`}`[];
   };
-  /** `attempts` includes the first (default 3); `interval` is a duration (default `"5s"`). */
+  /**
+   * Retries the step if it fails. `attempts` includes the first attempt and defaults to 3. `interval` is a duration and
+   * defaults to `"5s"`.
+   */
   retries?: Inputs<{ attempts?: number; interval?: string }>;
-  /** Later steps go on when this one fails. */
+  /** Whether to continue with later steps if this step fails. */
   ignore_errors?: boolean;
-  /** OpenTofu's `lifecycle` block, with the same settings. */
+  /** The settings of OpenTofu's `lifecycle` block. */
   lifecycle?: {
     create_before_destroy?: boolean;
     prevent_destroy?: boolean;
@@ -66,16 +77,19 @@ export interface StepOptions<Settings = Record<string, unknown>> extends Sequenc
 export type ModuleOptions<Source extends string = string> = CallOptions<Source> & CallOf<NoInfer<Source>>;
 
 interface CallOptions<Source extends string> extends SequenceOptions {
-  /** A directory (absolute, or `./` and `../` from the program's working directory), or any other source of the language. */
+  /**
+   * The module's source. It can be an absolute directory, a `./` or `../` path relative to the program's working
+   * directory, or any other module source that HCL accepts.
+   */
   source: KnownSource<Source>;
   version?: string;
-  /** Which circuit runs, where the module has several. */
+  /** The name of the circuit to run, if the module defines more than one. */
   circuit?: string;
 }
 
 abstract class Member<Options extends CommonOptions> extends Element {
   declare readonly owner: Element;
-  /** Aspects may change them. */
+  /** The member's options, which aspects may modify before synthesis. */
   readonly options: Omit<Options, "name">;
 
   protected constructor(scope: Construct, id: string, type: string, { name, ...options }: Options) {
@@ -91,7 +105,7 @@ abstract class Member<Options extends CommonOptions> extends Element {
     this.options = options;
   }
 
-  /** The type of what it compiles to. */
+  /** The resource type that this member compiles to, or `module` for a module call. */
   protected abstract get compiledType(): string;
 
   protected compiledAddress(scope: IConstruct): string {
@@ -104,12 +118,15 @@ abstract class Member<Options extends CommonOptions> extends Element {
   }
 }
 
-/** An object on each host of a circuit. */
+/** A step, which manages one object or runs one command on each host of a circuit. */
 export class Step<Settings = Record<string, unknown>, Attributes = unknown> extends Member<StepOptions> {
   readonly kind: string;
-  /** Aspects may change them. */
+  /** The settings of the step's kind, which aspects may modify before synthesis. */
   readonly settings: Inputs<Settings>;
-  /** All instances by `HOST`, or by `HOST/KEY` with `for_each`: for outputs, other circuits and other resources. */
+  /**
+   * A reference to all instances of the step, keyed by `HOST`, or by `HOST/KEY` with `for_each`. Use it in outputs,
+   * other circuits and other resources.
+   */
   readonly instances = reference<Record<string, Settings & Attributes & CommonAttributes>>(
     (scope) => this.compiledAddress(scope),
     true,
@@ -126,22 +143,25 @@ export class Step<Settings = Record<string, unknown>, Attributes = unknown> exte
     this.settings = { ...settings };
   }
 
-  /** Whether a construct is a step of that kind: `Step.is(node, file)`. */
+  /** Checks whether a construct is a step of the given kind, as in `Step.is(node, file)`. */
   static is<S, A>(construct: IConstruct, { kind }: Kind<"step", S, A>): construct is Step<S, A> {
     return construct instanceof Step && construct.kind === kind;
   }
 
-  /** Its settings and results on the same host, for later steps of the circuit. With `for_each`, use {@link at}. */
+  /**
+   * A reference to the step's settings and results on the current host, for use in later steps of the same circuit. If
+   * the step has `for_each`, use {@link at} instead.
+   */
   get attributes(): Reference<Settings & Attributes & CommonAttributes> {
     return reference((scope) => this.#onSameHost(scope));
   }
 
-  /** The {@link attributes} for one key of its `for_each`. */
+  /** Returns the step's {@link attributes} for one `for_each` key. */
   at(key: Input<string>): Reference<Settings & Attributes & CommonAttributes> {
     return expr<Settings & Attributes & CommonAttributes>`${this.attributes}[${key}]`;
   }
 
-  /** New whenever an apply changes something for this step on the same host, for any key of its `for_each`. */
+  /** A value that changes whenever this step changes the current host. With `for_each`, it covers all keys. */
   get revision(): Expression<string> {
     return reference<string>((scope) => {
       const step = this.#onSameHost(scope);
@@ -167,16 +187,16 @@ export class Step<Settings = Record<string, unknown>, Attributes = unknown> exte
   }
 }
 
-/** An action that runs on the hosts where a step that notifies it has changed something. */
+/** An action that runs on a host after a step that notifies it has changed that host. */
 export class Handler<
   Settings = Record<string, unknown>,
   Attributes = unknown,
 > extends Member<HandlerOptions> {
   readonly role = "handler";
   readonly kind: string;
-  /** Aspects may change them. */
+  /** The settings of the handler's kind, which aspects may modify before synthesis. */
   readonly settings: Inputs<Settings>;
-  /** All instances by host name. */
+  /** A reference to all instances of the handler, keyed by host name. */
   readonly instances = reference<Record<string, Attributes & CommonAttributes>>(
     (scope) => this.compiledAddress(scope),
     true,
@@ -202,8 +222,9 @@ export class Handler<
   }
 }
 
-/** The steps and handlers of a circuit without hosts, at this position among the steps. */
+/** A call to a circuit module. The module's steps run at this position in the calling circuit. */
 export class Module<Outputs = unknown, Source extends string = string> extends Member<ModuleOptions> {
+  /** A reference to the module's outputs. */
   readonly outputs = reference<OutputsOf<Source, Outputs>>((scope) => this.addressFrom(scope));
   protected readonly compiledType = "module";
 

@@ -1,6 +1,6 @@
 /**
- * @module Placeholders stand for expressions inside JavaScript strings until synthesis. They contain a random part, so that no
- * text read from a file or a server can pass for one.
+ * @module Creates placeholders, which represent expressions inside JavaScript strings until synthesis. They contain a
+ * random part so that text from a file or a server cannot forge one.
  */
 import { randomBytes } from "node:crypto";
 import type { IConstruct } from "constructs";
@@ -21,8 +21,11 @@ export function placeholderFor(render: Render): string {
 
 export const rendererOf = (placeholder: string): Render | undefined => renderers.get(placeholder);
 
-/** Also finds what string functions such as `toUpperCase` or `encodeURI` have made of one. */
+/**
+ * Checks whether a string contains a placeholder, even one that a function such as `toUpperCase` or `encodeURI` has
+ * modified.
+ */
 export const hasPlaceholder = (text: string): boolean => text.toLowerCase().includes(prefix);
 
-/** The objects that are expressions. */
+/** Maps each expression object to the function that renders it as HCL. */
 export const expressions = new WeakMap<object, Render>();

@@ -1,12 +1,13 @@
 /**
- * @module What the `source` of a module says about its variables and outputs: those of ready-made circuits have types.
+ * @module Infers the types of a module's variables and outputs from its `source`. Only ready-made circuits have known
+ * types.
  */
 import type { ReadyMadeCircuits } from "./circuits.generated.ts";
 import type { Inputs } from "./input.ts";
 
 type ReadyMade = keyof ReadyMadeCircuits;
 
-/** `variables` may be left out where all have a default. */
+/** The `variables` option of a module call, which is optional if every variable has a default. */
 type Given<Variables> = object extends Variables
   ? { variables?: Inputs<Variables> }
   : { variables: Inputs<Variables> };
@@ -14,11 +15,16 @@ type Given<Variables> = object extends Variables
 export type CallOf<Source extends string> = Source extends ReadyMade
   ? Given<ReadyMadeCircuits[Source]["variables"]>
   : {
-      /** Values of the module's variables. Synthesis checks their names, `conn3x validate` their values. */
+      /**
+       * The values of the module's input variables. Synthesis checks the names, and `conn3x validate` checks the
+       * values.
+       */
       variables?: Record<string, unknown>;
     };
 
-/** A misspelt name of a ready-made circuit is not taken for any other source. */
+/**
+ * A module source. Sources that start with `conn3x//` must name a ready-made circuit, so that typos are compile errors.
+ */
 export type KnownSource<Source extends string> = Source extends ReadyMade
   ? Source
   : Source extends `conn3x//${string}`

@@ -1,5 +1,6 @@
 /**
- * @module JavaScript values → HCL expressions. Strings are literal, except for the placeholders and CDK tokens in them.
+ * @module Converts JavaScript values to HCL expressions. Strings are treated as literals, apart from the placeholders
+ * and CDK tokens that they contain.
  */
 import type { IConstruct } from "constructs";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -12,15 +13,20 @@ import { isIdentifier } from "../../values/strings.ts";
 import { expressions, hasPlaceholder, placeholderPattern, rendererOf } from "./placeholder.ts";
 import { SynthesisError, targetOf } from "./target.ts";
 
-/** How both CDKs encode tokens in strings: `tokens/private/encoding.ts` in either. */
+/** Matches a CDK token that is encoded in a string. Source: `tokens/private/encoding.ts` in CDK Terrain and CDKTF. */
 const tokenPattern = /[$#&]\{TfToken\[[\w:.-]+\]\}|-\d\.\d+e\+2\d\d/;
 const computedPart = new RegExp(`(${placeholderPattern.source}|${tokenPattern.source})`);
 const strip = { left: false, right: false };
 const nowhere = { file: new SourceFile("", ""), start: 0, end: 0 };
 
-/** @throws SynthesisError for what HCL has no value for, and for syntax errors in `expr` */
+/**
+ * Converts a JavaScript value to an HCL syntax tree.
+ *
+ * @throws SynthesisError if the value has no HCL equivalent or contains an `expr` with a syntax error
+ */
 export const treeOf = (value: unknown, scope: IConstruct): Expression => parse(sourceOf(value, scope), scope);
 
+/** Converts a JavaScript value to HCL source code, as seen from the construct `scope`. */
 export function sourceOf(value: unknown, scope: IConstruct): string {
   if (typeof value === "string") return stringSource(value, scope);
   const render = expressions.get(Object(value));
@@ -30,14 +36,17 @@ export function sourceOf(value: unknown, scope: IConstruct): string {
   return dataSource(value, scope, sourceOf);
 }
 
-/** The source of a value, in parentheses where an operator next to it could split it. */
+/** Converts a value to HCL source code, and adds parentheses if an adjacent operator could change its meaning. */
 export function operandOf(value: unknown, scope: IConstruct): string {
   const tree = treeOf(value, scope);
   const source = printExpression(tree);
   return ["unary", "binary", "conditional", "splat"].includes(tree.kind) ? `(${source})` : source;
 }
 
-/** HCL that somebody wrote, with any line breaks, comments and heredocs, in a form that can stand inside other HCL. */
+/**
+ * Normalizes handwritten HCL, which may contain line breaks, comments and heredocs, so that it can be embedded in
+ * another expression.
+ */
 export function embeddable(source: string, scope: IConstruct): string {
   const enclosed = parse(`(${source}\n)`, scope);
   const tree = enclosed.kind === "parentheses" ? enclosed.inner : enclosed;
@@ -48,10 +57,11 @@ export function embeddable(source: string, scope: IConstruct): string {
 }
 
 /**
- * Within quotes, the source of a value would become text, and a string would close them and become code.
+ * Checks that each value in an `expr` template is interpolated at a position where HCL expects an expression. Inside
+ * quotes, a reference would become plain text, and a string could close the quotes and inject code.
  *
- * @param pieces the HCL around the values of an `expr`
- * @throws SynthesisError unless each value stands where an expression can
+ * @param pieces the HCL fragments around the interpolated values
+ * @throws SynthesisError if a value is inside quotes, a heredoc or a comment
  */
 export function requireOperandsBetween(pieces: readonly string[], scope: IConstruct): void {
   const marker = "conn3x_operand";
@@ -89,7 +99,10 @@ function dataSource(value: unknown, scope: IConstruct, inner: typeof sourceOf): 
   return `{ ${items.join(", ")} }`;
 }
 
-/** Also those of another realm: Jest runs tests in one. */
+/**
+ * Checks whether a value is a plain object. Objects from other realms are accepted, because Jest runs tests in a
+ * separate realm.
+ */
 function isPlainObject(value: unknown): value is object {
   if (typeof value !== "object" || value === null) return false;
   const prototype = Object.getPrototypeOf(value);
@@ -116,7 +129,10 @@ function computedSource(part: string, scope: IConstruct): string | undefined {
   return rendererOf(part)?.(scope) ?? (tokens && resolvedSource(tokens.resolve(part, scope), scope));
 }
 
-/** What a CDK has resolved contains placeholders where they were arguments of its functions. */
+/**
+ * Converts a resolved CDK token to HCL source code. The token may contain placeholders for expressions that were passed
+ * to CDK functions.
+ */
 function resolvedSource(value: unknown, scope: IConstruct): string {
   if (typeof value !== "string") return dataSource(value ?? null, scope, resolvedSource);
   const template = value.replace(placeholderPattern, (found) => `\${${sourceOf(found, scope)}}`);
@@ -132,7 +148,10 @@ function templateSource(parts: readonly TemplatePart[]): string {
 const parse = (source: string, scope: IConstruct): Expression =>
   checked(parseExpression(new SourceFile("", `${source}\n`)), scope).expression;
 
-/** The message does not quote the source, which may have a secret in it. */
+/**
+ * Returns a parse result, or throws a `SynthesisError` if it has errors. The message omits the source code, which may
+ * contain a secret.
+ */
 function checked<T extends { readonly diagnostics: readonly Diagnostic[] }>(parsed: T, scope: IConstruct): T {
   const problem = parsed.diagnostics.find(({ severity }) => severity === "error");
   if (problem === undefined) return parsed;

@@ -31,7 +31,7 @@ function written(value: unknown): unknown {
   return (synthesize(app)["conn3x.tf.json"] as { output: { it: { value: unknown } } }).output.it.value;
 }
 
-describe("values", () => {
+describe("converting values to HCL", () => {
   test.each<[expected: unknown, value: () => unknown]>([
     ["echo $${HOME} %%{x}", () => "echo ${HOME} %{x}"],
     ['${"$$"}${host.name}', () => `$$${host.name}`],
@@ -48,9 +48,9 @@ describe("values", () => {
     ['{"name":"${host.name}"}', () => JSON.stringify({ name: host.name })],
     [["${1 + 2}", "a\n"], () => [expr({ raw: ["\n1 +\n2 # sum"] }), expr({ raw: ["<<E\na\nE"] })]],
     ["${path.module}/../files/a", () => localPath("files/a")],
-  ])("%j", (expected, value) => expect(written(value())).toEqual(expected));
+  ])("produces %j", (expected, value) => expect(written(value())).toEqual(expected));
 
-  test("text around an expression stays what it is", () => {
+  test("preserves the literal text around an expression", () => {
     const text = fc.string({ unit: fc.constantFrom(...'$%{}~"\\\n\r a') });
     const read = (part: TemplatePart): string => {
       if (part.kind === "literal") return part.value;
@@ -76,10 +76,10 @@ describe("values", () => {
     ["[it] A value in expr cannot be interpolated inside quotes", () => expr`upper("web-${host.name}")`],
     ["A value in expr cannot be interpolated inside quotes", () => expr`["${", timestamp(), "}"]`],
     ["Do the calculation in HCL", () => Number(host.port)],
-  ])("%s", (message, value) => expect(() => written(value())).toThrow(message));
+  ])("fails with: %s", (message, value) => expect(() => written(value())).toThrow(message));
 });
 
-test("members are in the order of their creation, named by their paths, and changed by aspects once", () => {
+test("orders members by creation, names them by construct path and applies aspects once", () => {
   const visit = (node: Construct) => {
     if (Step.is(node, command)) node.settings.run = `nice ${node.settings.run}`;
   };
@@ -158,7 +158,7 @@ test.each<[message: string, define: (web: Circuit, app: App) => unknown]>([
     (_, app) => new Variable(app, "v", { default: host.name }),
   ],
   ["[web] too few hosts", (web) => web.node.addValidation({ validate: () => ["too few hosts"] })],
-])("refused: %s", (message, define) => {
+])("rejects an invalid construct tree with: %s", (message, define) => {
   const app = new App();
   expect(() => {
     define(new Circuit(app, "web"), app);
@@ -166,7 +166,10 @@ test.each<[message: string, define: (web: Circuit, app: App) => unknown]>([
   }).toThrow(message);
 });
 
-/** Never called: `npm run check` fails where one of these compiles. */
+/**
+ * Contains type errors that the compiler must detect. It is never called, but `npm run check` fails if one of them
+ * compiles.
+ */
 void function mistakes(web: Circuit): void {
   // @ts-expect-error unknown setting
   file({ path: "/a", contents: "" });
@@ -182,19 +185,22 @@ void function mistakes(web: Circuit): void {
   pkg({ name: "a", state: "gone" });
   // @ts-expect-error unknown fact
   pkg({ name: host.facts.os.famly });
-  // @ts-expect-error the kind of a handler
+  // @ts-expect-error a handler kind cannot be used in a step
   web.step("a", serviceAction({ name: "a", action: "reload" }));
-  // @ts-expect-error a step is no handler
+  // @ts-expect-error notify accepts only handlers
   web.step("a", run, { notify: [web.step("b", run)] });
-  // @ts-expect-error no setting of this kind
+  // @ts-expect-error the file kind has no "run" setting
   web.step("a", file({ path: "/a" }), { drift: { ignore: ["run"] } });
-  // @ts-expect-error no result of this kind
+  // @ts-expect-error the file kind has no "stdout" attribute
   file({ path: web.step("a", file({ path: "/a" })).attributes.stdout });
   // @ts-expect-error unknown login setting
   new Circuit(web, "a", { hosts: { a: { address: "a", prt: 22 } } });
 };
 
-/** Likewise for ready-made circuits; the first calls must compile. */
+/**
+ * Type-checks calls to ready-made circuits without running them. The first calls must compile, and the marked ones must
+ * not.
+ */
 void function calls(web: Circuit, password: Variable<string>): void {
   web.module("a", { source: "conn3x//sshd" });
   web.module("a", { source: "./mine", variables: { anything: 1 } });

@@ -1,6 +1,6 @@
 /**
- * @module Constructs → a configuration in the JSON syntax of the language. What it compiles to is left to the compiler, so
- * TypeScript and HCL cannot disagree about that.
+ * @module Converts a construct tree to a configuration in HCL's JSON syntax. The regular compiler then processes this
+ * configuration, so circuits behave the same in TypeScript and HCL.
  */
 import type { IConstruct } from "constructs";
 import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "../../compiler/index.ts";
@@ -11,13 +11,15 @@ import { treeOf } from "./source.ts";
 import { SynthesisError } from "./target.ts";
 
 /**
- * The files of an app or stack as JSON values by file name, for assertions and snapshots. Runs no aspects and writes nothing.
+ * Returns the files of an app or stack as JSON values, keyed by file name. This function is intended for assertions and
+ * snapshot tests. It does not apply aspects or write to disk.
  *
- * @throws SynthesisError
+ * @throws SynthesisError if a construct cannot be converted
  */
 export function synthesize(root: IConstruct): Record<string, unknown> {
   const circuits = new BlockTree();
-  // In a file that engines read directly: only they know which objects in another provider's resource are blocks.
+  // Other blocks go into a file that the engine reads directly, because only the engine has the schemas needed to
+  // recognize nested blocks in other providers' resources.
   const others = new BlockTree();
   for (const element of Element.ownedBy(root)) {
     const path = [element.blockType, ...element.labels];
@@ -29,8 +31,8 @@ export function synthesize(root: IConstruct): Record<string, unknown> {
 }
 
 /**
- * One block whose body is an array, which keeps the order between steps and modules (HCL JSON Syntax Specification,
- * "Structural Elements").
+ * Converts a circuit to JSON. The body is an array, which preserves the order of steps and modules (HCL JSON Syntax
+ * Specification, "Structural Elements").
  */
 function circuitJson(circuit: Element): Json<number> {
   const members = Element.ownedBy(circuit).map((member) => ({
@@ -69,7 +71,10 @@ function addressJson(value: unknown, scope: IConstruct): Json<number> {
   return referenceToJson(treeOf(!expressions.has(object) && "fqn" in object ? object.fqn : value, scope));
 }
 
-/** Here an engine would take an expression for literal text. */
+/**
+ * Converts an argument that must be a literal. Expressions are rejected because the engine would treat them as plain
+ * text.
+ */
 function constantJson(name: string, value: unknown, scope: IConstruct): Json<number> {
   const text = JSON.stringify(value);
   if (!hasPlaceholder(text)) return JSON.parse(text);

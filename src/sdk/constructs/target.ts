@@ -1,13 +1,11 @@
-/**
- * @module What a tree of constructs is synthesized into: the directory of an `App`, or that of a CDK stack.
- */
+/** @module Tracks synthesis targets. A target is an `App` or a CDK stack together with its output directory. */
 import { relative, sep } from "node:path";
 import type { IConstruct } from "constructs";
 
-/** The tokens of a CDK. */
+/** An adapter that detects and resolves the tokens of a CDK. */
 export interface Tokens {
   isToken(value: unknown): boolean;
-  /** @returns what the CDK would write into `cdk.tf.json`: JSON in which each string is a template */
+  /** Resolves a token to the JSON that the CDK would write to `cdk.tf.json`, in which every string is a template. */
   resolve(token: unknown, scope: IConstruct): unknown;
 }
 
@@ -17,7 +15,7 @@ export interface Target {
   readonly tokens?: Tokens;
 }
 
-/** A mistake in the definition of constructs. The message starts with the path of the construct. */
+/** An error in the definition of a construct. The message starts with the construct's path. */
 export class SynthesisError extends Error {
   override readonly name = "SynthesisError";
 
@@ -46,6 +44,6 @@ export function targetOf(construct: IConstruct): Target {
   );
 }
 
-/** A path as seen from the synthesized directory, so that the output is the same in every checkout. */
+/** Returns a path relative to the output directory, so that the synthesized files are identical in every checkout. */
 export const pathFromTarget = (scope: IConstruct, path: string): string =>
   relative(targetOf(scope).directory(), path).replaceAll(sep, "/");

@@ -1,5 +1,6 @@
 /**
- * @module Writes a synthesized directory and compiles it, so that mistakes fail the synthesis and every engine can run there.
+ * @module Writes the synthesized files and compiles them. Compiling reports errors during synthesis and makes the
+ * directory usable by any engine.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,14 +11,19 @@ import { runProgramSync } from "../../platform/process/start.ts";
 import { synthesize } from "./synthesize.ts";
 import { SynthesisError, targetOf } from "./target.ts";
 
-/** @returns the warnings, among them what has no effect under an engine that `conn3x` does not drive */
+/**
+ * Writes the files of an app or stack to its output directory and compiles them.
+ *
+ * @returns the compiler's warnings, including those about features that work only when `conn3x` runs the engine
+ */
 export function writeAndCompile(root: IConstruct): string {
   const files = synthesize(root);
   const directory = targetOf(root).directory();
   mkdirSync(directory, { recursive: true });
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(directory, name), `${JSON.stringify(content, undefined, 2)}\n`);
-  // In a process of its own: a CDK's synthesis is synchronous, and a process has the plug-ins of one directory only.
+  // Compile in a child process, because CDK synthesis is synchronous and a process can load the plug-ins of only one
+  // directory.
   const { status, stderr, error } = runProgramSync(
     process.execPath,
     [join(__dirname, "conn3x.cjs"), "compile"],
@@ -36,7 +42,10 @@ export function writeAndCompile(root: IConstruct): string {
   return stderr;
 }
 
-/** Adds the circuit and its member to each location: a line of a generated file says little. Indentation tells them apart. */
+/**
+ * Adds the circuit and member names to each source location, because a line number in a generated file is of little
+ * use. The enclosing blocks are identified by their indentation.
+ */
 function withNames(diagnostics: string, directory: string): string {
   const locations = new RegExp(formatLocation("(main\\.circuit\\.hcl\\.json)", "(\\d+)"), "g");
   return diagnostics.replace(locations, (location, name, line) => {

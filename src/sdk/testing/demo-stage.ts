@@ -1,5 +1,6 @@
 /**
- * @module The contract suite's host where there is no lab: one in this process, reached over loopback.
+ * @module Provides an in-process SSH host on the loopback interface, so that the contract suite can run without a real
+ * host.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -10,11 +11,14 @@ import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../cli/de
 import type { Stage } from "./fixture.ts";
 
 export interface DemoStageOptions extends DemoHostOptions {
-  /** Paths, relative to the host's root, that are removed before each test. */
+  /** The paths to delete before each test case, relative to the host's root directory. */
   readonly clear?: readonly string[];
 }
 
-/** Call it once, at the top of a test file. What it gives is there in tests only. */
+/**
+ * Registers hooks that start and stop an in-process test host. Call this function once at the top level of a test file.
+ * The returned function provides the host and works only inside tests and hooks.
+ */
 export function demoStage({ clear = [], ...options }: DemoStageOptions = {}): () => Stage {
   let host: DemoHost;
   let keys: string;

@@ -1,6 +1,4 @@
-/**
- * @module What the contract tests of one case share: the host, the provider and the case's settings.
- */
+/** @module Provides the host, provider and settings that the contract tests of one test case share. */
 import { beforeAll, expect } from "vitest";
 import type { Decision, ReasonKind } from "../../revision/decision.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
@@ -8,13 +6,15 @@ import type { Value } from "../../values/value.ts";
 import { type ContractProvider, createDriver } from "./harness.ts";
 import type { LifeCase } from "./life-case.ts";
 
-/** A host that the suite may use, and somebody independent of the product who can look at it. */
+/**
+ * A host for the contract suite, with shell access that lets tests inspect and modify it independently of the provider.
+ */
 export interface Stage {
-  /** Settings of the `ssh` block that reach it. */
+  /** The settings of the `ssh` block that connects to the host. */
   readonly ssh: PlainObject;
-  /** Runs POSIX sh there. @returns its exit status */
+  /** Runs a POSIX shell script on the host and returns its exit status. */
   readonly shell: (script: string) => Promise<number>;
-  /** Makes an empty directory there, of the test's own. @returns its absolute path */
+  /** Creates an empty directory on the host for one test case and returns its absolute path. */
   readonly makeRoot: () => Promise<string>;
 }
 
@@ -23,7 +23,10 @@ export const field = (value: Value, name: string) =>
 
 export type Fixture = ReturnType<typeof createFixture>;
 
-/** Call it inside `describe`: it adds the hook that prepares the host. Its functions work in tests only. */
+/**
+ * Creates the fixture for a test case. Call this function inside `describe`, because it registers a hook that prepares
+ * the host. The fixture's functions work only inside tests.
+ */
 export function createFixture(row: LifeCase, stage: () => Stage, provider: () => ContractProvider) {
   let root: string;
   beforeAll(async () => {
@@ -42,7 +45,9 @@ export function createFixture(row: LifeCase, stage: () => Stage, provider: () =>
     edited: (): PlainObject => ({ ...row.edited?.(root), ssh: stage().ssh }),
     created: () => driver().apply(undefined, settings()),
     provable: row.proof !== undefined,
-    /** Whether the host shows the object; a kind that changes nothing there is never seen. */
+    /**
+     * Checks whether the test case's `proof` script succeeds on the host. Returns false if the case has no such script.
+     */
     isProven: async () => row.proof !== undefined && (await stage().shell(row.proof(root))) === 0,
     expectReason: ({ reasons }: Decision, kind: ReasonKind): void => {
       if (provider().givesReasons) expect(reasons).toMatchObject([{ kind }]);

@@ -1,5 +1,6 @@
 /**
- * @module Calls a provider as an engine does, and holds every answer to what core enforces (`rules.ts`).
+ * @module Calls a provider the way an engine does, and checks every response against the rules that OpenTofu Core
+ * enforces.
  */
 import { expect } from "vitest";
 import type { PlanResponse, Provider } from "../../core/index.ts";
@@ -12,26 +13,27 @@ import { type BlockSchema, schemaType } from "../../values/schema/schema.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { checkPlan, checkResult, checkSecondPlan, checkStored } from "./rules.ts";
 
-/** An instance as an engine stores it. */
+/** A resource instance as it is stored in the state. */
 export interface Stored {
   readonly state: Value;
   readonly private: Uint8Array;
 }
 
+/** Simulates an engine for one resource type. */
 export interface Driver {
-  /** Plans; fails the test when the plan breaks a rule. */
+  /** Plans a change, and fails the test if the plan violates a protocol rule. */
   plan(stored: Stored | undefined, settings: PlainObject | undefined): Promise<PlanResponse>;
   /**
-   * Plans and applies like an engine, with destroy and create for a replacement.
+   * Plans and applies a change. A replacement is applied as a destroy followed by a create.
    *
-   * @param before settings of the first plan, when some were not known yet. Default: those of the apply
+   * @param before the settings for the initial plan, which may contain unknown values. Defaults to `settings`.
    */
   apply(
     stored: Stored | undefined,
     settings: PlainObject | undefined,
     before?: PlainObject,
   ): Promise<Applied>;
-  /** Both plans of an apply, without it. @returns the second one's action */
+  /** Creates the initial and the final plan without applying them, and returns the final plan's action. */
   planTwice(stored: Stored | undefined, before: PlainObject, settings: PlainObject): Promise<Action>;
   read(stored: Stored): Promise<Stored & { readonly diagnostics: readonly Diagnostic[] }>;
 }
@@ -43,7 +45,7 @@ export interface Applied extends Stored {
 
 const noBytes = new Uint8Array();
 
-/** The settings as core hands them over: a repeated block that is not there is an empty list. */
+/** Normalizes settings to the form that OpenTofu Core sends, in which an omitted repeated block is an empty list. */
 export function asConfigured({ blocks }: BlockSchema, settings: PlainObject): PlainObject {
   const inner = Object.entries(blocks).map(([name, block]) => {
     const value = settings[name] ?? null;
@@ -53,15 +55,15 @@ export function asConfigured({ blocks }: BlockSchema, settings: PlainObject): Pl
   return { ...settings, ...Object.fromEntries(inner) };
 }
 
-/** What the suite calls: the core in this process, or the same calls through the wire. */
+/** The provider that the contract suite tests, which is called either in-process or over gRPC. */
 export interface ContractProvider
   extends Pick<Provider, "schema" | "readResource" | "planResource" | "applyResource" | "close"> {
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
-  /** A stored object, as JSON, of today's schema. */
+  /** Upgrades a stored object, given as JSON, that already has the current schema version. */
   upgrade(type: string, json: string): Promise<Upgraded>;
-  /** A new walk through an engine's graph begins. Absent: what was planned before does not count anyway. */
+  /** Starts a new graph walk. A provider can omit this method if earlier plans do not affect later ones. */
   begin?(): Promise<void>;
-  /** Whether a plan comes with reasons: the protocol has no field for them. */
+  /** Whether plans include the reasons for a change. The plugin protocol has no field for them. */
   readonly givesReasons: boolean;
 }
 
@@ -94,7 +96,10 @@ export function createDriver(provider: Called, type: string): Driver {
     return response;
   };
 
-  /** As at the time of the plan. Of a replacement core plans what is to be made as well, with the private data (E11). */
+  /**
+   * Creates the initial plan. For a replacement, OpenTofu Core also plans the new object and passes along the private
+   * data (E11).
+   */
   const planFirst = async (stored: Stored | undefined, config: Value) => {
     await provider.begin?.();
     const changing = await plan(stored, config);
@@ -104,7 +109,9 @@ export function createDriver(provider: Called, type: string): Driver {
     return { changing, making };
   };
 
-  /** At apply the old object is gone before what replaces it is planned once more. */
+  /**
+   * Creates the final plan during apply. For a replacement, the old object has already been destroyed at this point.
+   */
   const planAgain = async (stored: Stored | undefined, first: Planned, config: Value) => {
     await provider.begin?.();
     const second = await plan(first.changing.decision.action === "replace" ? undefined : stored, config);
@@ -130,7 +137,7 @@ export function createDriver(provider: Called, type: string): Driver {
     return response;
   };
 
-  /** Comes before every plan, for every instance. */
+  /** Checks that a state upgrade leaves an object unchanged. Engines upgrade every instance before each plan. */
   const upgraded = async (state: Value) => {
     if (provider.upgrade === undefined) return;
     const json = jsonText(toJson(state, schemaType(schema)));
@@ -159,7 +166,8 @@ export function createDriver(provider: Called, type: string): Driver {
       const second = await planAgain(stored, first, config);
       if (second.decision.action === "none") return { ...stored!, decision, diagnostics: [] };
       if (decision.action !== "replace") return { ...(await act(stored, config, second)), decision };
-      // Core keeps one plan for both halves: what the second one answered comes to the removal as well.
+      // OpenTofu Core stores one plan for both halves of a replacement, so the destroy receives the private data from
+      // the create plan.
       const gone = await act(stored, none, { planned: none, private: first.making.private });
       if (hasErrors(gone.diagnostics)) return { ...gone, decision };
       return { ...(await act(undefined, config, await plan(undefined, config))), decision };
@@ -175,7 +183,7 @@ export function createDriver(provider: Called, type: string): Driver {
 
 interface Planned {
   readonly changing: PlanResponse;
-  /** The same, but of a replacement the plan of what is to be made. */
+  /** The plan for the new object if the change is a replacement. Otherwise, it is the same as `changing`. */
   readonly making: PlanResponse;
 }
 

@@ -1,8 +1,9 @@
 /**
- * @module `conn3x/kind/testing`: the contract suite for a kind of one's own. It needs vitest.
+ * @module `conn3x/kind/testing`: the contract test suite for custom kinds. It requires vitest.
  *
  * @example
- * lifecycleSuite(demoStage(), [{ type: "conn3x_motd_part", settings: () => ({ name: "a", text: "hello" }), … }], kinds);
+ * defineLifecycleTests(useDemoHost(), [{ type: "conn3x_motd_part", settings: () => ({ name: "a", text: "hello" }), …
+ * }], kinds);
  */
 import { createProvider } from "../../core/index.ts";
 import { addKind } from "../../resources/index.ts";
@@ -18,12 +19,13 @@ export type { Stage } from "./fixture.ts";
 export type { LifeCase } from "./life-case.ts";
 
 /**
- * Takes each object through its life, and holds every answer to what OpenTofu's core enforces: create, nothing to do, drift,
- * repair, edit, replacement, removal; unknown values; a host that does not answer.
+ * Defines vitest tests that take each test object through its lifecycle: create, no-op plan, drift, repair, update,
+ * replace and delete. The tests also cover unknown values and unreachable hosts. Every response is checked against the
+ * rules that OpenTofu Core enforces.
  *
- * @param stage gives a host: {@link demoStage} one in this process, or your own with a real host
- * @param cases one row or more for each kind
- * @param own the kinds that the rows are about
+ * @param getHost returns the test host. Use {@link useDemoHost} for an in-process host, or supply a real one.
+ * @param cases one or more test cases for each kind
+ * @param customKinds the kinds to register and test
  */
 export function lifecycleSuite(stage: () => Stage, cases: readonly LifeCase[], own: readonly Kind[]): void {
   for (const kind of own) addKind(kind);

@@ -1,42 +1,51 @@
-/**
- * @module What the contract suite has to know of a kind: an object to make, an edit of it, and how a person would change it by
- * hand.
- */
+/** @module Defines the test cases for the contract suite. */
 import type { PlainObject } from "../../values/plain.ts";
 
-/** One object through its life. Scripts are POSIX sh that somebody independent of the product runs on the host. */
+/**
+ * Describes how to create, update and tamper with one object in the contract suite. Scripts are POSIX shell code that
+ * runs directly on the host, bypassing the provider. Each function receives `root`, a directory on the host that is
+ * reserved for the test case.
+ */
 export interface LifeCase {
+  /** The resource type to test, such as `conn3x_file`. */
   readonly type: string;
-  /** Distinguishes the rows of one kind. */
+  /** A label that distinguishes multiple test cases for the same kind. */
   readonly title?: string;
-  /** Makes what the object needs to be there before. */
+  /** Returns a script that sets up the object's prerequisites. */
   readonly prepare?: (root: string) => string;
-  /** Settings of an object, below `root` where it has a path: a directory on the host that is the test's own. */
+  /** Returns the initial settings of the object. Any paths should be inside `root`. */
   readonly settings: (root: string) => PlainObject;
-  /** Which setting must be known while all others are not. */
+  /** The name of the setting that stays known when the tests make all other settings unknown. */
   readonly known?: string;
-  /** The same object edited. Unset: there is nothing to edit. */
+  /** Returns the settings for an in-place update of the object. Omit it if the kind has nothing to update. */
   readonly edited?: (root: string) => PlainObject;
-  /** Settings of another object that replaces it, after the edit. Unset: nothing makes it another one. */
+  /** Returns settings that force replacement of the object. Omit it if no setting forces replacement. */
   readonly another?: (root: string) => PlainObject;
-  /** Which setting makes it another object. Default: `known`. */
+  /** The name of the setting that forces the replacement in `another`. Defaults to `known`. */
   readonly anotherBy?: string;
-  /** Further settings that make it another object, each with such a value: only their plans are checked. */
+  /**
+   * Additional settings that force replacement, each with a new value. These replacements are planned but not applied.
+   */
   readonly otherIdentities?: PlainObject;
-  /** Whether the edit is recorded without anything being done on the host. */
+  /** Whether the update changes only the state and runs nothing on the host. */
   readonly editedRunsNothing?: boolean;
-  /** Why a plan says that the edit is made. Default: the configuration was edited. */
+  /** The reason that the plan is expected to give for the update. By default, a configuration change is expected. */
   readonly editedBecause?: "triggers";
-  /** Changes the object on the host, and which attributes a read then finds different. */
+  /**
+   * A script that modifies the object on the host, and the attribute paths that a refresh should then report as drift.
+   */
   readonly drift?: { readonly script: (root: string) => string; readonly paths: readonly string[] };
-  /** Succeeds when the object is as `settings` say, and not after the edit. Unset: it changes nothing on the host. */
+  /**
+   * Returns a script that succeeds if the object matches `settings`, and fails after the update. Omit it if the kind
+   * does not change the host.
+   */
   readonly proof?: (root: string) => string;
-  /** Removes the object by hand. Unset: it is of a kind that cannot vanish. */
+  /** Returns a script that deletes the object from the host. Omit it if the object cannot be deleted. */
   readonly vanish?: (root: string) => string;
-  /** Whether removing what Conn3x made leaves it on the host, unless `on_remove` says otherwise. */
+  /** Whether the object stays on the host by default when its step is removed, even though Conn3x created it. */
   readonly staysWhenRemoved?: boolean;
-  /** Whether a refresh asks the host nothing, as that of an action (C10). */
+  /** Whether a refresh skips reading the host, as it does for actions (C10). */
   readonly isNeverRead?: boolean;
-  /** Whether it is applied without its host as well. */
+  /** Whether the kind can be applied even if the host is unreachable. */
   readonly needsNoHost?: boolean;
 }

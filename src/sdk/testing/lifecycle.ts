@@ -1,6 +1,4 @@
-/**
- * @module Every kind through its whole life on a host: create, nothing to do, drift, repair, edit, removal.
- */
+/** @module Tests the lifecycle of a kind on a host: create, no-op plan, drift, repair, update and delete. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../core/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
@@ -15,10 +13,12 @@ import { configurationTests, failureTests, replacementTests, unknownValueTests }
 const openInProcess = (): ContractProvider => inProcess(createProvider({ sessions: createSessionPool() }));
 
 /**
- * @param stage gives the host; called in tests and hooks only
- * @param cases rows of the tables
- * @param open gives the provider. Default: the core in this process
- * @param more defines further tests of a row. They find its object on the host
+ * Defines the contract tests for each test case.
+ *
+ * @param getHost returns the test host, and is called only inside tests and hooks
+ * @param cases the test cases to run
+ * @param open creates the provider, which defaults to an in-process provider
+ * @param defineExtraTests defines additional tests for a case, which run while its object exists on the host
  */
 export function lifecycleSuite(
   stage: () => Stage,
@@ -108,7 +108,8 @@ function outsideChangeTests(fixture: Fixture): void {
     await stage().shell(drift!.script(root()));
     const drifted = await driver().read(made);
     await driver().apply(made, settings());
-    // The repair was made from a state that knew nothing of the drift: apply converges from what it finds.
+    // The repair started from a state that did not record the drift. It works because an apply reads the host before
+    // changing it.
     await stage().shell(drift!.script(root()));
     const again = await driver().read(drifted);
     expectReason((await driver().plan(again, settings())).decision, "drift");

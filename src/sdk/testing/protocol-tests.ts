@@ -1,5 +1,6 @@
 /**
- * @module Contract tests of the plugin protocol's rules (docs/dev/rules.md): unknown values, replacement, failures.
+ * @module Contract tests for the plugin protocol's rules on unknown values, replacement and failures. See
+ * docs/dev/rules.md.
  */
 import { expect, test } from "vitest";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -13,7 +14,9 @@ import { asConfigured, type Stored } from "./harness.ts";
 export function unknownValueTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created } = fixture;
 
-  /** Everything that can be configured, one by one and all at once, as not known yet. */
+  /**
+   * Returns variants of a configuration in which each setting, all settings together, or the SSH address is unknown.
+   */
   const unknownOnes = (config: PlainObject): readonly PlainObject[] => {
     const { attributes } = provider().schema.resources.get(row.type)!;
     const names = Object.keys(attributes).filter(
@@ -97,7 +100,7 @@ export function replacementTests(fixture: Fixture): void {
   test.skipIf(row.another === undefined)(
     "E10, E11: replaces the object when its identity changes",
     async () => {
-      // What an earlier test left would count as somebody else's.
+      // Delete any object left by an earlier test, because it would be adopted instead of created.
       await stage().shell(row.vanish?.(root()) ?? "true");
       const made = await created();
       const another = { ...row.another!(root()), ssh: stage().ssh };
@@ -121,7 +124,7 @@ export function replacementTests(fixture: Fixture): void {
       await driver().apply(replaced, undefined);
       if (row.staysWhenRemoved) return;
 
-      // What was there before is not ours to delete, however it ends.
+      // An adopted object must not be deleted, even when it is replaced.
       await created();
       const adopted = await created();
       const instead = await driver().apply(adopted, another);

@@ -1,6 +1,6 @@
 /**
- * @module What core enforces after each call of a provider, by the codes of docs/dev/rules.md: E for plans,
- * A for the second plan that core makes at apply, R for results.
+ * @module Asserts the rules that OpenTofu Core enforces on provider responses. The codes refer to docs/dev/rules.md: E
+ * for plans, A for the final plan during apply, and R for apply results.
  */
 import { expect } from "vitest";
 import type { PlanResponse } from "../../core/index.ts";
@@ -36,7 +36,7 @@ export function checkPlan(schema: ResourceSchema, config: Value, prior: Value, r
   checkBlock(schema, config, prior, planned);
 }
 
-/** What core does with a plan: it looks at the values alone (E11). */
+/** Returns the action that OpenTofu Core derives from the prior and planned values (E11). */
 export function actionOf(prior: Value, planned: Value, requiresReplace: readonly Path[]): Action {
   if (isNull(planned)) return isNull(prior) ? "none" : "delete";
   if (isNull(prior)) return "create";
@@ -80,7 +80,10 @@ function checkBlock(schema: BlockSchema, config: Value, prior: Value, planned: V
   }
 }
 
-/** At apply core plans again, with every value known that was not. */
+/**
+ * Asserts that the final plan, which is created during apply when all values are known, is consistent with the initial
+ * plan.
+ */
 export function checkSecondPlan(first: Planned, second: Planned): void {
   const was = first.decision.action;
   const stays = was === "update" ? ["update", "none"] : [was];
@@ -107,7 +110,7 @@ export function checkResult(schema: ResourceSchema, planned: Value, state: Value
   checkKept(planned, state, "R1: known values must match the plan", "R4: elements must match the plan");
 }
 
-/** Whatever is to be stored, of a read as well. */
+/** Asserts that an object returned by an apply or a refresh is valid for storing in the state. */
 export function checkStored(schema: ResourceSchema, state: Value): void {
   if (isNull(state)) return;
   expect(isWhollyKnown(state), "R2: the state must not contain unknown values").toBe(true);
@@ -118,7 +121,7 @@ export function checkStored(schema: ResourceSchema, state: Value): void {
     );
 }
 
-/** What was known is the same afterwards, at any depth; what was unknown may be anything (A3). */
+/** Asserts recursively that known values are unchanged. Values that were unknown may become any value (A3). */
 function checkKept(before: Value, after: Value, equal: string, elements: string, path: Path = []): void {
   if (isUnknown(before) || isNull(before)) {
     if (!isUnknown(before) || path.length === 0)
