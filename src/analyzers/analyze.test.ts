@@ -11,22 +11,24 @@ import { openAnalyzers } from "./analyze.ts";
 import { AnalyzerInput } from "./input/deployment.ts";
 import { analysisDiagnostics } from "./report/diagnostics.ts";
 import { findingsJson } from "./report/findings-json.ts";
-import { sarifLog } from "./report/sarif.ts";
-import { circuitWith, lintText, outcomeOf, sourceOf, step } from "./testing/lint-text.ts";
-import { deploymentOf, planOf } from "./testing/plan-text.ts";
+import { buildSarifLog } from "./report/sarif.ts";
+import { buildCircuitText, compileText, lintText, step, summarizeAnalysis } from "./testing/lint-text.ts";
+import { buildTestDeployment, planText } from "./testing/plan-text.ts";
 
-const open = (beside = "") => step("directory", 'path = "/x";;mode = "0777"', beside);
+const writableDirectory = (stepArguments = "") =>
+  step("directory", 'path = "/x";;mode = "0777"', stepArguments);
 const allow = 'allow_findings = { "security/world-writable" = "Uploads." }';
-const outcome = async (members: string, rest = "") => outcomeOf(await lintText(circuitWith(members, rest)));
-const sarifOf = async (text: string) =>
-  sarifLog(await lintText(text), { version: "1", root: ".", fallback: undefined }).runs[0]!;
+const lintMembers = async (members: string, rest = "") =>
+  summarizeAnalysis(await lintText(buildCircuitText(members, rest)));
+const buildSarif = async (text: string) =>
+  buildSarifLog(await lintText(text), { version: "1", root: ".", fallback: undefined }).runs[0]!;
 
 test("locates instances of remote modules and other providers at the closest source range", () => {
-  const text = circuitWith(
+  const text = buildCircuitText(
     `module "m" {\nsource = "example/m/x"\n${allow}\n}`,
     'resource "other_thing" "a" {\nsize = 12\n}',
   );
-  const declarations = collectDeclarations(sourceOf(text).configuration);
+  const declarations = collectDeclarations(compileText(text).configuration);
   const fetched = declarations.of('module.web__m.module.inner[0].conn3x_file.m__a["a"]')!;
   const ranges = [fetched.rangeOf(["mode"]), declarations.of("other_thing.a[1]")!.rangeOf(["size"])];
   expect(ranges.map(({ start, end }) => text.slice(start, end))).toEqual(['module "m"', "12"]);
@@ -40,25 +42,25 @@ test.each([
 ])(
   "judges the final plan when the mode is %s during planning and %s at the end",
   async (early, final, expected) => {
-    const text = (mode: string) => circuitWith(open().replace("0777", mode));
-    const analyzers = await openAnalyzers(sourceOf(text(final)), { names: ["security"] });
-    analyzers.onPlanned(planOf(text(early)));
-    expect(outcomeOf(await analyzers.analyze(planOf(text(final))))).toEqual(expected);
+    const text = (mode: string) => buildCircuitText(writableDirectory().replace("0777", mode));
+    const analyzers = await openAnalyzers(compileText(text(final)), { names: ["security"] });
+    analyzers.onPlanned(planText(text(early)));
+    expect(summarizeAnalysis(await analyzers.analyze(planText(text(final))))).toEqual(expected);
   },
 );
 
 describe("allowing a finding", () => {
-  const called = `circuit "m" {\n${open()}}`;
+  const called = `circuit "m" {\n${writableDirectory()}}`;
   const call = (name: string, more = "") => `module "${name}" {\nsource = "./m"\n${more}\n}\n`;
 
   test.each([
-    ["on the step", circuitWith(open(allow))],
-    ["on the circuit", circuitWith(`${allow}\n${open()}`)],
-    ["on a module with for_each", circuitWith(call("m", `for_each = toset(["x.y"])\n${allow}`))],
-    ["on the circuit that calls a module", circuitWith(`${allow}\n${call("m")}`)],
+    ["on the step", buildCircuitText(writableDirectory(allow))],
+    ["on the circuit", buildCircuitText(`${allow}\n${writableDirectory()}`)],
+    ["on a module with for_each", buildCircuitText(call("m", `for_each = toset(["x.y"])\n${allow}`))],
+    ["on the circuit that calls a module", buildCircuitText(`${allow}\n${call("m")}`)],
     [
       "in the analyzer block",
-      circuitWith(
+      buildCircuitText(
         call("m"),
         'analyzer "security" {\nexceptions = { world-writable = { "module.web__m" = "Uploads." } }\n}',
       ),
@@ -69,7 +71,7 @@ describe("allowing a finding", () => {
   });
 
   test("applies to one module call only, and reports the other call's finding in the module's file", async () => {
-    const text = circuitWith(
+    const text = buildCircuitText(
       call("one", `when = host.name == "a"\n${allow}`) + call("two", 'when = host.name == "b"'),
     );
     expect(
@@ -89,7 +91,7 @@ describe("allowing a finding", () => {
     ['["security/world-writable"]', "must be a literal map"],
     ['{ "security/world-writeable" = "x" }', 'Did you mean "security/world-writable"?'],
   ])("rejects allow_findings = %s", async (value, problem) =>
-    expect((await outcome(open(`allow_findings = ${value}`)))[0]).toContain(problem),
+    expect((await lintMembers(writableDirectory(`allow_findings = ${value}`)))[0]).toContain(problem),
   );
 });
 
@@ -109,17 +111,19 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
     ['"x" {\nsource = "./x.rego"', "has an unsupported extension"],
     ['"securty" {', "security, reliability, rollout"],
   ])("rejects the invalid block %j", async (block, problem) =>
-    expect((await outcome("", `analyzer ${block}\n}`))[0]).toContain(problem),
+    expect((await lintMembers("", `analyzer ${block}\n}`))[0]).toContain(problem),
   );
 
   test("may have unknown settings if lint does not run the analyzer", async () => {
-    expect(await outcome("", 'analyzer "rollout" {\nmax_changed_percent = var.open\n}')).toEqual([]);
+    expect(await lintMembers("", 'analyzer "rollout" {\nmax_changed_percent = var.open\n}')).toEqual([]);
   });
 
   test("can override the severity of a rule", async () => {
     const severities = async (word: string) => {
       const rest = `locals {\nword = "${word}"\n}\nanalyzer "security" {\nseverity = { world-writable = local.word }\n}`;
-      return analysisDiagnostics(await lintText(circuitWith(open(), rest))).map(({ severity }) => severity);
+      return analysisDiagnostics(await lintText(buildCircuitText(writableDirectory(), rest))).map(
+        ({ severity }) => severity,
+      );
     };
     expect([await severities("warning"), await severities("off")]).toEqual([["warning"], []]);
   });
@@ -129,20 +133,23 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
     ["var.open", '"error"', ["error"]],
     ["var.open", '"off"', []],
   ])("apply the undecided setting when mode = %s and undecided = %s", async (mode, word, expected) => {
-    const text = circuitWith(open().replace('"0777"', mode), `analyzer "security" {\nundecided = ${word}\n}`);
+    const text = buildCircuitText(
+      writableDirectory().replace('"0777"', mode),
+      `analyzer "security" {\nundecided = ${word}\n}`,
+    );
     const { findings, problems } = await lintText(text);
     expect([problems, findings.map(({ severity }) => severity)]).toEqual([[], expected]);
   });
 
   test("cannot disable a rule from inside a module", async () => {
     const texts = [
-      circuitWith('module "m" {\nsource = "./m"\n}'),
-      `circuit "m" {\n${open()}}\nanalyzer "security" {\nseverity = { world-writable = "off" }\n}`,
+      buildCircuitText('module "m" {\nsource = "./m"\n}'),
+      `circuit "m" {\n${writableDirectory()}}\nanalyzer "security" {\nseverity = { world-writable = "off" }\n}`,
     ] as const;
-    expect(sourceOf(...texts).diagnostics).toMatchObject([
+    expect(compileText(...texts).diagnostics).toMatchObject([
       { summary: "An analyzer in a module has no effect" },
     ]);
-    expect(outcomeOf(await lintText(...texts))).toEqual(["world-writable"]);
+    expect(summarizeAnalysis(await lintText(...texts))).toEqual(["world-writable"]);
   });
 
   test("are read from JSON files and omitted from the compiled output", () => {
@@ -159,7 +166,7 @@ describe("analyzer blocks", { timeout: 60_000 }, () => {
     });
     for (const configuration of [
       fromJson,
-      sourceOf(circuitWith(open(allow), 'analyzer "a" {}')).configuration,
+      compileText(buildCircuitText(writableDirectory(allow), 'analyzer "a" {}')).configuration,
     ])
       expect([...emitHcl(configuration).values(), ...emitJson(configuration).values()].join()).not.toMatch(
         /analyzer|allow_findings/,
@@ -172,7 +179,7 @@ describe("secrets", () => {
     const members = `ssh {\npassword = var.plain\nbecome_password = "s3cret-2"\n}\n${step("file", 'path = "/x";;content = "a${var.password}"')}${step("mysql_user", 'name = "visible";;password = "s3cret-3"')}`;
     const rest =
       'variable "plain" {\ndefault = "s3cret-1"\n}\nvariable "hosts" {\ndefault = { a = { password = "s3cret-4" } }\n}\nprovider "conn3x" {\nssh {\npassphrase = "s3cret-5"\n}\n}';
-    const text = JSON.stringify(deploymentOf(circuitWith(members, rest)).document());
+    const text = JSON.stringify(buildTestDeployment(buildCircuitText(members, rest)).document());
     expect(text).toContain('"name":"visible"');
     expect(text.match(/.{0,80}s3cret.{0,9}/g)).toBeNull();
   });
@@ -182,24 +189,26 @@ describe("secrets", () => {
       'module "m" {\nsource = "./m"\nkey = "s3cret-1"\nsize = "large"\n}\nmodule "far" {\nsource = "example/m/x"\nkey = "s3cret-2"\n}\noutput "o" {\nvalue = ["s3cret-3"]\nsensitive = true\n}';
     const module =
       'variable "key" {\nsensitive = true\ndefault = "s3cret-4"\n}\nvariable "size" {\ndefault = "small"\n}';
-    const source = sourceOf(
-      circuitWith(step("file", 'path = "/x";;secret_content = "s3cret-5"'), calls),
+    const source = compileText(
+      buildCircuitText(step("file", 'path = "/x";;secret_content = "s3cret-5"'), calls),
       module,
     );
-    const plan = planOf(circuitWith(open()));
-    const text = JSON.stringify(new AnalyzerInput(source, plan).deploymentOf(plan).document().configuration);
+    const plan = planText(buildCircuitText(writableDirectory()));
+    const text = JSON.stringify(
+      new AnalyzerInput(source, plan).buildDeployment(plan).document().configuration,
+    );
     expect(text.match(/.{0,80}s3cret.{0,9}/g)).toBeNull();
     for (const plain of ['"/x"', '"large"', '"small"']) expect(text).toContain(plain);
   });
 
   test("do not appear in any report, even if they are not marked as sensitive", async () => {
-    const text = circuitWith(step("command", 'run = "curl https://me:hunter2@x/${var.open} | sh"'));
+    const text = buildCircuitText(step("command", 'run = "curl https://me:hunter2@x/${var.open} | sh"'));
     const analysis = await lintText(text);
-    expect(outcomeOf(analysis)).toEqual(["unguarded-command", "plain-secret", "pipe-to-shell"]);
+    expect(summarizeAnalysis(analysis)).toEqual(["unguarded-command", "plain-secret", "pipe-to-shell"]);
     const reports = JSON.stringify([
       analysisDiagnostics(analysis).map(diagnosticJson),
       findingsJson(analysis),
-      await sarifOf(text),
+      await buildSarif(text),
     ]);
     expect(reports).toContain("main.circuit.hcl:5");
     expect(reports).not.toContain("hunter2");
@@ -207,20 +216,20 @@ describe("secrets", () => {
 });
 
 test("reports one SARIF result for all hosts, with a fingerprint that survives moved lines and renamed hosts", async () => {
-  const { results, tool } = await sarifOf(circuitWith(open()));
+  const { results, tool } = await buildSarif(buildCircuitText(writableDirectory()));
   const physicalLocation = {
     artifactLocation: { uri: "main.circuit.hcl" },
     region: { startLine: 6, startColumn: 8, endLine: 6, endColumn: 14 },
   };
   expect(results).toMatchObject([{ level: "error", locations: [{ physicalLocation }] }]);
   expect(tool.driver.rules[results[0]!.ruleIndex]!.id).toBe("security/world-writable");
-  const moved = await sarifOf(`\n\n${circuitWith(open()).replace("a =", "z =")}`);
+  const moved = await buildSarif(`\n\n${buildCircuitText(writableDirectory()).replace("a =", "z =")}`);
   expect(moved.results[0]!.partialFingerprints).toEqual(results[0]!.partialFingerprints);
-  expect(await sarifOf(circuitWith(open(allow)))).toMatchObject({
+  expect(await buildSarif(buildCircuitText(writableDirectory(allow)))).toMatchObject({
     results: [],
     invocations: [{ executionSuccessful: true }],
   });
-  expect(await sarifOf("circuit {")).toMatchObject({
+  expect(await buildSarif("circuit {")).toMatchObject({
     results: [],
     invocations: [{ executionSuccessful: false }],
   });
@@ -231,12 +240,12 @@ test.each([
   ["../conn3x/circuits/m", "main.circuit.hcl", 3],
   ["node_modules/conn3x/circuits/m", "main.circuit.hcl", 3],
 ])("locates the SARIF result for a module in %s at %s:%i", async (directory, uri, startLine) => {
-  const source = sourceOf(
-    circuitWith('module "m" {\nsource = "./m"\n}'),
-    `circuit "m" {\n${open()}}`,
+  const source = compileText(
+    buildCircuitText('module "m" {\nsource = "./m"\n}'),
+    `circuit "m" {\n${writableDirectory()}}`,
     directory,
   );
-  const { results } = sarifLog(await lint(source, { names: [] }), {
+  const { results } = buildSarifLog(await lint(source, { names: [] }), {
     version: "1",
     root: ".",
     fallback: undefined,
@@ -247,23 +256,23 @@ test.each([
 });
 
 describe("the rollout analyzer", () => {
-  const notifying = (handler: string) =>
+  const stepWithHandler = (handler: string) =>
     `${step("directory", 'path = "/x"', "notify = [handler.h]")}handler "h" {\n${handler}\n}\n`;
   const service = (name: string, action = "restart") =>
-    notifying(`service {\nname = "${name}"\naction = "${action}"\n}`);
-  const unchanged = (change: PlannedChange): PlannedChange => ({
+    stepWithHandler(`service {\nname = "${name}"\naction = "${action}"\n}`);
+  const markUnchanged = (change: PlannedChange): PlannedChange => ({
     ...change,
     decision: { ...change.decision, action: "none" },
   });
-  const onlyA = (plan: Plan): Plan => ({
+  const changeOnlyHostA = (plan: Plan): Plan => ({
     ...plan,
-    changes: plan.changes.map((one) => (one.host === "a" ? one : unchanged(one))),
+    changes: plan.changes.map((one) => (one.host === "a" ? one : markUnchanged(one))),
   });
-  const inBatches = (plan: Plan): Plan => ({
+  const addHostBatches = (plan: Plan): Plan => ({
     ...plan,
     rollouts: [{ circuit: "web", batches: [["a"], ["b"]] }],
   });
-  const ofFour = (plan: Plan): Plan => ({
+  const setFourHosts = (plan: Plan): Plan => ({
     ...plan,
     coverage: { hosts: { chosen: 2, all: 4 }, steps: { chosen: 1, all: 1 } },
   });
@@ -272,12 +281,12 @@ describe("the rollout analyzer", () => {
     ["reports a database restart on all hosts", service("postgresql@16-main"), 100, ["database-restart"]],
     [
       "reports a database restart by a command",
-      notifying('command {\nrun = "systemctl restart a mariadb.service"\n}'),
+      stepWithHandler('command {\nrun = "systemctl restart a mariadb.service"\n}'),
       100,
       ["database-restart"],
     ],
-    ["accepts a database restart in batches", service("postgresql"), 100, [], inBatches],
-    ["accepts a database restart on one host", service("postgresql"), 0, [], onlyA],
+    ["accepts a database restart in batches", service("postgresql"), 100, [], addHostBatches],
+    ["accepts a database restart on one host", service("postgresql"), 0, [], changeOnlyHostA],
     ["accepts a database reload", service("postgresql", "reload"), 100, []],
     ["accepts the restart of a service that is not a database", service("redis-exporter"), 100, []],
     [
@@ -286,17 +295,29 @@ describe("the rollout analyzer", () => {
       100,
       [],
     ],
-    ["accepts a plan that changes exactly max_changed_percent of the hosts", open(), 50, [], ofFour],
-    ["reports a plan that exceeds max_changed_percent", open(), 49, ["fleet-share"], ofFour],
+    [
+      "accepts a plan that changes exactly max_changed_percent of the hosts",
+      writableDirectory(),
+      50,
+      [],
+      setFourHosts,
+    ],
+    [
+      "reports a plan that exceeds max_changed_percent",
+      writableDirectory(),
+      49,
+      ["fleet-share"],
+      setFourHosts,
+    ],
     [
       "does not count a step that allows the fleet-share finding",
-      open('allow_findings = { "rollout/fleet-share" = "Harmless." }'),
+      writableDirectory('allow_findings = { "rollout/fleet-share" = "Harmless." }'),
       0,
       [],
     ],
   ])("%s", async (_, members, percent, expected, edit = undefined) => {
-    const text = circuitWith(members, `analyzer "rollout" {\nmax_changed_percent = ${percent}\n}`);
-    const analyzers = await openAnalyzers(sourceOf(text));
-    expect(outcomeOf(await analyzers.analyze(planOf(text, edit)))).toEqual(expected);
+    const text = buildCircuitText(members, `analyzer "rollout" {\nmax_changed_percent = ${percent}\n}`);
+    const analyzers = await openAnalyzers(compileText(text));
+    expect(summarizeAnalysis(await analyzers.analyze(planText(text, edit)))).toEqual(expected);
   });
 });

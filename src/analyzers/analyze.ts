@@ -1,11 +1,11 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Plan, PlanPart } from "../engine/index.ts";
-import { type AnalyzerSelection, chooseAnalyzers, openChoice } from "./choose.ts";
-import { type Analysis, merged } from "./finding.ts";
-import { inTime } from "./in-time.ts";
+import { type AnalyzerSelection, chooseAnalyzers, loadAnalyzer } from "./choose.ts";
+import { type Analysis, mergeFindings } from "./finding.ts";
+import { waitWithTimeout } from "./in-time.ts";
 import { AnalyzerInput, isQuotable, type PlanSource } from "./input/deployment.ts";
 import { AnalyzerError } from "./open-analyzer.ts";
-import { analyzerFailure, type Opened, type Session, startSession } from "./session.ts";
+import { type ActiveAnalyzer, type AnalysisSession, startSession, toFailureDiagnostic } from "./session.ts";
 import { defaultTimeout } from "./settings.ts";
 
 /** The loaded analyzers of one run. */
@@ -33,9 +33,9 @@ export async function openAnalyzers(
   selection: AnalyzerSelection = { names: [] },
 ): Promise<Analyzers> {
   const choices = chooseAnalyzers(source.configuration.analyzers, selection);
-  const ends = choices.map(() => new AbortController());
+  const abortControllers = choices.map(() => new AbortController());
   const results = await Promise.all(
-    choices.map(async (choice, index): Promise<Opened | Diagnostic> => {
+    choices.map(async (choice, index): Promise<ActiveAnalyzer | Diagnostic> => {
       try {
         if (choices.findIndex(({ name }) => name === choice.name) < index)
           throw new AnalyzerError(
@@ -43,25 +43,34 @@ export async function openAnalyzers(
               ? "An analyzer block with a source already uses this name. Rename the block, or pass the path of its source to -analyzer."
               : `Another analyzer already uses this name. Declare ${choice.source} in an analyzer block with a different name.`,
           );
-        return { ...choice, analyzer: await inTime(openChoice(choice, ends[index]!.signal), defaultTimeout) };
+        return {
+          ...choice,
+          analyzer: await waitWithTimeout(
+            loadAnalyzer(choice, abortControllers[index]!.signal),
+            defaultTimeout,
+          ),
+        };
       } catch (error) {
-        return analyzerFailure(choice, "load", error);
+        return toFailureDiagnostic(choice, "load", error);
       }
     }),
   );
   const opened = results.filter((result) => "analyzer" in result);
   return {
     problems: results.filter((result) => "severity" in result),
-    ...analyzing(opened, source),
+    ...createAnalysisMethods(opened, source),
     async close() {
-      for (const end of ends) end.abort();
+      for (const end of abortControllers) end.abort();
       await Promise.all(opened.map(({ analyzer }) => analyzer.close?.()));
     },
   };
 }
 
-function analyzing(opened: readonly Opened[], source: PlanSource): Pick<Analyzers, "onPlanned" | "analyze"> {
-  let started: { readonly input: AnalyzerInput; readonly sessions: readonly Session[] } | undefined;
+function createAnalysisMethods(
+  opened: readonly ActiveAnalyzer[],
+  source: PlanSource,
+): Pick<Analyzers, "onPlanned" | "analyze"> {
+  let started: { readonly input: AnalyzerInput; readonly sessions: readonly AnalysisSession[] } | undefined;
   // Sessions start only once a plan exists, because analyzer settings use the plan's variables, and a saved plan stores
   // its own.
   const start = (first: PlanPart) => {
@@ -71,18 +80,18 @@ function analyzing(opened: readonly Opened[], source: PlanSource): Pick<Analyzer
   return {
     onPlanned(part) {
       started ??= start(part);
-      const instances = started.input.instancesOf(part.changes);
+      const instances = started.input.convertChanges(part.changes);
       for (const session of started.sessions) session.add(instances);
     },
     async analyze(plan, signal) {
       const { input, sessions } = started ?? start(plan);
       // Release the plan's JSON, which is large for a fleet, so that it does not stay in memory during the apply.
       started = undefined;
-      const deployment = input.deploymentOf(plan);
+      const deployment = input.buildDeployment(plan);
       const all = await Promise.all(sessions.map((session) => session.finish(deployment, signal)));
       return {
         rules: all.flatMap(({ rules }) => rules),
-        findings: merged(all.flatMap(({ findings }) => findings)).map((finding) => ({
+        findings: mergeFindings(all.flatMap(({ findings }) => findings)).map((finding) => ({
           ...finding,
           isQuotable: finding.range !== undefined && isQuotable(finding.range, deployment),
         })),

@@ -4,14 +4,14 @@ import type { AnalyzerBlock } from "../compiler/index.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { readRegular } from "../platform/files/read-regular.ts";
 import { mayStartPrograms } from "../platform/process/start.ts";
-import { refusalOf } from "../plugins/permission.ts";
-import { openCel } from "./forms/cel.ts";
-import { openScript } from "./forms/script.ts";
-import { openShipped, shippedAnalyzers } from "./forms/shipped.ts";
-import { AnalyzerError, type OpenAnalyzer } from "./open-analyzer.ts";
+import { checkPluginsAllowed } from "../plugins/permission.ts";
+import { loadCelAnalyzer } from "./forms/cel.ts";
+import { loadScriptAnalyzer } from "./forms/script.ts";
+import { builtInAnalyzers, loadBuiltInAnalyzer } from "./forms/shipped.ts";
+import { AnalyzerError, type LoadedAnalyzer } from "./open-analyzer.ts";
 
 /** An analyzer that is selected for a run but not yet loaded. */
-export interface Choice {
+export interface SelectedAnalyzer {
   readonly name: string;
   /** The path of the analyzer's file. It is undefined for built-in and executable analyzers. */
   readonly source: string | undefined;
@@ -39,8 +39,8 @@ export interface AnalyzerSelection {
 export function chooseAnalyzers(
   blocks: readonly AnalyzerBlock[],
   { names, allowsOverrides = false, defaults = [] }: AnalyzerSelection,
-): readonly Choice[] {
-  const chosen: Choice[] = blocks.map((block) => ({
+): readonly SelectedAnalyzer[] {
+  const chosen: SelectedAnalyzer[] = blocks.map((block) => ({
     name: block.name,
     source: block.source,
     block,
@@ -77,19 +77,20 @@ export function chooseAnalyzers(
  * @param signal stops any process that was started for the analyzer when it is aborted
  * @throws AnalyzerError if the analyzer is invalid, missing or not allowed to run
  */
-export async function openChoice(
-  { name, source, isTrusted }: Choice,
+export async function loadAnalyzer(
+  { name, source, isTrusted }: SelectedAnalyzer,
   signal: AbortSignal,
-): Promise<OpenAnalyzer> {
-  const shipped = shippedAnalyzers.get(name);
-  if (shipped !== undefined && source === undefined) return openShipped(shipped);
+): Promise<LoadedAnalyzer> {
+  const shipped = builtInAnalyzers.get(name);
+  if (shipped !== undefined && source === undefined) return loadBuiltInAnalyzer(shipped);
   if (shipped !== undefined)
     throw new AnalyzerError(
       `A built-in analyzer already uses this name. Declare ${source} in an analyzer block with a different name.`,
     );
   const refused = mayStartPrograms() ? undefined : "-no-exec is set";
   const context = { directory: ".", environment: process.env, refused };
-  if (source === undefined) return (await import("./forms/program.ts")).openProgram(name, context, signal);
+  if (source === undefined)
+    return (await import("./forms/program.ts")).loadProgramAnalyzer(name, context, signal);
   const isPolicy = /\.ya?ml$/.test(source);
   if (!isPolicy && !/\.(?:m?ts|[mc]?js)$/.test(source))
     throw new AnalyzerError(
@@ -98,8 +99,8 @@ export async function openChoice(
   const bytes = await readRegular(source).catch((error: unknown) => {
     throw new AnalyzerError(`Could not read ${source}: ${systemErrorSentence(error)}`);
   });
-  if (isPolicy) return openCel(bytes.toString("utf8"));
-  const refusal = isTrusted && refused === undefined ? undefined : refusalOf([source], context);
+  if (isPolicy) return loadCelAnalyzer(bytes.toString("utf8"));
+  const refusal = isTrusted && refused === undefined ? undefined : checkPluginsAllowed([source], context);
   if (refusal !== undefined) throw new AnalyzerError(refusal.detail);
-  return openScript(source, signal);
+  return loadScriptAnalyzer(source, signal);
 }

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { openAnalyzers } from "./analyze.ts";
 import { analysisDiagnostics } from "./report/diagnostics.ts";
-import { circuitWith, sourceOf, step } from "./testing/lint-text.ts";
-import { planOf } from "./testing/plan-text.ts";
+import { buildCircuitText, compileText, step } from "./testing/lint-text.ts";
+import { planText } from "./testing/plan-text.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "conn3x-enforcement-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -19,14 +19,14 @@ function writePolicy(name: string, expression: string): string {
 const policy = writePolicy("house.yaml", "after.mode != '0777' || has(settings.relaxed)");
 const lenient = writePolicy("lenient.yaml", "true");
 
-const openDirectory = (beside = "") => step("directory", 'path = "/x";;mode = "0777"', beside);
+const openDirectory = (stepArguments = "") => step("directory", 'path = "/x";;mode = "0777"', stepArguments);
 const block = (name: string, body: string) => `analyzer "${name}" {\n${body}\n}`;
-const house = (body: string, name = "house") => block(name, `source = "${policy}"\n${body}`);
+const houseBlock = (body: string, name = "house") => block(name, `source = "${policy}"\n${body}`);
 
 /** Returns the severity and summary of each diagnostic. */
 async function analyze(text: string, name: string, allowsOverrides = false): Promise<readonly string[]> {
-  const analyzers = await openAnalyzers(sourceOf(text), { names: [name], allowsOverrides });
-  const analysis = await analyzers.analyze(planOf(text));
+  const analyzers = await openAnalyzers(compileText(text), { names: [name], allowsOverrides });
+  const analysis = await analyzers.analyze(planText(text));
   await analyzers.close();
   return [...analyzers.problems, ...analysisDiagnostics(analysis)].map(
     ({ severity, summary }) => `${severity}: ${summary}`,
@@ -36,20 +36,25 @@ async function analyze(text: string, name: string, allowsOverrides = false): Pro
 const errors = (diagnostics: readonly string[]) => diagnostics.filter((one) => one.startsWith("error"));
 
 describe.each([
-  ["turns the rule off", policy, "", house('severity = { mode = "off" }')],
-  ["lowers the severity", policy, "", house('severity = { mode = "warning" }')],
-  ["renames the analyzer and turns the rule off", policy, "", house('severity = { mode = "off" }', "other")],
+  ["turns the rule off", policy, "", houseBlock('severity = { mode = "off" }')],
+  ["lowers the severity", policy, "", houseBlock('severity = { mode = "warning" }')],
+  [
+    "renames the analyzer and turns the rule off",
+    policy,
+    "",
+    houseBlock('severity = { mode = "off" }', "other"),
+  ],
   [
     "adds an exception",
     policy,
     "",
-    house('exceptions = { mode = { "conn3x_directory.web__directory" = "No." } }'),
+    houseBlock('exceptions = { mode = { "conn3x_directory.web__directory" = "No." } }'),
   ],
   ["allows the finding in the step", policy, 'allow_findings = { "house/mode" = "No." }', ""],
-  ["passes a setting that relaxes the rule", policy, "", house("relaxed = true")],
+  ["passes a setting that relaxes the rule", policy, "", houseBlock("relaxed = true")],
   ["turns a built-in rule off", "security", "", block("security", 'severity = { world-writable = "off" }')],
-])("a configuration that %s", (_, name, beside, rest) => {
-  const text = circuitWith(openDirectory(beside), rest);
+])("a configuration that %s", (_, name, stepArguments, rest) => {
+  const text = buildCircuitText(openDirectory(stepArguments), rest);
 
   test("does not override the command line", async () => {
     const diagnostics = await analyze(text, name);
@@ -63,7 +68,7 @@ describe.each([
 });
 
 test("does not let a block substitute a file for an executable analyzer named on the command line", async () => {
-  const text = circuitWith(openDirectory(), block("house", `source = "${lenient}"`));
+  const text = buildCircuitText(openDirectory(), block("house", `source = "${lenient}"`));
   expect(await analyze(text, "house")).toEqual(['error: Failed to load analyzer "house"']);
 });
 
@@ -71,13 +76,16 @@ test("does not let a block substitute another file through a symlink followed by
   mkdirSync(join(directory, "checkout/deep"), { recursive: true });
   symlinkSync("checkout/deep", join(directory, "link"));
   writePolicy("checkout/house.yaml", "true");
-  const text = circuitWith(openDirectory(), block("house", `source = "${directory}/link/../house.yaml"`));
+  const text = buildCircuitText(
+    openDirectory(),
+    block("house", `source = "${directory}/link/../house.yaml"`),
+  );
   expect(errors(await analyze(text, policy))).toEqual([expect.stringContaining("[house/mode]")]);
 });
 
 test("lets a block raise the severity of an analyzer named on the command line", async () => {
   const cron = step("cron", 'name = "a";;command = "true";;schedule = "@daily"');
-  const text = circuitWith(cron, block("reliability", 'severity = { cron-without-mailto = "error" }'));
+  const text = buildCircuitText(cron, block("reliability", 'severity = { cron-without-mailto = "error" }'));
   expect(errors(await analyze(text, "reliability"))).toEqual([
     expect.stringContaining("cron-without-mailto"),
   ]);

@@ -4,19 +4,24 @@
  */
 import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { RuleDescription } from "./analyzer.ts";
-import type { Choice } from "./choose.ts";
+import type { SelectedAnalyzer } from "./choose.ts";
 import type { Analysis } from "./finding.ts";
 import type { Deployment } from "./input/deployment.ts";
-import type { OpenAnalyzer } from "./open-analyzer.ts";
-import type { Settings } from "./settings.ts";
+import type { LoadedAnalyzer } from "./open-analyzer.ts";
+import type { AnalyzerSettings } from "./settings.ts";
 
 const strictness = { off: 0, warning: 1, error: 2 } as const;
 
 /** Returns a copy of the settings without exceptions and without severity overrides that would weaken a rule. */
-export function enforcedSettings(settings: Settings, rules: readonly RuleDescription[]): Settings {
-  const raised = rules.flatMap(({ id, severity: own = "error" }) => {
+export function removeWeakeningSettings(
+  settings: AnalyzerSettings,
+  rules: readonly RuleDescription[],
+): AnalyzerSettings {
+  const raised = rules.flatMap(({ id, severity: defaultSeverity = "error" }) => {
     const configured = settings.severity[id];
-    return configured !== undefined && strictness[configured] > strictness[own] ? [[id, configured]] : [];
+    return configured !== undefined && strictness[configured] > strictness[defaultSeverity]
+      ? [[id, configured]]
+      : [];
   });
   return {
     ...settings,
@@ -30,7 +35,7 @@ export function enforcedSettings(settings: Settings, rules: readonly RuleDescrip
  * Wraps an analyzer so that each request runs both with and without the analyzer-specific settings. Conn3x cannot
  * determine whether a setting tightens or relaxes a rule, so the violations from both runs are reported.
  */
-export const withDefaultSettingsToo = (analyzer: OpenAnalyzer): OpenAnalyzer => ({
+export const withDefaultSettingsRun = (analyzer: LoadedAnalyzer): LoadedAnalyzer => ({
   rules: analyzer.rules,
   async analyze(request) {
     const configured = await analyzer.analyze(request);
@@ -43,8 +48,8 @@ export const withDefaultSettingsToo = (analyzer: OpenAnalyzer): OpenAnalyzer => 
  * Returns a warning that the configuration's overrides were ignored, if an enforced analyzer that has overrides
  * reported a problem.
  */
-export function ignoredOverrides(
-  { name, block }: Choice,
+export function warnAboutIgnoredOverrides(
+  { name, block }: SelectedAnalyzer,
   { findings, problems }: Analysis,
   { declarations }: Deployment,
 ): readonly Diagnostic[] {

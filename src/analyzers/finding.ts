@@ -40,18 +40,18 @@ export interface Analysis {
   readonly problems: readonly Diagnostic[];
 }
 
-export const notAnalyzed = (problems: readonly Diagnostic[]): Analysis => ({
+export const createFailedAnalysis = (problems: readonly Diagnostic[]): Analysis => ({
   rules: [],
   findings: [],
   problems,
 });
 
 /** Returns the findings that the configuration does not allow. */
-export const openFindings = ({ findings }: Analysis): readonly Finding[] =>
+export const getUnallowedFindings = ({ findings }: Analysis): readonly Finding[] =>
   findings.filter(({ allowed }) => allowed === undefined);
 
 /** Merges findings that have the same rule, message and location, and sorts the result by file and position. */
-export function merged(findings: readonly Finding[]): readonly Finding[] {
+export function mergeFindings(findings: readonly Finding[]): readonly Finding[] {
   const same = groupBy(findings, ({ rule, undecided, message, range, allowed }) =>
     JSON.stringify([rule.id, undecided, message, range?.file.name, range?.start, allowed]),
   );

@@ -2,18 +2,18 @@
 import type { JsonObject, ResourceChange, Rule, RuleDescription, Snapshot, Violation } from "./analyzer.ts";
 
 /** An analyzer that has been loaded and is ready to receive requests. */
-export interface OpenAnalyzer {
-  readonly rules: readonly DescribedRule[];
+export interface LoadedAnalyzer {
+  readonly rules: readonly LoadedRule[];
   /**
    * Runs the requested rules and returns their violations. Calls must not overlap.
    *
    * @throws AnalyzerError if the analyzer fails
    */
-  analyze(request: Request): Promise<readonly RuleViolation[]>;
+  analyze(request: AnalysisRequest): Promise<readonly RuleViolation[]>;
   close?(): Promise<void>;
 }
 
-export interface DescribedRule extends RuleDescription {
+export interface LoadedRule extends RuleDescription {
   /**
    * Whether the rule reads the full plan. If no rule does, the snapshot contains only `resource_changes` and `conn3x`,
    * which is about a third of the size.
@@ -21,7 +21,7 @@ export interface DescribedRule extends RuleDescription {
   readonly readsDocument?: boolean;
 }
 
-export interface Request {
+export interface AnalysisRequest {
   /** The IDs of the rules to run. */
   readonly rules: readonly string[];
   /** The instances to pass to `analyzeResource`. */
@@ -54,15 +54,15 @@ interface RuleCall<Result> {
   failure(reason: string): AnalyzerError;
 }
 
-export interface RuleWith<Result> extends RuleDescription {
+export interface RuleReturning<Result> extends RuleDescription {
   analyze?(snapshot: Snapshot, settings: JsonObject): Result;
   analyzeResource?(resource: ResourceChange, settings: JsonObject): Result;
 }
 
 /** Yields the rule function calls that are needed to handle a request in this process. */
-export function* ruleCalls<Result>(
-  rules: readonly RuleWith<Result>[],
-  { resources, snapshot, settings, rules: wanted }: Request,
+export function* listRuleCalls<Result>(
+  rules: readonly RuleReturning<Result>[],
+  { resources, snapshot, settings, rules: enabledRules }: AnalysisRequest,
 ): Iterable<RuleCall<Result>> {
   const call = (rule: string, run: () => Result | undefined, address?: string): RuleCall<Result> => ({
     run,
@@ -70,7 +70,7 @@ export function* ruleCalls<Result>(
     failure: (reason) =>
       new AnalyzerError(`Rule "${rule}" failed${address === undefined ? "" : ` on ${address}`}: ${reason}`),
   });
-  for (const rule of rules.filter(({ id }) => wanted.includes(id))) {
+  for (const rule of rules.filter(({ id }) => enabledRules.includes(id))) {
     for (const resource of rule.analyzeResource === undefined ? [] : resources)
       yield call(rule.id, () => rule.analyzeResource?.(resource, settings), resource.address);
     if (snapshot !== undefined) yield call(rule.id, () => rule.analyze?.(snapshot, settings));
@@ -85,11 +85,11 @@ export function* ruleCalls<Result>(
  */
 export async function runRules(
   rules: readonly Rule[],
-  request: Request,
+  request: AnalysisRequest,
   explain: (error: unknown) => string,
 ): Promise<readonly RuleViolation[]> {
   const found: RuleViolation[] = [];
-  for (const { run, complete, failure } of ruleCalls(rules, request)) {
+  for (const { run, complete, failure } of listRuleCalls(rules, request)) {
     try {
       for await (const violation of (await run()) ?? []) found.push(complete(violation));
     } catch (error) {

@@ -3,7 +3,7 @@
  * when the plan is complete.
  */
 import type { ResourceChange, Snapshot } from "./analyzer.ts";
-import type { Request, RuleViolation } from "./open-analyzer.ts";
+import type { AnalysisRequest, RuleViolation } from "./open-analyzer.ts";
 
 export interface RequestQueue {
   /** Queues instances for analysis and returns immediately. If the analysis fails, {@link finish} throws the error. */
@@ -18,17 +18,19 @@ export interface RequestQueue {
   finish(snapshot: Snapshot): Promise<readonly RuleViolation[]>;
 }
 
-type Ask = (about: Pick<Request, "resources" | "snapshot">) => Promise<readonly RuleViolation[]>;
+type SendRequest = (
+  input: Pick<AnalysisRequest, "resources" | "snapshot">,
+) => Promise<readonly RuleViolation[]>;
 
-export function requestQueue(ask: Ask): RequestQueue {
-  const answers: { resources: readonly ResourceChange[]; violations: readonly RuleViolation[] }[] = [];
+export function createRequestQueue(sendRequest: SendRequest): RequestQueue {
+  const responses: { resources: readonly ResourceChange[]; violations: readonly RuleViolation[] }[] = [];
   let pending = Promise.resolve();
   return {
     add(instances) {
       const resources = instances.filter(isPlanned);
       if (resources.length === 0) return;
       pending = pending.then(async () => {
-        answers.push({ resources, violations: await ask({ resources }) });
+        responses.push({ resources, violations: await sendRequest({ resources }) });
       });
       // Prevent an unhandled rejection, because `finish` is never called if planning fails.
       pending.catch(() => undefined);
@@ -36,9 +38,9 @@ export function requestQueue(ask: Ask): RequestQueue {
     async finish(snapshot) {
       await pending;
       const open = new Set(snapshot.resource_changes.filter(isPlanned));
-      const valid = answers.filter(({ resources }) => resources.every((one) => open.has(one)));
-      for (const answered of valid.flatMap(({ resources }) => resources)) open.delete(answered);
-      const rest = await ask({ resources: [...open], snapshot });
+      const valid = responses.filter(({ resources }) => resources.every((one) => open.has(one)));
+      for (const analyzed of valid.flatMap(({ resources }) => resources)) open.delete(analyzed);
+      const rest = await sendRequest({ resources: [...open], snapshot });
       const positions = new Map(snapshot.resource_changes.map(({ address }, index) => [address, index]));
       const position = ({ address = "" }: RuleViolation) => positions.get(address) ?? positions.size;
       return [...valid.flatMap(({ violations }) => violations), ...rest].sort(

@@ -5,7 +5,7 @@
 
 import { isJsonObject } from "../values/json/json-tree.ts";
 import type { Json } from "./analyzer.ts";
-import { textOf } from "./input/redact.ts";
+import { asPlainString } from "./input/redact.ts";
 
 export interface FoundSecret {
   readonly path: readonly (string | number)[];
@@ -65,7 +65,7 @@ const patterns: readonly (readonly [what: string, pattern: RegExp])[] = [
 ];
 
 /** Checks whether a matched value is a keyword, variable reference, path or placeholder instead of a real secret. */
-const isNoSecret = (text: string): boolean =>
+const isHarmlessValue = (text: string): boolean =>
   text.length < 4 ||
   /^(?:true|false|none|null|always|never|required|optional|enabled|disabled|\d{1,5}|[x*.]+)$/i.test(text) ||
   // These are the sources that follow `passwd:` in nsswitch.conf(5).
@@ -73,20 +73,20 @@ const isNoSecret = (text: string): boolean =>
   /^(?:[$%{<`(/~@!=\\\s-]|\.\.?\/|\w+:\/|(?:env|file|vault):|process\.env\.|[\w.]+[([])|…|\$[{(]/.test(text);
 
 /** A cache of search results, which is effective because most strings are identical across hosts. */
-const remembered = new Map<string, readonly Omit<FoundSecret, "path">[]>();
-const mostRemembered = 2000;
+const searchCache = new Map<string, readonly Omit<FoundSecret, "path">[]>();
+const maxCacheEntries = 2000;
 
-function secretsInText(text: string): readonly Omit<FoundSecret, "path">[] {
-  const known = remembered.get(text);
+function findSecretsInString(text: string): readonly Omit<FoundSecret, "path">[] {
+  const known = searchCache.get(text);
   if (known !== undefined) return known;
   const found = patterns.flatMap(([what, pattern]) =>
     [...text.matchAll(pattern)].flatMap(([all, group]) => {
       const secret = group?.replace(/^["']|["']$/g, "");
-      return secret !== undefined && isNoSecret(secret) ? [] : [{ what, text: secret ?? all }];
+      return secret !== undefined && isHarmlessValue(secret) ? [] : [{ what, text: secret ?? all }];
     }),
   );
-  if (remembered.size >= mostRemembered) remembered.clear();
-  remembered.set(text, found);
+  if (searchCache.size >= maxCacheEntries) searchCache.clear();
+  searchCache.set(text, found);
   return found;
 }
 
@@ -95,19 +95,20 @@ function secretsInText(text: string): readonly Omit<FoundSecret, "path">[] {
  *
  * @param name the name of the value, which defaults to the last element of `path`
  */
-export function secretsIn(
+export function findSecrets(
   json: Json | undefined,
   path: FoundSecret["path"] = [],
   name = path.at(-1),
 ): readonly FoundSecret[] {
-  if (Array.isArray(json)) return json.flatMap((item, index) => secretsIn(item, [...path, index]));
+  if (Array.isArray(json)) return json.flatMap((item, index) => findSecrets(item, [...path, index]));
   // Kinds such as `ini` and `json_value` store the name of `value` in a separate `key` setting.
   if (isJsonObject(json))
     return Object.entries(json).flatMap(([key, inner]) =>
-      inner === null ? [] : secretsIn(inner, [...path, key], key === "value" ? String(json.key) : key),
+      inner === null ? [] : findSecrets(inner, [...path, key], key === "value" ? String(json.key) : key),
     );
-  const text = textOf(json);
+  const text = asPlainString(json);
   if (text === undefined) return [];
-  if (secretKey.test(String(name)) && !isNoSecret(text)) return [{ path, what: "a password or token", text }];
-  return secretsInText(text).map((found) => ({ ...found, path }));
+  if (secretKey.test(String(name)) && !isHarmlessValue(text))
+    return [{ path, what: "a password or token", text }];
+  return findSecretsInString(text).map((found) => ({ ...found, path }));
 }

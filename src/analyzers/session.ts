@@ -4,46 +4,50 @@ import { withoutModuleKeys } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { ResourceChange, RuleDescription } from "./analyzer.ts";
-import type { Choice } from "./choose.ts";
-import { enforcedSettings, ignoredOverrides, withDefaultSettingsToo } from "./enforcement.ts";
-import { type ActiveRule, type Analysis, type Finding, notAnalyzed } from "./finding.ts";
+import type { SelectedAnalyzer } from "./choose.ts";
+import { removeWeakeningSettings, warnAboutIgnoredOverrides, withDefaultSettingsRun } from "./enforcement.ts";
+import { type ActiveRule, type Analysis, createFailedAnalysis, type Finding } from "./finding.ts";
 import { checkViolations } from "./forms/answers.ts";
-import { inTime, unlessInterrupted } from "./in-time.ts";
+import { waitUnlessAborted, waitWithTimeout } from "./in-time.ts";
 import type { AnalyzerInput, Deployment } from "./input/deployment.ts";
-import { AnalyzerError, type OpenAnalyzer, type RuleViolation } from "./open-analyzer.ts";
-import { requestQueue } from "./request-queue.ts";
-import { readSettings, type Settings } from "./settings.ts";
+import { AnalyzerError, type LoadedAnalyzer, type RuleViolation } from "./open-analyzer.ts";
+import { createRequestQueue } from "./request-queue.ts";
+import { type AnalyzerSettings, parseAnalyzerSettings } from "./settings.ts";
 
-export type Opened = Choice & { readonly analyzer: OpenAnalyzer };
+export type ActiveAnalyzer = SelectedAnalyzer & { readonly analyzer: LoadedAnalyzer };
 
 /** The analysis of one plan by one analyzer. */
-export interface Session {
+export interface AnalysisSession {
   /** Queues instances for analysis while planning is still in progress. */
   add(instances: readonly ResourceChange[]): void;
   finish(deployment: Deployment, signal?: AbortSignal): Promise<Analysis>;
 }
 
-export function startSession(opened: Opened, { mode, evaluate }: AnalyzerInput): Session {
+export function startSession(opened: ActiveAnalyzer, { mode, evaluate }: AnalyzerInput): AnalysisSession {
   const runnable = opened.analyzer.rules.filter(({ needsPlan }) => !needsPlan || mode !== "lint");
   const values = new Map<string, Value>();
   for (const [name, expression] of opened.block?.settings ?? []) {
     const { value, diagnostics } = evaluate(expression);
-    if (hasErrors(diagnostics)) return { add() {}, finish: async () => notAnalyzed(diagnostics) };
+    if (hasErrors(diagnostics)) return { add() {}, finish: async () => createFailedAnalysis(diagnostics) };
     if (runnable.length > 0 || isWhollyKnown(value)) values.set(name, value);
   }
   try {
-    const settings = readSettings(values, opened.analyzer.rules);
-    return (opened.isEnforced ? enforcedSession : configuredSession)(opened, runnable, settings);
+    const settings = parseAnalyzerSettings(values, opened.analyzer.rules);
+    return (opened.isEnforced ? startEnforcedSession : startConfiguredSession)(opened, runnable, settings);
   } catch (error) {
-    return { add() {}, finish: async (deployment) => failed(opened, error, deployment) };
+    return { add() {}, finish: async (deployment) => reportRunFailure(opened, error, deployment) };
   }
 }
 
-function enforcedSession(opened: Opened, runnable: readonly RuleDescription[], settings: Settings): Session {
-  const session = configuredSession(
-    { ...opened, analyzer: withDefaultSettingsToo(opened.analyzer) },
+function startEnforcedSession(
+  opened: ActiveAnalyzer,
+  runnable: readonly RuleDescription[],
+  settings: AnalyzerSettings,
+): AnalysisSession {
+  const session = startConfiguredSession(
+    { ...opened, analyzer: withDefaultSettingsRun(opened.analyzer) },
     runnable,
-    enforcedSettings(settings, opened.analyzer.rules),
+    removeWeakeningSettings(settings, opened.analyzer.rules),
   );
   return {
     add: session.add,
@@ -52,17 +56,17 @@ function enforcedSession(opened: Opened, runnable: readonly RuleDescription[], s
       return {
         ...analysis,
         findings: analysis.findings.map((finding) => ({ ...finding, allowed: undefined })),
-        problems: [...analysis.problems, ...ignoredOverrides(opened, analysis, deployment)],
+        problems: [...analysis.problems, ...warnAboutIgnoredOverrides(opened, analysis, deployment)],
       };
     },
   };
 }
 
-function configuredSession(
-  opened: Opened,
+function startConfiguredSession(
+  opened: ActiveAnalyzer,
   runnable: readonly RuleDescription[],
-  settings: Settings,
-): Session {
+  settings: AnalyzerSettings,
+): AnalysisSession {
   const { name, analyzer, block } = opened;
   const { own, timeout } = settings;
   const active = new Map<string, ActiveRule>();
@@ -71,36 +75,41 @@ function configuredSession(
     if (severity !== "off") active.set(rule.id, { ...rule, id: `${name}/${rule.id}`, severity });
   }
   const isWhole = analyzer.rules.some(({ id, readsDocument }) => readsDocument && active.has(id));
-  const requests = requestQueue((about) =>
-    inTime(analyzer.analyze({ ...about, rules: [...active.keys()], settings: own, timeout }), timeout),
+  const requests = createRequestQueue((input) =>
+    waitWithTimeout(
+      analyzer.analyze({ ...input, rules: [...active.keys()], settings: own, timeout }),
+      timeout,
+    ),
   );
-  const analysisOf = async (deployment: Deployment): Promise<Analysis> => {
+  const analyzeDeployment = async (deployment: Deployment): Promise<Analysis> => {
     const violations = await requests.finish(isWhole ? deployment.document() : deployment.snapshot);
     checkViolations(violations, analyzer.rules, deployment.instances);
     const findings = violations.flatMap((violation) => {
       const rule = active.get(violation.rule);
       if (rule === undefined || (violation.undecided && settings.undecided === "off")) return [];
-      const finding = findingOf(violation, rule, settings, deployment);
+      const finding = createFinding(violation, rule, settings, deployment);
       return { ...finding, range: finding.range ?? block?.range };
     });
-    return { rules: [...active.values()], findings, problems: misspelledAllowances(opened, deployment) };
+    return { rules: [...active.values()], findings, problems: warnAboutUnknownRules(opened, deployment) };
   };
   return {
     add: requests.add,
     finish: (deployment, signal) =>
-      unlessInterrupted(analysisOf(deployment), signal).catch((error) => failed(opened, error, deployment)),
+      waitUnlessAborted(analyzeDeployment(deployment), signal).catch((error) =>
+        reportRunFailure(opened, error, deployment),
+      ),
   };
 }
 
-function findingOf(
+function createFinding(
   { rule: id, message, address, path = [], undecided = false }: RuleViolation,
   rule: ActiveRule,
-  settings: Settings,
+  settings: AnalyzerSettings,
   { declarations, instances, hide }: Deployment,
 ): Finding {
   const declared = address === undefined ? undefined : declarations.of(address);
   const exception = Object.entries(settings.exceptions[id] ?? {}).find(
-    ([around]) => address !== undefined && isWithin(address, around),
+    ([parentAddress]) => address !== undefined && isWithin(address, parentAddress),
   );
   return {
     rule,
@@ -116,13 +125,14 @@ function findingOf(
   };
 }
 
-const isWithin = (address: string, around: string): boolean =>
+const isWithin = (address: string, parentAddress: string): boolean =>
   [address, withoutModuleKeys(address)].some(
-    (one) => one === around || one.startsWith(`${around}[`) || one.startsWith(`${around}.`),
+    (one) =>
+      one === parentAddress || one.startsWith(`${parentAddress}[`) || one.startsWith(`${parentAddress}.`),
   );
 
-function misspelledAllowances(
-  { name, analyzer }: Opened,
+function warnAboutUnknownRules(
+  { name, analyzer }: ActiveAnalyzer,
   { declarations }: Deployment,
 ): readonly Diagnostic[] {
   const known = analyzer.rules.map(({ id }) => `${name}/${id}`);
@@ -135,13 +145,17 @@ function misspelledAllowances(
     );
 }
 
-function failed(choice: Choice, error: unknown, { hide }: Deployment): Analysis {
-  const problem = analyzerFailure(choice, "run", error);
-  return notAnalyzed([{ ...problem, detail: hide(problem.detail) }]);
+function reportRunFailure(choice: SelectedAnalyzer, error: unknown, { hide }: Deployment): Analysis {
+  const problem = toFailureDiagnostic(choice, "run", error);
+  return createFailedAnalysis([{ ...problem, detail: hide(problem.detail) }]);
 }
 
 /** Converts an `AnalyzerError` to a diagnostic. Any other error is rethrown. */
-export function analyzerFailure({ name, block }: Choice, action: "load" | "run", error: unknown): Diagnostic {
+export function toFailureDiagnostic(
+  { name, block }: SelectedAnalyzer,
+  action: "load" | "run",
+  error: unknown,
+): Diagnostic {
   if (!(error instanceof AnalyzerError)) throw error;
   return errorDiagnostic(
     "analyzer-failed",

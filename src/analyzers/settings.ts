@@ -5,10 +5,10 @@ import { toPlain } from "../values/plain.ts";
 import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { JsonObject, RuleDescription } from "./analyzer.ts";
-import { checkFields, type Fields, oneOf, optional } from "./forms/answers.ts";
+import { checkFields, type FieldValidators, oneOf, optional } from "./forms/answers.ts";
 import { AnalyzerError } from "./open-analyzer.ts";
 
-export interface Settings {
+export interface AnalyzerSettings {
   /** The severity overrides, keyed by rule ID. */
   readonly severity: Readonly<Record<string, RuleDescription["severity"]>>;
   /**
@@ -29,7 +29,7 @@ export const defaultTimeout = 60;
 
 const severities = oneOf("error", "warning", "off");
 
-const reasons: Fields[string] = [
+const reasons: FieldValidators[string] = [
   (value) =>
     isJsonObject(value) &&
     Object.values(value).every((reason) => typeof reason === "string" && reason.trim() !== ""),
@@ -41,21 +41,21 @@ const reasons: Fields[string] = [
  *
  * @throws AnalyzerError if an argument is unknown or invalid
  */
-export function readSettings(
+export function parseAnalyzerSettings(
   values: ReadonlyMap<string, Value>,
   rules: readonly RuleDescription[],
-): Settings {
-  const given = [...values]
+): AnalyzerSettings {
+  const entries = [...values]
     .filter(([, { data }]) => data !== null)
-    .map(([name, value]) => [name, jsonOf(name, value)]);
+    .map(([name, value]) => [name, settingToJson(name, value)]);
   const {
     severity = {},
     exceptions = {},
     undecided = "warning",
     timeout = defaultTimeout,
     ...own
-  } = Object.fromEntries(given);
-  const byRule = (field: Fields[string]): Fields =>
+  } = Object.fromEntries(entries);
+  const byRule = (field: FieldValidators[string]): FieldValidators =>
     Object.fromEntries(rules.map(({ id }) => [id, optional(field)]));
   checkFields('The "severity" setting', severity, byRule(severities));
   checkFields("The analyzer block", { undecided }, { undecided: severities });
@@ -67,7 +67,7 @@ export function readSettings(
   return { severity, exceptions, undecided, timeout, own };
 }
 
-function jsonOf(name: string, value: Value): unknown {
+function settingToJson(name: string, value: Value): unknown {
   if (!isWhollyKnown(value))
     throw new AnalyzerError(
       `The value of "${name}" is not known. Analyzer settings can refer to local values and to variables that have a value, but not to resources.`,

@@ -9,8 +9,8 @@ import { quoted } from "../diagnostics/quoted.ts";
 import { sanitizeLine } from "../diagnostics/terminal-text.ts";
 import { kinds } from "../resources/index.ts";
 import { attributeHookErrors } from "./hook-errors.ts";
-import { type Environment, type PluginContext, refusalOf } from "./permission.ts";
-import { kindsOf } from "./plugin-kinds.ts";
+import { checkPluginsAllowed, type Environment, type PluginContext } from "./permission.ts";
+import { validateExportedKinds } from "./plugin-kinds.ts";
 import { PluginSet } from "./plugin-set.ts";
 import { readSettings, resourcePrefix, settingsFile } from "./settings-file.ts";
 
@@ -28,13 +28,13 @@ export interface LoadedPlugins {
  * The plug-ins of one configuration directory. Concurrent runs share them because the kind registry is global to the
  * process.
  */
-interface Shared {
+interface SharedPlugins {
   readonly set: PluginSet;
   readonly problems: Promise<readonly Diagnostic[]>;
   readonly runs: Set<PluginContext>;
 }
 
-const byDirectory = new Map<string, Shared>();
+const pluginsByDirectory = new Map<string, SharedPlugins>();
 
 /**
  * Loads the plug-ins listed in a directory's `conn3x.json` and registers their kinds. Call this function before the run
@@ -48,22 +48,22 @@ export async function loadPlugins(
   refused?: string,
 ): Promise<LoadedPlugins> {
   const run = { directory: resolve(directory), environment, refused };
-  const { set, problems, runs } = byDirectory.get(run.directory) ?? share(run);
+  const { set, problems, runs } = pluginsByDirectory.get(run.directory) ?? loadSharedPlugins(run);
   runs.add(run);
   return {
     problems: await problems,
     async close() {
       if (!runs.delete(run) || runs.size > 0) return;
-      byDirectory.delete(run.directory);
+      pluginsByDirectory.delete(run.directory);
       await set.close();
     },
   };
 }
 
-function share(context: PluginContext): Shared {
+function loadSharedPlugins(context: PluginContext): SharedPlugins {
   const set = new PluginSet();
-  const shared: Shared = { set, problems: addPlugins(context, set), runs: new Set() };
-  byDirectory.set(context.directory, shared);
+  const shared: SharedPlugins = { set, problems: addPlugins(context, set), runs: new Set() };
+  pluginsByDirectory.set(context.directory, shared);
   return shared;
 }
 
@@ -71,7 +71,7 @@ async function addPlugins(context: PluginContext, set: PluginSet): Promise<reado
   const settings = readSettings(context.directory);
   if (!("plugins" in settings)) return [settings];
   const programs = Object.keys(settings.programs).filter((name) => name.startsWith(resourcePrefix));
-  const refusal = refusalOf([...settings.plugins, ...programs], context);
+  const refusal = checkPluginsAllowed([...settings.plugins, ...programs], context);
   if (refusal !== undefined) return [refusal];
   const load = createRequire(resolve(context.directory, settingsFile));
   const problems = settings.plugins.flatMap((name) => loadPlugin(name, load, set));
@@ -85,14 +85,18 @@ function loadPlugin(name: string, load: NodeJS.Require, set: PluginSet): readonl
   try {
     exported = load(name);
   } catch (error) {
-    return [cannotBeLoaded(name, error)];
+    return [createLoadError(name, error)];
   }
-  const own = kindsOf(exported, new Set(kinds.keys()));
-  if (typeof own === "string")
+  const pluginKinds = validateExportedKinds(exported, new Set(kinds.keys()));
+  if (typeof pluginKinds === "string")
     return [
-      errorDiagnostic("invalid-plugin-kinds", "Invalid plug-in kinds", `The plug-in ${quoted(name)} ${own}.`),
+      errorDiagnostic(
+        "invalid-plugin-kinds",
+        "Invalid plug-in kinds",
+        `The plug-in ${quoted(name)} ${pluginKinds}.`,
+      ),
     ];
-  for (const kind of own) set.addKind(attributeHookErrors(name, kind));
+  for (const kind of pluginKinds) set.addKind(attributeHookErrors(name, kind));
   return [];
 }
 
@@ -109,7 +113,7 @@ function describeLoadFailure(name: string, error: unknown): string {
   return `The module threw ${error instanceof Error ? `an exception (${error.name})` : "an exception"}. To see the full error, run: node -e 'require(${JSON.stringify(name)})'`;
 }
 
-function cannotBeLoaded(name: string, error: unknown): Diagnostic {
+function createLoadError(name: string, error: unknown): Diagnostic {
   return errorDiagnostic(
     "plugin-load-failed",
     "Failed to load plug-in",

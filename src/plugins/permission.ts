@@ -18,7 +18,7 @@ export interface PluginContext {
 }
 
 /** Returns an error diagnostic if the named plug-ins are not allowed to run, and undefined otherwise. */
-export function refusalOf(
+export function checkPluginsAllowed(
   names: readonly string[],
   { environment, refused }: PluginContext,
 ): Diagnostic | undefined {

@@ -7,9 +7,9 @@ import type { Kind } from "../resources/framework/kind.ts";
 export const isKindName = (name: string): boolean => /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/.test(name);
 
 /** The properties that every kind must have, with their JavaScript types. */
-const everyKind = { name: "string", type: "string", schema: "object", id: "object" } as const;
+const commonProperties = { name: "string", type: "string", schema: "object", id: "object" } as const;
 /** The additional properties that step and action kinds must have, with their JavaScript types. */
-const byRole = {
+const propertiesByRole = {
   step: { facts: "object", observe: "function", operate: "function", remove: "function" },
   action: { run: "function" },
 } as const;
@@ -21,24 +21,27 @@ const byRole = {
  * @param taken the resource types that are already registered
  * @returns the kinds, or an error phrase that completes the sentence "The plug-in NAME …"
  */
-export function kindsOf(exported: unknown, taken: ReadonlySet<string>): readonly Kind[] | string {
-  const kinds = property(exported, "kinds");
+export function validateExportedKinds(
+  exported: unknown,
+  taken: ReadonlySet<string>,
+): readonly Kind[] | string {
+  const kinds = getProperty(exported, "kinds");
   if (!Array.isArray(kinds)) return "does not export an array named `kinds`";
   const types = new Set(taken);
   for (const [i, kind] of kinds.entries()) {
-    const problem = problemOf(kind, types);
+    const problem = findKindProblem(kind, types);
     if (problem !== undefined) return `exports an invalid kind. Kind number ${i + 1} ${problem}`;
     types.add((kind as Kind).type);
   }
   return kinds as readonly Kind[];
 }
 
-function problemOf(kind: unknown, types: ReadonlySet<string>): string | undefined {
-  const role = property(kind, "role");
+function findKindProblem(kind: unknown, types: ReadonlySet<string>): string | undefined {
+  const role = getProperty(kind, "role");
   if (role !== "step" && role !== "action")
     return "was not created with defineStep or defineAction from conn3x/kind";
-  for (const [name, type] of Object.entries({ ...everyKind, ...byRole[role] }))
-    if (typeof property(kind, name) !== type) return `has no valid "${name}" property`;
+  for (const [name, type] of Object.entries({ ...commonProperties, ...propertiesByRole[role] }))
+    if (typeof getProperty(kind, name) !== type) return `has no valid "${name}" property`;
   const { name, type, schema } = kind as Kind;
   if (!isKindName(name))
     return "must have a name that consists of lower-case letters, digits and single underscores";
@@ -49,5 +52,5 @@ function problemOf(kind: unknown, types: ReadonlySet<string>): string | undefine
   return undefined;
 }
 
-const property = (object: unknown, name: string): unknown =>
+const getProperty = (object: unknown, name: string): unknown =>
   typeof object === "object" && object !== null ? (object as Record<string, unknown>)[name] : undefined;

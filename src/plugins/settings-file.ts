@@ -13,7 +13,7 @@ import { readJsonFile } from "./json-file.ts";
 
 export const settingsFile = "conn3x.json";
 
-export interface Settings {
+export interface PluginSettings {
   /**
    * The JavaScript plug-ins, which export `kinds`. Each entry is a package name or a path that starts with `./` or
    * `../`.
@@ -40,17 +40,17 @@ export const isProgramName = (name: string): boolean =>
  * Reads `conn3x.json` from a directory. Returns empty settings if the file does not exist, and a diagnostic if it is
  * invalid.
  */
-export function readSettings(directory: string): Settings | Diagnostic {
+export function readSettings(directory: string): PluginSettings | Diagnostic {
   const read = readJsonFile(resolve(directory, settingsFile));
   if (!("json" in read)) return read;
   const { json = {} } = read;
-  const problem = settingsProblem(json);
+  const problem = findSettingsProblem(json);
   if (problem !== undefined)
     return errorDiagnostic("invalid-plugin-settings", `Invalid ${settingsFile}`, problem);
-  return { plugins: [], programs: {}, ...(json as Partial<Settings>) };
+  return { plugins: [], programs: {}, ...(json as Partial<PluginSettings>) };
 }
 
-function settingsProblem(json: unknown): string | undefined {
+function findSettingsProblem(json: unknown): string | undefined {
   if (!isJsonObject(json))
     return 'The file must contain a JSON object, such as { "plugins": ["./kinds/motd.js"] }.';
   const { plugins = [], programs = {} } = json;
@@ -59,13 +59,13 @@ function settingsProblem(json: unknown): string | undefined {
   if (!isJsonObject(programs))
     return 'The "programs" setting must be an object, such as { "conn3x-resource-motd": {} }.';
   for (const [name, settings] of Object.entries(programs)) {
-    const problem = programProblem(name, settings);
+    const problem = findProgramProblem(name, settings);
     if (problem !== undefined) return `The entry for the program ${quoted(name)} is invalid. ${problem}`;
   }
-  return unknownSetting(json, ["plugins", "programs"]);
+  return findUnknownSetting(json, ["plugins", "programs"]);
 }
 
-function programProblem(name: string, settings: unknown): string | undefined {
+function findProgramProblem(name: string, settings: unknown): string | undefined {
   if (!isProgramName(name))
     return "The name must be conn3x-resource-NAME or conn3x-analyzer-NAME, without a directory.";
   if (!isJsonObject(settings)) return "The value must be an object, which may be empty.";
@@ -77,10 +77,10 @@ function programProblem(name: string, settings: unknown): string | undefined {
     return `The variable ${reserved} cannot be passed to a plug-in because it may grant access to hosts.`;
   if (typeof timeout !== "number" || timeout <= 0 || timeout > 3600)
     return 'The "timeout" setting must be a number of seconds that is greater than 0 and at most 3600.';
-  return unknownSetting(settings, ["environment", "timeout"]);
+  return findUnknownSetting(settings, ["environment", "timeout"]);
 }
 
-function unknownSetting(json: object, known: readonly string[]): string | undefined {
+function findUnknownSetting(json: object, known: readonly string[]): string | undefined {
   const name = Object.keys(json).find((one) => !known.includes(one));
   return name === undefined
     ? undefined

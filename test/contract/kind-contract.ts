@@ -1,7 +1,7 @@
 /**
  * @module What the contract suite has to know of a kind. Each file in `kinds/` exports one `contract`.
  */
-import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/life-case.ts";
 import type { PlainObject } from "../../src/values/plain.ts";
 
 export interface KindContract {
@@ -11,9 +11,9 @@ export interface KindContract {
   /** Edits of those that it refuses, each with the setting that the error names: one at least for each checked setting. */
   readonly invalid: readonly (readonly [PlainObject, string])[];
   /** Objects that need no root and stay below the test's directory. They also go through the wire and real engines. */
-  readonly life?: readonly Omit<LifeCase, "type">[];
+  readonly life?: readonly Omit<LifecycleCase, "type">[];
   /** Objects that need a lab host. */
-  readonly labLife?: readonly Omit<LifeCase, "type">[];
+  readonly labLife?: readonly Omit<LifecycleCase, "type">[];
   /** One for each setting that `drift.ignore` accepts. */
   readonly owned?: readonly Omit<OwnedCase, "type">[];
   /** What names the first object in an import id, where that is not its `id`. */

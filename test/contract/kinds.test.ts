@@ -9,11 +9,11 @@ import { describe, expect, test } from "vitest";
 import { getKeepReason } from "../../src/core/objects/removes-object.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
 import { kinds } from "../../src/resources/index.ts";
-import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/life-case.ts";
 import type { LifePart } from "./kind-contract.ts";
 import { contracts, labCases, lifeCases } from "./kinds.ts";
 
-const rows: readonly LifeCase[] = [...lifeCases, ...labCases];
+const rows: readonly LifecycleCase[] = [...lifeCases, ...labCases];
 const parts: readonly LifePart[] = ["proof", "drift", "vanish", "edited", "another"];
 
 describe.each([...kinds.keys()])("%s", (type) => {

@@ -3,7 +3,7 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/life-case.ts";
 import type { KindContract, OwnedCase } from "./kind-contract.ts";
 
 const folder = join(import.meta.dirname, "kinds");
@@ -21,6 +21,6 @@ const table = <Row>(rows: (contract: KindContract) => readonly Row[] | undefined
     (rows(contract) ?? []).map((row) => ({ ...row, type: contract.type })),
   );
 
-export const lifeCases: readonly LifeCase[] = table(({ life }) => life);
-export const labCases: readonly LifeCase[] = table(({ labLife }) => labLife);
+export const lifeCases: readonly LifecycleCase[] = table(({ life }) => life);
+export const labCases: readonly LifecycleCase[] = table(({ labLife }) => labLife);
 export const ownedCases: readonly OwnedCase[] = table(({ owned }) => owned);

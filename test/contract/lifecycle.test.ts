@@ -2,11 +2,11 @@
  * The contract suite on a host of this process: needs no root and no network but loopback.
  */
 
-import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
+import { useDemoHost } from "../../src/sdk/testing/demo-stage.ts";
 import { lifeCases } from "./kinds.ts";
 import { adoptionSuite } from "./suites/adoption-suite.ts";
 import { fullSuite } from "./suites/full-suite.ts";
 
-const stage = demoStage({ units: ["web.service", "worker.service"] });
+const stage = useDemoHost({ units: ["web.service", "worker.service"] });
 fullSuite(stage, lifeCases);
 adoptionSuite(stage, lifeCases);

@@ -4,12 +4,12 @@
  */
 import { expect, test } from "vitest";
 import { providerSchema } from "../../src/core/create-provider.ts";
-import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
+import { useDemoHost } from "../../src/sdk/testing/demo-stage.ts";
 import { ownableSettings } from "../../src/values/schema/attribute-flags.ts";
 import { ownedCases } from "./kinds.ts";
 import { ownershipSuite } from "./ownership-suite.ts";
 
-const stage = demoStage({ units: ["web.service"], clear: ["run/units/web.service"] });
+const stage = useDemoHost({ units: ["web.service"], clear: ["run/units/web.service"] });
 
 test("every setting that can be left to somebody else has a row", () => {
   const able = [...providerSchema.resources]

@@ -6,14 +6,14 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import type { Stage } from "../../src/sdk/testing/fixture.ts";
-import { createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
+import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
+import { createDriver, type StoredInstance } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import type { OwnedCase } from "./kind-contract.ts";
 
 /** @param stage gives the host; called in tests only */
-export function ownershipSuite(stage: () => Stage, cases: readonly OwnedCase[]): void {
+export function ownershipSuite(stage: () => ContractHost, cases: readonly OwnedCase[]): void {
   let provider: Provider;
   beforeAll(() => {
     provider = createProvider({ sessions: createSessionPool() });
@@ -32,7 +32,7 @@ export function ownershipSuite(stage: () => Stage, cases: readonly OwnedCase[]):
       const shell = async (script: string) => expect(await stage().shell(script), script).toBe(0);
       const settings = { ...row.settings(root), drift, ssh: stage().ssh };
       const edited = { ...settings, ...row.beside };
-      const warnings = async (stored: Stored, config: PlainObject) => {
+      const warnings = async (stored: StoredInstance, config: PlainObject) => {
         const response = await provider.planResource({
           type,
           prior: stored.state,

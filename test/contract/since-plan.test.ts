@@ -23,7 +23,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import type { SessionPool } from "../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { asConfigured, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
+import { createDriver, normalizeSettings, type StoredInstance } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue } from "../../src/values/value.ts";
@@ -71,11 +71,11 @@ describe("in the provider", () => {
       agent: false,
     },
   });
-  const create = (name: string, more: PlainObject): Promise<Stored> =>
+  const create = (name: string, more: PlainObject): Promise<StoredInstance> =>
     createDriver(provider, "conn3x_file").apply(undefined, settings(name, more));
   /** Applies in a process of its own what another one planned, after something happened in between. */
   async function applyLater(
-    stored: Stored | undefined,
+    stored: StoredInstance | undefined,
     wanted: PlainObject | undefined,
     between: () => void,
     more: { readonly checked?: boolean; readonly by?: Provider } = {},
@@ -88,7 +88,7 @@ describe("in the provider", () => {
       type: "conn3x_file",
       prior: stored?.state ?? nullValue(type),
       planned: planned.planned,
-      config: wanted === undefined ? nullValue(type) : fromPlain(asConfigured(schema, wanted), type),
+      config: wanted === undefined ? nullValue(type) : fromPlain(normalizeSettings(schema, wanted), type),
       plannedPrivate: planned.private,
       ...(more.checked === undefined ? {} : { checked: more.checked }),
     });

@@ -23,7 +23,7 @@ import { providerSchema } from "../../src/core/create-provider.ts";
 import type { PlanRequest } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import type { ContractProvider } from "../../src/sdk/testing/harness.ts";
-import { actionOf } from "../../src/sdk/testing/rules.ts";
+import { deriveAction } from "../../src/sdk/testing/rules.ts";
 import type { Path } from "../../src/values/path.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
@@ -123,7 +123,7 @@ async function plan(client: ProviderClient, { type, prior, config, priorPrivate 
     private: answer.plannedPrivate,
     diagnostics: answer.diagnostics.map(fromWire),
     decision: {
-      action: actionOf(prior, planned, requiresReplace),
+      action: deriveAction(prior, planned, requiresReplace),
       reasons: [],
       edits: [],
       drift: [],

@@ -4,8 +4,8 @@
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
-import { lifecycleSuite } from "../../src/sdk/testing/lifecycle.ts";
+import { useDemoHost } from "../../src/sdk/testing/demo-stage.ts";
+import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "./kinds.ts";
 import { openWireProvider } from "./wire-provider.ts";
 
@@ -18,6 +18,6 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(bundled.directory, { recursive: true, force: true }));
 
-lifecycleSuite(demoStage({ units: ["web.service", "worker.service"] }), lifeCases, () =>
+defineContractTests(useDemoHost({ units: ["web.service", "worker.service"] }), lifeCases, () =>
   openWireProvider(bundled.program),
 );

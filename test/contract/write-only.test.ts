@@ -8,15 +8,15 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { findContradiction } from "../../src/revision/plan-consistency.ts";
-import { demoStage } from "../../src/sdk/testing/demo-stage.ts";
-import { asConfigured, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
+import { useDemoHost } from "../../src/sdk/testing/demo-stage.ts";
+import { createDriver, normalizeSettings, type StoredInstance } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { Unknown, type Value } from "../../src/values/value.ts";
 
 const type = "conn3x_file";
 const secret = "t0ps3cret-w0rd";
-const stage = demoStage();
+const stage = useDemoHost();
 let provider: Provider;
 beforeAll(() => {
   provider = createProvider({ sessions: createSessionPool() });
@@ -43,7 +43,7 @@ const traces = [
   sha256.toString("base64"),
 ];
 
-function expectNoTrace(what: string, { state, private: bytes }: Stored): void {
+function expectNoTrace(what: string, { state, private: bytes }: StoredInstance): void {
   const text = JSON.stringify(toPlain(state)) + Buffer.from(bytes).toString("latin1");
   for (const trace of traces) expect(text.includes(trace), `${what} holds ${trace}`).toBe(false);
 }
@@ -123,7 +123,7 @@ test("a value that is not known yet is planned, and may turn out to be the same"
   const made = await driver().apply(undefined, settings);
   const schema = provider.schema.resources.get(type)!;
   const config = fromPlain(
-    asConfigured(schema, { ...settings, secret_content: new Unknown() }),
+    normalizeSettings(schema, { ...settings, secret_content: new Unknown() }),
     schemaType(schema),
   );
   const response = await provider.planResource({

@@ -3,7 +3,7 @@
  */
 import { join } from "node:path";
 import { describe } from "vitest";
-import { lifecycleSuite } from "../../src/sdk/testing/lifecycle.ts";
+import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { labCases } from "../contract/kinds.ts";
 import { openWireProvider } from "../contract/wire-provider.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
@@ -16,5 +16,5 @@ describeLab("kinds", () => {
   const stage = labContractSuite(lab, import.meta.filename);
   // What the wire adds is the same for every kind: these lose their connection, take long, and leave processes running.
   const overWire = labCases.filter(({ type }) => /^conn3x_(reboot|package|service)$/.test(type));
-  describe("through the wire", () => lifecycleSuite(stage, overWire, () => openWireProvider(program)));
+  describe("through the wire", () => defineContractTests(stage, overWire, () => openWireProvider(program)));
 });

@@ -6,7 +6,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
-import { type Applied, createDriver, type Stored } from "../../src/sdk/testing/harness.ts";
+import { type AppliedInstance, createDriver, type StoredInstance } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { labHosts } from "../support/lab/for-tests.ts";
@@ -33,10 +33,14 @@ export function kindStage() {
     ...more,
   });
   const driver = (kind: string) => createDriver(provider, `conn3x_${kind}`);
-  const apply = (kind: string, settings: PlainObject, stored?: Stored): Promise<Applied> =>
+  const apply = (kind: string, settings: PlainObject, stored?: StoredInstance): Promise<AppliedInstance> =>
     driver(kind).apply(stored, { ssh: ssh(), ...settings });
   /** Applied without a word. */
-  const made = async (kind: string, settings: PlainObject, stored?: Stored): Promise<Applied> => {
+  const made = async (
+    kind: string,
+    settings: PlainObject,
+    stored?: StoredInstance,
+  ): Promise<AppliedInstance> => {
     const applied = await apply(kind, settings, stored);
     expect(applied.diagnostics).toEqual([]);
     return applied;
@@ -49,7 +53,11 @@ export function kindStage() {
     apply,
     made,
     /** Applied without a word, and after another look at the host nothing is left to do. */
-    settled: async (kind: string, settings: PlainObject, stored?: Stored): Promise<Applied> => {
+    settled: async (
+      kind: string,
+      settings: PlainObject,
+      stored?: StoredInstance,
+    ): Promise<AppliedInstance> => {
       const applied = await made(kind, settings, stored);
       const read = await driver(kind).read(applied);
       expect(read.diagnostics).toEqual([]);
@@ -67,13 +75,13 @@ export function kindStage() {
         .diagnostics;
     },
     /** What is to be done after another look at the host. */
-    again: async (kind: string, settings: PlainObject, stored: Stored) => {
+    again: async (kind: string, settings: PlainObject, stored: StoredInstance) => {
       const read = await driver(kind).read(stored);
       return (await driver(kind).plan(read, { ssh: ssh(), ...settings })).decision.action;
     },
-    problem: ({ diagnostics }: Applied): string =>
+    problem: ({ diagnostics }: AppliedInstance): string =>
       diagnostics.map(({ summary, detail }) => `${summary}\n${detail}`).join("\n"),
-    object: ({ state }: Stored) => toPlain(state) as PlainObject,
+    object: ({ state }: StoredInstance) => toPlain(state) as PlainObject,
     cat: (path: string) => host().must(`cat '${path}'`),
   };
 }

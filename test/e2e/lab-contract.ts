@@ -3,7 +3,7 @@
  */
 import { relative } from "node:path";
 import { describe } from "vitest";
-import type { Stage } from "../../src/sdk/testing/fixture.ts";
+import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
 import { contracts, labCases, lifeCases, ownedCases } from "../contract/kinds.ts";
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
@@ -17,9 +17,9 @@ import type { labHosts } from "../support/lab/for-tests.ts";
  * @param file the caller's `import.meta.filename`
  * @returns the host, for further suites
  */
-export function labContractSuite(lab: ReturnType<typeof labHosts>, file: string): () => Stage {
+export function labContractSuite(lab: ReturnType<typeof labHosts>, file: string): () => ContractHost {
   let roots = 0;
-  const stage = (): Stage => {
+  const stage = (): ContractHost => {
     const [host] = lab.hosts;
     return {
       ssh: {

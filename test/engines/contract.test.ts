@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
-import type { LifeCase } from "../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/life-case.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
 import { lifeCases } from "../contract/kinds.ts";
 import { type Engine, findEngines, titled } from "../engines/engine.ts";
@@ -36,7 +36,7 @@ afterEach(async () => {
   await host.close();
 });
 
-interface Instance<R extends LifeCase = LifeCase> {
+interface Instance<R extends LifecycleCase = LifecycleCase> {
   readonly row: R;
   readonly name: string;
   readonly address: string;
@@ -44,14 +44,14 @@ interface Instance<R extends LifeCase = LifeCase> {
 }
 
 /** One instance for every row, each in a directory of its own. */
-const instancesOf = <R extends LifeCase>(rows: readonly R[]): readonly Instance<R>[] =>
+const instancesOf = <R extends LifecycleCase>(rows: readonly R[]): readonly Instance<R>[] =>
   rows.map((row, i) => {
     const name = `row${i}`;
     return { row, name, address: `${row.type}.${name}`, root: mkdtempSync(join(host.root, "case-")) };
   });
 /** An object that has everything: it drifts, vanishes, and goes when it is removed. */
-type ContractCase = LifeCase & Required<Pick<LifeCase, "edited" | "drift" | "proof" | "vanish">>;
-const isBasic = (row: LifeCase): row is ContractCase =>
+type ContractCase = LifecycleCase & Required<Pick<LifecycleCase, "edited" | "drift" | "proof" | "vanish">>;
+const isBasic = (row: LifecycleCase): row is ContractCase =>
   /^conn3x_(file|directory|link|line)$/.test(row.type) && row.title === undefined;
 const contractCases = lifeCases.filter(isBasic);
 

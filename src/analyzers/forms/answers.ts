@@ -3,26 +3,29 @@
  * treated as a pass.
  */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
-import { AnalyzerError, type DescribedRule, type RuleViolation } from "../open-analyzer.ts";
+import { AnalyzerError, type LoadedRule, type RuleViolation } from "../open-analyzer.ts";
 
 /** Maps each field name to a validation function and a description of the expected value. */
-export type Fields = Readonly<
+export type FieldValidators = Readonly<
   Record<string, readonly [isRight: (value: unknown) => boolean, expected: string]>
 >;
-type Field = Fields[string];
+type FieldValidator = FieldValidators[string];
 
-export const text: Field = [(value) => typeof value === "string" && value !== "", "a non-empty string"];
-export const flag: Field = [(value) => typeof value === "boolean", "true or false"];
-export const oneOf = (...words: readonly string[]): Field => [
+export const nonEmptyString: FieldValidator = [
+  (value) => typeof value === "string" && value !== "",
+  "a non-empty string",
+];
+export const booleanField: FieldValidator = [(value) => typeof value === "boolean", "true or false"];
+export const oneOf = (...words: readonly string[]): FieldValidator => [
   (value) => words.some((word) => word === value),
   `one of ${words.join(", ")}`,
 ];
-export const optional = ([isRight, expected]: Field): Field => [
-  (value) => value === undefined || isRight(value),
+export const optional = ([isValid, expected]: FieldValidator): FieldValidator => [
+  (value) => value === undefined || isValid(value),
   expected,
 ];
-export const listWith = ([isRight, expected]: Field): Field => [
-  (value) => Array.isArray(value) && value.every(isRight),
+export const listOf = ([isValid, expected]: FieldValidator): FieldValidator => [
+  (value) => Array.isArray(value) && value.every(isValid),
   `a list in which each element is ${expected}`,
 ];
 
@@ -32,27 +35,27 @@ export const listWith = ([isRight, expected]: Field): Field => [
  * @param subject the name of the object at the start of an error message, such as `Rule 2`
  * @throws AnalyzerError if the object is invalid
  */
-export function checkFields(what: string, given: unknown, fields: Fields): void {
-  if (!isJsonObject(given)) throw new AnalyzerError(`${what} must be an object.`);
-  for (const [name, [isRight, expected]] of Object.entries(fields))
-    if (!isRight(given[name]))
-      throw new AnalyzerError(`${what} has an invalid "${name}" field. The value must be ${expected}.`);
-  const stray = Object.keys(given).find((name) => !Object.hasOwn(fields, name));
-  if (stray !== undefined)
+export function checkFields(subject: string, input: unknown, fields: FieldValidators): void {
+  if (!isJsonObject(input)) throw new AnalyzerError(`${subject} must be an object.`);
+  for (const [name, [isValid, expected]] of Object.entries(fields))
+    if (!isValid(input[name]))
+      throw new AnalyzerError(`${subject} has an invalid "${name}" field. The value must be ${expected}.`);
+  const unknownField = Object.keys(input).find((name) => !Object.hasOwn(fields, name));
+  if (unknownField !== undefined)
     throw new AnalyzerError(
-      `${what} has the unknown field "${stray}". The supported fields are: ${Object.keys(fields).join(", ")}.`,
+      `${subject} has the unknown field "${unknownField}". The supported fields are: ${Object.keys(fields).join(", ")}.`,
     );
 }
 
-const described: Fields = {
+const commonRuleFields: FieldValidators = {
   id: [
     (value) => typeof value === "string" && /^[\w.-]+$/.test(value),
     "a string of letters, digits, dashes, underscores and dots",
   ],
-  description: text,
+  description: nonEmptyString,
   severity: optional(oneOf("error", "warning", "off")),
-  needsPlan: optional(flag),
-  help: optional(text),
+  needsPlan: optional(booleanField),
+  help: optional(nonEmptyString),
 };
 
 /**
@@ -61,19 +64,25 @@ const described: Fields = {
  * @param extraFields the additional rule fields that this type of analyzer supports
  * @throws AnalyzerError if the list is empty, a rule is invalid or an ID is duplicated
  */
-export function checkedRules<R extends DescribedRule>(given: unknown, more: Fields): readonly R[] {
-  if (!Array.isArray(given) || given.length === 0)
+export function validateRules<R extends LoadedRule>(
+  input: unknown,
+  extraFields: FieldValidators,
+): readonly R[] {
+  if (!Array.isArray(input) || input.length === 0)
     throw new AnalyzerError('The analyzer must define a non-empty "rules" list.');
   const seen = new Set<string>();
-  for (const [index, rule] of given.entries()) {
-    checkFields(`Rule ${JSON.stringify(asObject(rule).id ?? index + 1)}`, rule, { ...described, ...more });
+  for (const [index, rule] of input.entries()) {
+    checkFields(`Rule ${JSON.stringify(asObject(rule).id ?? index + 1)}`, rule, {
+      ...commonRuleFields,
+      ...extraFields,
+    });
     if (seen.has(rule.id))
       throw new AnalyzerError(
         `The analyzer defines the rule "${rule.id}" more than once. Give each rule a unique ID.`,
       );
     seen.add(rule.id);
   }
-  return given;
+  return input;
 }
 
 /**
@@ -84,20 +93,20 @@ export function checkedRules<R extends DescribedRule>(given: unknown, more: Fiel
  */
 export function checkViolations(
   violations: readonly RuleViolation[],
-  rules: readonly DescribedRule[],
+  rules: readonly LoadedRule[],
   addresses: ReadonlyMap<string, unknown>,
 ): void {
-  const fields: Fields = {
+  const fields: FieldValidators = {
     rule: oneOf(...rules.map(({ id }) => id)),
-    message: text,
+    message: nonEmptyString,
     address: optional([
       (value) => typeof value === "string" && addresses.has(value),
       "the address of an instance in the plan",
     ]),
     path: optional(
-      listWith([(step) => typeof step === "string" || Number.isInteger(step), "a name or an index"]),
+      listOf([(step) => typeof step === "string" || Number.isInteger(step), "a name or an index"]),
     ),
-    undecided: optional(flag),
+    undecided: optional(booleanField),
   };
   for (const violation of violations)
     checkFields(`A violation of rule "${violation.rule}"`, violation, fields);

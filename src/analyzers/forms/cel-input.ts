@@ -18,14 +18,14 @@ type OnUnknown = (name: string) => void;
  * Converts JSON to a CEL value. Whole numbers become `int`, as in Kubernetes, because `port + 1` has no overload for
  * `double`.
  */
-export function celValue(json: unknown, unknown?: unknown, onUnknown?: OnUnknown): CelInput {
+export function toCelValue(json: unknown, unknown?: unknown, onUnknown?: OnUnknown): CelInput {
   if (typeof json === "number") return Number.isSafeInteger(json) ? BigInt(json) : json;
   if (Array.isArray(json))
-    return json.map((item, index) => celValue(item, asArray(unknown)[index], onUnknown));
+    return json.map((item, index) => toCelValue(item, asArray(unknown)[index], onUnknown));
   if (!isJsonObject(json)) return (json ?? null) as CelInput;
   const mask = asObject(unknown);
   const entries = new Map(
-    Object.keys({ ...json, ...mask }).map((name) => [name, celValue(json[name], mask[name], onUnknown)]),
+    Object.keys({ ...json, ...mask }).map((name) => [name, toCelValue(json[name], mask[name], onUnknown)]),
   );
   if (onUnknown === undefined) return entries;
   const lookUp = entries.get.bind(entries);
@@ -40,7 +40,7 @@ export function celValue(json: unknown, unknown?: unknown, onUnknown?: OnUnknown
  * Returns the CEL variables `resource`, `before` and `after` for an instance. An unconfigured setting whose value comes
  * from the host is null instead of unknown, as it is in `lint`.
  */
-export function celInstance(resource: ResourceChange, onUnknown: OnUnknown) {
+export function toCelInstance(resource: ResourceChange, onUnknown: OnUnknown) {
   const { change, conn3x } = resource;
   const { before, after, ...rest } = change;
   const isWritten = (name: string) => conn3x.written === null || name in conn3x.written || name === "ssh";
@@ -49,14 +49,14 @@ export function celInstance(resource: ResourceChange, onUnknown: OnUnknown) {
     isWritten(name) && inner,
   ]);
   const objects = {
-    before: celValue(before, {}, onUnknown),
-    after: celValue(after, Object.fromEntries(mask), onUnknown),
+    before: toCelValue(before, {}, onUnknown),
+    after: toCelValue(after, Object.fromEntries(mask), onUnknown),
   };
   return {
     ...objects,
-    resource: celObject(
+    resource: toCelObject(
       { ...resource, change: null },
-      { change: celObject(rest, objects, onUnknown) },
+      { change: toCelObject(rest, objects, onUnknown) },
       onUnknown,
     ),
   };
@@ -67,12 +67,12 @@ export function celInstance(resource: ResourceChange, onUnknown: OnUnknown) {
  *
  * @param converted additional entries that are already CEL values
  */
-export const celObject = (
+export const toCelObject = (
   json: object,
   converted: Readonly<Record<string, CelInput>>,
   onUnknown: OnUnknown,
 ): CelInput =>
   new Map([
-    ...Object.entries(json).map(([name, inner]) => [name, celValue(inner, {}, onUnknown)] as const),
+    ...Object.entries(json).map(([name, inner]) => [name, toCelValue(inner, {}, onUnknown)] as const),
     ...Object.entries(converted),
   ]);

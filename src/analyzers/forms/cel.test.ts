@@ -1,14 +1,18 @@
 import { describe, expect, test } from "vitest";
-import { circuitWith, step } from "../testing/lint-text.ts";
-import { deploymentOf } from "../testing/plan-text.ts";
-import { openCel } from "./cel.ts";
+import { buildCircuitText, step } from "../testing/lint-text.ts";
+import { buildTestDeployment } from "../testing/plan-text.ts";
+import { loadCelAnalyzer } from "./cel.ts";
 
 describe("CEL policies", { timeout: 60_000 }, () => {
-  const deployment = deploymentOf(
-    circuitWith(step("file", 'path = "/x";;content = var.password;;owner = var.open', "run_once = true")),
+  const deployment = buildTestDeployment(
+    buildCircuitText(
+      step("file", 'path = "/x";;content = var.password;;owner = var.open', "run_once = true"),
+    ),
   );
   const check = async (fields: object, timeout = 60) => {
-    const analyzer = await openCel(JSON.stringify({ rules: [{ id: "r", description: "Wrong", ...fields }] }));
+    const analyzer = await loadCelAnalyzer(
+      JSON.stringify({ rules: [{ id: "r", description: "Wrong", ...fields }] }),
+    );
     const found = await analyzer.analyze({
       rules: ["r"],
       resources: deployment.snapshot.resource_changes,

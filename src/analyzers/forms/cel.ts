@@ -11,17 +11,17 @@ import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { kinds } from "../../resources/index.ts";
 import { asArray, asObject } from "../../values/json/json-tree.ts";
 import type { RuleDescription, Violation } from "../analyzer.ts";
-import { computeInTime } from "../in-time.ts";
+import { runWithTimeout } from "../in-time.ts";
 import {
+  type AnalysisRequest,
   AnalyzerError,
-  type OpenAnalyzer,
-  type Request,
+  type LoadedAnalyzer,
+  listRuleCalls,
+  type RuleReturning,
   type RuleViolation,
-  type RuleWith,
-  ruleCalls,
 } from "../open-analyzer.ts";
-import { checkedRules, type Fields, oneOf, optional, text } from "./answers.ts";
-import { celInstance, celObject, celValue } from "./cel-input.ts";
+import { type FieldValidators, nonEmptyString, oneOf, optional, validateRules } from "./answers.ts";
+import { toCelInstance, toCelObject, toCelValue } from "./cel-input.ts";
 import type { CelInput, CelProgram } from "./cel-library.ts";
 
 interface Policy extends RuleDescription {
@@ -39,21 +39,21 @@ interface Policy extends RuleDescription {
  * Checks whether a value is a plausible resource type. Conn3x types must exist, because a misspelled type would match
  * nothing and the rule would always pass. Types from other providers cannot be verified.
  */
-const isType = (value: unknown): boolean =>
+const isResourceType = (value: unknown): boolean =>
   typeof value === "string" &&
   (kinds.has(value) || (/^(?!conn3x_)\w+_/.test(value) && !kinds.has(`conn3x_${value}`)));
 
-const fields: Fields = {
+const fields: FieldValidators = {
   scope: optional(oneOf("resource", "removal", "deployment")),
   types: optional([
-    (value) => asArray(value).length > 0 && asArray(value).every(isType),
+    (value) => asArray(value).length > 0 && asArray(value).every(isResourceType),
     "a list of one or more resource types, such as conn3x_file",
   ]),
-  match: optional(text),
-  expression: text,
-  message: optional(text),
-  messageExpression: optional(text),
-  fieldPath: optional(text),
+  match: optional(nonEmptyString),
+  expression: nonEmptyString,
+  message: optional(nonEmptyString),
+  messageExpression: optional(nonEmptyString),
+  fieldPath: optional(nonEmptyString),
   onUnknown: optional(oneOf("warn", "fail", "pass")),
 };
 
@@ -62,22 +62,24 @@ const fields: Fields = {
  *
  * @throws AnalyzerError if the file or one of its rules is invalid
  */
-export async function openCel(source: string): Promise<OpenAnalyzer> {
+export async function loadCelAnalyzer(source: string): Promise<LoadedAnalyzer> {
   const [{ parse }, { compileCel }] = await Promise.all([import("yaml"), import("./cel-library.ts")]);
-  const document = parsing("The policy file is not valid YAML", () => parse(source, { logLevel: "error" }));
-  const policies = checkedRules<Policy>(asObject(document).rules, fields);
+  const document = parseOrThrow("The policy file is not valid YAML", () =>
+    parse(source, { logLevel: "error" }),
+  );
+  const policies = validateRules<Policy>(asObject(document).rules, fields);
   policies.forEach(checkPresenceTests);
-  const rules = policies.map((policy) => ruleOf(policy, checkOf(policy, compileCel)));
+  const rules = policies.map((policy) => createCelRule(policy, compilePolicy(policy, compileCel)));
   return {
     rules: rules.map((rule) => ({ ...rule, readsDocument: rule.analyze !== undefined })),
-    analyze: async (request) => computeInTime(() => violationsOf(rules, request), request.timeout),
+    analyze: async (request) => runWithTimeout(() => evaluateRules(rules, request), request.timeout),
   };
 }
 
-type CelRule = RuleWith<readonly Violation[]>;
+type CelRule = RuleReturning<readonly Violation[]>;
 
-const violationsOf = (rules: readonly CelRule[], request: Request): readonly RuleViolation[] =>
-  [...ruleCalls(rules, request)].flatMap(({ run, complete, failure }) => {
+const evaluateRules = (rules: readonly CelRule[], request: AnalysisRequest): readonly RuleViolation[] =>
+  [...listRuleCalls(rules, request)].flatMap(({ run, complete, failure }) => {
     try {
       return run()?.map(complete) ?? [];
     } catch (error) {
@@ -100,7 +102,7 @@ function checkPresenceTests({ id, types, match = "", expression }: Policy): void
       );
 }
 
-function parsing<T>(failure: string, parse: () => T): T {
+function parseOrThrow<T>(failure: string, parse: () => T): T {
   try {
     return parse();
   } catch (error) {
@@ -113,23 +115,25 @@ function parsing<T>(failure: string, parse: () => T): T {
  *
  * @param bind creates the CEL variables, which call `onUnknown` when an unknown value is read
  */
-type Check = (bind: (onUnknown: (name: string) => void) => Record<string, CelInput>) => readonly Violation[];
+type PolicyEvaluator = (
+  bind: (onUnknown: (name: string) => void) => Record<string, CelInput>,
+) => readonly Violation[];
 
-function ruleOf(policy: Policy, check: Check): CelRule {
+function createCelRule(policy: Policy, check: PolicyEvaluator): CelRule {
   const { scope = "resource", types } = policy;
   if (scope === "deployment")
     return {
       ...policy,
       analyze: ({ resource_changes: changes, ...rest }, settings) =>
         check((onUnknown) => ({
-          plan: celObject(
+          plan: toCelObject(
             rest,
             {
-              resource_changes: changes.map((one) => celInstance(one, onUnknown).resource),
+              resource_changes: changes.map((one) => toCelInstance(one, onUnknown).resource),
             },
             onUnknown,
           ),
-          settings: celValue(settings),
+          settings: toCelValue(settings),
         })),
     };
   return {
@@ -138,15 +142,18 @@ function ruleOf(policy: Policy, check: Check): CelRule {
       const { active, effect } = resource.conn3x;
       const isInScope = scope === "resource" ? active : effect === "removed" || effect === "replaced";
       if (!isInScope || types?.includes(resource.type) === false) return [];
-      return check((onUnknown) => ({ ...celInstance(resource, onUnknown), settings: celValue(settings) }));
+      return check((onUnknown) => ({
+        ...toCelInstance(resource, onUnknown),
+        settings: toCelValue(settings),
+      }));
     },
   };
 }
 
-function checkOf(policy: Policy, compile: (text: string) => CelProgram): Check {
+function compilePolicy(policy: Policy, compile: (text: string) => CelProgram): PolicyEvaluator {
   const { id, description, message = `${description}.`, fieldPath, onUnknown = "warn" } = policy;
   const program = (field: "match" | "expression" | "messageExpression"): CelProgram =>
-    parsing(`The "${field}" field of rule "${id}" is not a valid CEL expression`, () =>
+    parseOrThrow(`The "${field}" field of rule "${id}" is not a valid CEL expression`, () =>
       compile(policy[field] ?? "true"),
     );
   const [match, expression, messageExpression] = [
@@ -158,7 +165,7 @@ function checkOf(policy: Policy, compile: (text: string) => CelProgram): Check {
   return (bind) => {
     const unknown = new Set<string>();
     const variables = bind((name) => unknown.add(name));
-    const holds = (condition: CelProgram, field: string): boolean | undefined => {
+    const evaluateCondition = (condition: CelProgram, field: string): boolean | undefined => {
       const { value, error = "the result is not a boolean" } = condition(variables);
       if (unknown.size > 0) return undefined;
       if (typeof value === "boolean") return value;
@@ -166,7 +173,8 @@ function checkOf(policy: Policy, compile: (text: string) => CelProgram): Check {
         `could not evaluate "${field}": ${error}. The available variables are ${Object.keys(variables).join(", ")}.`,
       );
     };
-    if (holds(match, "match") === false || holds(expression, "expression") === true) return [];
+    if (evaluateCondition(match, "match") === false || evaluateCondition(expression, "expression") === true)
+      return [];
     if (unknown.size === 0) {
       const { value } = messageExpression(variables);
       return [{ message: typeof value === "string" && value !== "" ? value : message, path }];

@@ -6,19 +6,19 @@
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import type { PluginContext } from "../../plugins/permission.ts";
 import { findProgram } from "../../plugins/program/discovery.ts";
-import { pinnedProgram } from "../../plugins/program/pinned.ts";
+import { resolvePinnedProgram } from "../../plugins/program/pinned.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { type PluginProcess, startPlugin } from "../../plugins/program/plugin-process.ts";
 import {
+  type AnalysisRequest,
   AnalyzerError,
-  type DescribedRule,
-  type OpenAnalyzer,
-  type Request,
+  type LoadedAnalyzer,
+  type LoadedRule,
   type RuleViolation,
 } from "../open-analyzer.ts";
 import { Analyzer } from "./analyzer.generated.ts";
-import { checkedRules, flag } from "./answers.ts";
-import { shippedAnalyzers } from "./shipped.ts";
+import { booleanField, validateRules } from "./answers.ts";
+import { builtInAnalyzers } from "./shipped.ts";
 
 const analyzerMethods = {
   getRules: createMethod(Analyzer.method.getRules, "refuse"),
@@ -33,7 +33,7 @@ const severities = ["error", "warning", "off"] as const;
  * The maximum number of concurrent calls. It is low because each timeout starts when the call is sent, and a server may
  * handle calls sequentially.
  */
-const callsAtOnce = 8;
+const maxConcurrentCalls = 8;
 
 /**
  * Starts an executable analyzer and fetches its rules.
@@ -41,23 +41,23 @@ const callsAtOnce = 8;
  * @param signal stops the process when it is aborted
  * @throws AnalyzerError if the executable cannot be started or returns invalid rules
  */
-export async function openProgram(
+export async function loadProgramAnalyzer(
   name: string,
   context: PluginContext,
   signal: AbortSignal,
-): Promise<OpenAnalyzer> {
+): Promise<LoadedAnalyzer> {
   const program = `conn3x-analyzer-${name}`;
   // Search before checking permission, so that a user who misspells a built-in analyzer is not prompted to allow
   // plug-ins.
   await findProgram(program, context).catch((error: unknown) =>
     rethrow(
       error,
-      `The analyzer has no source and is not a built-in analyzer (${[...shippedAnalyzers.keys()].join(", ")}). `,
+      `The analyzer has no source and is not a built-in analyzer (${[...builtInAnalyzers.keys()].join(", ")}). `,
     ),
   );
-  const plugin = await pinnedProgram(program, context).then(startPlugin).catch(rethrow);
+  const plugin = await resolvePinnedProgram(program, context).then(startPlugin).catch(rethrow);
   try {
-    const rules = await rulesOf(plugin);
+    const rules = await fetchRules(plugin);
     signal.throwIfAborted();
     signal.addEventListener("abort", () => void plugin.close(), { once: true });
     return {
@@ -76,7 +76,7 @@ function rethrow(error: unknown, before = ""): never {
   throw new AnalyzerError(`${before}${error.diagnostic.summary}. ${error.diagnostic.detail}`);
 }
 
-async function rulesOf(plugin: PluginProcess): Promise<readonly DescribedRule[]> {
+async function fetchRules(plugin: PluginProcess): Promise<readonly LoadedRule[]> {
   const { rules } = await plugin.call(analyzerMethods.getRules, {});
   const described = rules.map(({ id, description, needsPlan, severity, help, deployment }) => ({
     id,
@@ -86,35 +86,47 @@ async function rulesOf(plugin: PluginProcess): Promise<readonly DescribedRule[]>
     help: help || undefined,
     readsDocument: deployment,
   }));
-  return checkedRules(described, { readsDocument: flag });
+  return validateRules(described, { readsDocument: booleanField });
 }
 
 async function analyze(
   plugin: PluginProcess,
-  all: readonly DescribedRule[],
-  { rules: wanted, resources, snapshot, settings }: Request,
+  all: readonly LoadedRule[],
+  { rules: enabledRules, resources, snapshot, settings }: AnalysisRequest,
 ): Promise<readonly RuleViolation[]> {
   const settingsJson = JSON.stringify(settings);
-  const ask = async (subject: object, about?: string): Promise<readonly RuleViolation[]> => {
-    const isWhole = about === undefined;
+  const sendRequest = async (
+    subject: object,
+    instanceAddress?: string,
+  ): Promise<readonly RuleViolation[]> => {
+    const isWhole = instanceAddress === undefined;
     const rules = all
-      .filter(({ id, readsDocument }) => readsDocument === isWhole && wanted.includes(id))
+      .filter(({ id, readsDocument }) => readsDocument === isWhole && enabledRules.includes(id))
       .map(({ id }) => id);
     if (rules.length === 0) return [];
     const method = isWhole ? analyzerMethods.analyze : analyzerMethods.analyzeResource;
     const { violations } = await plugin.call(method, { json: JSON.stringify(subject), settingsJson, rules });
     return violations.map(({ rule, message, undecided, address: named, path }) => {
-      const address = named || about;
-      return { rule, message, undecided, ...(address !== undefined && { address }), path: pathOf(path) };
+      const address = named || instanceAddress;
+      return {
+        rule,
+        message,
+        undecided,
+        ...(address !== undefined && { address }),
+        path: parseSettingPath(path),
+      };
     });
   };
-  const answers: (readonly RuleViolation[])[] = [];
-  for (let from = 0; from < resources.length; from += callsAtOnce)
-    answers.push(
-      ...(await Promise.all(resources.slice(from, from + callsAtOnce).map((one) => ask(one, one.address)))),
+  const responses: (readonly RuleViolation[])[] = [];
+  for (let from = 0; from < resources.length; from += maxConcurrentCalls)
+    responses.push(
+      ...(await Promise.all(
+        resources.slice(from, from + maxConcurrentCalls).map((one) => sendRequest(one, one.address)),
+      )),
     );
-  if (snapshot !== undefined) answers.push(await ask(snapshot));
-  return answers.flat();
+  if (snapshot !== undefined) responses.push(await sendRequest(snapshot));
+  return responses.flat();
 }
 
-const pathOf = (steps: readonly string[]) => steps.map((step) => (/^\d+$/.test(step) ? Number(step) : step));
+const parseSettingPath = (steps: readonly string[]) =>
+  steps.map((step) => (/^\d+$/.test(step) ? Number(step) : step));

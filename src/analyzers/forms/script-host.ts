@@ -6,33 +6,33 @@ import { register } from "node:module";
 import { join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Rule } from "../analyzer.ts";
-import { AnalyzerError, type Request, runRules } from "../open-analyzer.ts";
-import { checkedRules, optional } from "./answers.ts";
+import { type AnalysisRequest, AnalyzerError, runRules } from "../open-analyzer.ts";
+import { optional, validateRules } from "./answers.ts";
 
-export type HostAnswer<T> = { readonly result: T } | { readonly failure: string };
+export type ScriptResponse<T> = { readonly result: T } | { readonly failure: string };
 
 const send = process.send!.bind(process);
 // Hide the IPC channel, because some libraries assume that it leads to a process manager and send messages on it.
 delete process.send;
 process.on("disconnect", () => process.exit());
 process.on("uncaughtException", (error) => {
-  process.stderr.write(`${explain(error)}\n`, () => process.exit(1));
+  process.stderr.write(`${formatError(error)}\n`, () => process.exit(1));
 });
 
-void answer(async () => {
+void respond(async () => {
   const rules = await loadRules(process.argv[2]!);
-  process.on("message", (request: Request) => answer(() => runRules(rules, request, explain)));
+  process.on("message", (request: AnalysisRequest) => respond(() => runRules(rules, request, formatError)));
   return rules.map(({ analyze, analyzeResource: _, ...rule }) => ({
     ...rule,
     readsDocument: analyze !== undefined,
   }));
 });
 
-async function answer(work: () => Promise<unknown>): Promise<void> {
+async function respond(work: () => Promise<unknown>): Promise<void> {
   try {
     send({ result: await work() });
   } catch (error) {
-    send({ failure: explain(error) });
+    send({ failure: formatError(error) });
   }
 }
 
@@ -42,15 +42,15 @@ async function loadRules(file: string): Promise<readonly Rule[]> {
   const callable = optional([(value) => typeof value === "function", "a function"]);
   // When tsc compiles a module to CommonJS, the default export is nested one level deeper.
   const exported = loaded.default?.default ?? loaded.default ?? loaded;
-  const rules = checkedRules<Rule>(exported.rules, { analyze: callable, analyzeResource: callable });
-  const idle = rules.find(({ analyze, analyzeResource }) => (analyze ?? analyzeResource) === undefined);
-  if (idle !== undefined)
-    throw new AnalyzerError(`Rule "${idle.id}" must define an analyze or analyzeResource function.`);
+  const rules = validateRules<Rule>(exported.rules, { analyze: callable, analyzeResource: callable });
+  const emptyRule = rules.find(({ analyze, analyzeResource }) => (analyze ?? analyzeResource) === undefined);
+  if (emptyRule !== undefined)
+    throw new AnalyzerError(`Rule "${emptyRule.id}" must define an analyze or analyzeResource function.`);
   return rules;
 }
 
 /** Formats an error with its source location, for example `TypeError: x is not a function (policy/house.ts:12)`. */
-function explain(error: unknown): string {
+function formatError(error: unknown): string {
   if (error instanceof AnalyzerError) return error.message;
   const stack = (error instanceof Error && error.stack) || "";
   const [, url, line] = /^ +at .*?(file:\/\/\S+):(\d+):\d+/m.exec(stack) ?? [];

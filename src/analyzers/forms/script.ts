@@ -8,16 +8,11 @@ import { join, resolve } from "node:path";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { startProgram } from "../../platform/process/start.ts";
 import { watchGroup } from "../../platform/process/watchdog.ts";
-import {
-  AnalyzerError,
-  type DescribedRule,
-  type OpenAnalyzer,
-  type RuleViolation,
-} from "../open-analyzer.ts";
-import type { HostAnswer } from "./script-host.ts";
+import { AnalyzerError, type LoadedAnalyzer, type LoadedRule, type RuleViolation } from "../open-analyzer.ts";
+import type { ScriptResponse } from "./script-host.ts";
 
 /** The maximum number of trailing output characters to show when an analyzer fails. */
-const keptOutput = 2000;
+const maxOutputLength = 2000;
 
 /**
  * Starts a script analyzer in a child process and fetches its rules.
@@ -25,7 +20,7 @@ const keptOutput = 2000;
  * @param signal kills the process and its descendants when it is aborted
  * @throws AnalyzerError if the script fails to load
  */
-export async function openScript(file: string, signal: AbortSignal): Promise<OpenAnalyzer> {
+export async function loadScriptAnalyzer(file: string, signal: AbortSignal): Promise<LoadedAnalyzer> {
   const child = startProgram(process.execPath, [join(__dirname, "conn3x-analyzer.cjs"), resolve(file)], {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
     env: { PATH: process.env.PATH },
@@ -35,10 +30,10 @@ export async function openScript(file: string, signal: AbortSignal): Promise<Ope
     detached: true,
   });
   if (child.pid !== undefined) child.once("exit", watchGroup(child.pid));
-  const next = answersOf(child);
+  const next = createResponseReader(child);
   // Close the pipes explicitly, because a daemon that the analyzer started may keep them open.
   signal.addEventListener("abort", () => [child.stdout?.destroy(), child.stderr?.destroy()], { once: true });
-  const rules = await next<readonly DescribedRule[]>();
+  const rules = await next<readonly LoadedRule[]>();
   const readsDocument = rules.some((rule) => rule.readsDocument);
   return {
     rules,
@@ -50,15 +45,15 @@ export async function openScript(file: string, signal: AbortSignal): Promise<Ope
 }
 
 /** Returns a function that waits for the next response from the child process. */
-function answersOf(child: ChildProcess): <T>() => Promise<T> {
+function createResponseReader(child: ChildProcess): <T>() => Promise<T> {
   let output = "";
   for (const stream of [child.stdout, child.stderr])
     stream?.setEncoding("utf8").on("data", (text: string) => {
       output += text;
       // Keep only complete lines, because a truncated secret would not be recognized and masked.
-      if (output.length > keptOutput) output = output.slice(-keptOutput).replace(/^.*\n?/, "");
+      if (output.length > maxOutputLength) output = output.slice(-maxOutputLength).replace(/^.*\n?/, "");
     });
-  const ended = new Promise<HostAnswer<never>>((settle) => {
+  const ended = new Promise<ScriptResponse<never>>((settle) => {
     child.on("error", (error) => settle({ failure: systemErrorSentence(error) }));
     child.on("close", (code, signal) =>
       settle({
@@ -67,11 +62,11 @@ function answersOf(child: ChildProcess): <T>() => Promise<T> {
     );
   });
   return async <T>() => {
-    const answered = new Promise<HostAnswer<T>>((settle) => child.once("message", settle));
-    const answer = await Promise.race([answered, ended]);
-    if ("result" in answer) return answer.result;
+    const received = new Promise<ScriptResponse<T>>((settle) => child.once("message", settle));
+    const response = await Promise.race([received, ended]);
+    if ("result" in response) return response.result;
     throw new AnalyzerError(
-      `${answer.failure}${output === "" ? "" : `\n\nLast output of the analyzer:\n${output.trimEnd()}`}`,
+      `${response.failure}${output === "" ? "" : `\n\nLast output of the analyzer:\n${output.trimEnd()}`}`,
     );
   };
 }

@@ -1,6 +1,6 @@
 /** @module Defines the built-in analyzers and their rules. */
 import { describeErrorLocation } from "../../diagnostics/internal-error.ts";
-import { type OpenAnalyzer, runRules } from "../open-analyzer.ts";
+import { type LoadedAnalyzer, runRules } from "../open-analyzer.ts";
 import { cronWithoutMailto } from "../rules/cron-without-mailto.ts";
 import { databaseRestart } from "../rules/database-restart.ts";
 import { firewallShutsSsh } from "../rules/firewall-shuts-ssh.ts";
@@ -12,13 +12,13 @@ import { missingHandler } from "../rules/missing-handler.ts";
 import { openSudoers } from "../rules/open-sudoers.ts";
 import { pipeToShell } from "../rules/pipe-to-shell.ts";
 import { plainSecret } from "../rules/plain-secret.ts";
-import type { ShippedRule } from "../rules/rule.ts";
+import type { BuiltInRule } from "../rules/rule.ts";
 import { unguardedCommand } from "../rules/unguarded-command.ts";
 import { unpinnedPackage } from "../rules/unpinned-package.ts";
 import { worldWritable } from "../rules/world-writable.ts";
 import { checkFields } from "./answers.ts";
 
-export const shippedAnalyzers: ReadonlyMap<string, readonly ShippedRule[]> = new Map([
+export const builtInAnalyzers: ReadonlyMap<string, readonly BuiltInRule[]> = new Map([
   ["security", [plainSecret, worldWritable, openSudoers, pipeToShell, hostKeyCheckingOff, keyOptionsPrefix]],
   [
     "reliability",
@@ -27,7 +27,7 @@ export const shippedAnalyzers: ReadonlyMap<string, readonly ShippedRule[]> = new
   ["rollout", [databaseRestart, fleetShare]],
 ]);
 
-export const openShipped = (rules: readonly ShippedRule[]): OpenAnalyzer => ({
+export const loadBuiltInAnalyzer = (rules: readonly BuiltInRule[]): LoadedAnalyzer => ({
   rules,
   async analyze(request) {
     checkFields(

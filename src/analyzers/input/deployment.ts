@@ -29,7 +29,7 @@ import {
 } from "../../engine/json/index.ts";
 import { type UrnOf, urnsIn } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
-import { secretsIn } from "../secret-patterns.ts";
+import { findSecrets } from "../secret-patterns.ts";
 import { maskConstants } from "./constants.ts";
 import { Redactor, sensitiveValue } from "./redact.ts";
 
@@ -77,36 +77,36 @@ export class AnalyzerInput {
     this.mode = mode ?? first.mode;
     this.evaluate = (expression) => {
       const result = evaluate(expression);
-      this.#redactor.marked(result.value);
+      this.#redactor.redactMarked(result.value);
       return result;
     };
     this.#configuration = configuration;
     this.#context = { urnOf, declarations: collectDeclarations(configuration) };
     // Record the login secrets. They are not stored in any instance, but they may appear in variables.
     const { circuitLogins } = configuration;
-    if (circuitLogins !== undefined) this.#redactor.named("", evaluate(circuitLogins).value);
+    if (circuitLogins !== undefined) this.#redactor.redactByName("", evaluate(circuitLogins).value);
     for (const [name, written] of getProviderLogin(configuration))
-      this.#redactor.named(name, evaluate(written).value);
+      this.#redactor.redactByName(name, evaluate(written).value);
   }
 
   /**
    * Converts planned changes to `resource_changes` entries. A change that was converted earlier and is still equal
    * yields the same object.
    */
-  instancesOf(changes: readonly PlannedChange[]): readonly ResourceChange[] {
+  convertChanges(changes: readonly PlannedChange[]): readonly ResourceChange[] {
     return sortInstances(changes).map((change) => {
       const earlier = this.#converted.get(change.address);
       if (earlier !== undefined && isSameChange(earlier.change, change)) return earlier.json;
-      const json = JSON.parse(changeJson(change, this.#context, this.#redactor.change(change)));
+      const json = JSON.parse(changeJson(change, this.#context, this.#redactor.redactChange(change)));
       if (earlier === undefined) this.#converted.set(change.address, { change, json });
       return json;
     });
   }
 
-  deploymentOf(plan: Plan): Deployment {
-    const [changes, leftOut] = [this.instancesOf(plan.changes), this.instancesOf(plan.leftOut ?? [])];
+  buildDeployment(plan: Plan): Deployment {
+    const [changes, leftOut] = [this.convertChanges(plan.changes), this.convertChanges(plan.leftOut ?? [])];
     const all = [...changes, ...leftOut];
-    const named = this.#redactor.namedValues(plan);
+    const named = this.#redactor.redactVariablesAndOutputs(plan);
     const snapshot = {
       resource_changes: changes,
       conn3x: { ...runData(plan, this.#configuration), mode: this.mode, left_out: leftOut },
@@ -122,15 +122,15 @@ export class AnalyzerInput {
         return document;
       },
       hide: (text) => {
-        hidden ??= hiddenTexts(this.#redactor.secrets, all);
+        hidden ??= createSecretMasker(this.#redactor.secrets, all);
         return hidden.hide(text);
       },
     };
   }
 
-  #documentOf(plan: Plan, named: ReturnType<Redactor["namedValues"]>): object {
+  #documentOf(plan: Plan, named: ReturnType<Redactor["redactVariablesAndOutputs"]>): object {
     const masked = (changes: readonly PlannedChange[] = []) =>
-      changes.map((one) => this.#redactor.change(one));
+      changes.map((one) => this.#redactor.redactChange(one));
     const shown = { ...plan, ...named, changes: masked(plan.changes), leftOut: masked(plan.leftOut) };
     const document = JSON.parse(planJson(shown, this.#configuration, this.#context.urnOf));
     return {
@@ -154,13 +154,16 @@ const isSameChange = (a: PlannedChange, b: PlannedChange): boolean =>
 export function isQuotable({ file, start, end }: SourceRange, { hide }: Deployment): boolean {
   const to = file.text.indexOf("\n", end);
   const lines = maskExcerpt(file, file.text.lastIndexOf("\n", start) + 1, to === -1 ? file.text.length : to);
-  return hide(lines) === lines && secretsIn(lines).length === 0;
+  return hide(lines) === lines && findSecrets(lines).length === 0;
 }
 
-function hiddenTexts(sensitive: ReadonlySet<string>, instances: readonly ResourceChange[]): StringMasker {
+function createSecretMasker(
+  sensitive: ReadonlySet<string>,
+  instances: readonly ResourceChange[],
+): StringMasker {
   const plain = instances.flatMap(({ change, conn3x }) =>
     [change.before, change.after, conn3x.existing].flatMap((object) =>
-      secretsIn(object).map(({ text }) => text),
+      findSecrets(object).map(({ text }) => text),
     ),
   );
   const hidden = createStringMasker(sensitiveValue);

@@ -15,7 +15,7 @@ import { rebuild } from "../../values/walk.ts";
 export const sensitiveValue = "(sensitive value)";
 
 /** Returns a string from a snapshot, or undefined if the value is sensitive, unknown or not a string. */
-export const textOf = (json: unknown): string | undefined =>
+export const asPlainString = (json: unknown): string | undefined =>
   typeof json === "string" && json !== sensitiveValue ? json : undefined;
 
 const placeholder = withMark(stringValue(sensitiveValue), "sensitive");
@@ -25,34 +25,34 @@ export class Redactor {
   readonly secrets = new Set<string>();
 
   /** Redacts an entire value. Null and unknown values are kept, because they reveal no secret. */
-  whole(value: Value): Value {
+  redactAll(value: Value): Value {
     for (const text of textsOf(value)) this.secrets.add(text);
     return isNull(value) || isUnknown(value) ? value : placeholder;
   }
 
   /** Redacts the parts of a value that are marked as sensitive. */
-  marked(value: Value): Value {
-    return value.marks?.size ? this.whole(value) : rebuild(value, (inner) => this.marked(inner));
+  redactMarked(value: Value): Value {
+    return value.marks?.size ? this.redactAll(value) : rebuild(value, (inner) => this.redactMarked(inner));
   }
 
   /**
    * Redacts marked values, values with secret-like names, and strings that equal a known secret. This protects data
    * that may not be declared sensitive, such as a variable that lists hosts with their passwords.
    */
-  named(name: string, value: Value): Value {
+  redactByName(name: string, value: Value): Value {
     const { marks, data } = value;
-    if (marks?.size || (isSecretName(name) && typeof data !== "boolean")) return this.whole(value);
+    if (marks?.size || (isSecretName(name) && typeof data !== "boolean")) return this.redactAll(value);
     if (typeof data === "string" && data !== "" && this.secrets.has(data)) return placeholder;
-    return rebuild(value, (inner, step) => this.named(String(Object.values(step)[0]), inner));
+    return rebuild(value, (inner, step) => this.redactByName(String(Object.values(step)[0]), inner));
   }
 
-  namedValues(plan: Plan): Required<Pick<Plan, "variables" | "outputs">> {
+  redactVariablesAndOutputs(plan: Plan): Required<Pick<Plan, "variables" | "outputs">> {
     const variables = new Map(
-      [...(plan.variables ?? [])].map(([name, value]) => [name, this.named(name, value)]),
+      [...(plan.variables ?? [])].map(([name, value]) => [name, this.redactByName(name, value)]),
     );
     const outputs = plan.outputs.map((output) => {
       const side = (value: Value | undefined) =>
-        value && (output.sensitive ? this.whole(value) : this.named(output.name, value));
+        value && (output.sensitive ? this.redactAll(value) : this.redactByName(output.name, value));
       return { ...output, before: side(output.before), after: side(output.after) };
     });
     return { variables, outputs };
@@ -62,13 +62,14 @@ export class Redactor {
    * Redacts a planned change. A path that is sensitive before or after the change is redacted everywhere, because a
    * secret that was read from the host has no mark.
    */
-  change({ differences: _, ...change }: PlannedChange): PlannedChange {
+  redactChange({ differences: _, ...change }: PlannedChange): PlannedChange {
     const { before, after, stored, decision } = change;
     const marks = [before, after].flatMap((object) => unmarkDeep(object).paths);
-    const object = (value: Value): Value => this.marked(markPaths(value, marks));
+    const object = (value: Value): Value => this.redactMarked(markPaths(value, marks));
     const difference = ({ path, ...sides }: PropertyChange): PropertyChange => {
       const isMarked = marks.some((mark) => within(path, mark.path) || within(mark.path, path));
-      const side = (value: Value | undefined) => value && (isMarked ? this.whole(value) : this.marked(value));
+      const side = (value: Value | undefined) =>
+        value && (isMarked ? this.redactAll(value) : this.redactMarked(value));
       // Shorten the path to the marked value, because the keys of a sensitive map are sensitive too.
       const shown = marks.find((mark) => within(path, mark.path))?.path ?? path;
       return { path: shown, before: side(sides.before), after: side(sides.after) };

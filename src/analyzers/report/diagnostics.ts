@@ -5,14 +5,14 @@ import { appendAffectedHosts } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { subjectFromAddress } from "../../engine/index.ts";
 import { stepName } from "../../values/step-name.ts";
-import { type Analysis, type Finding, openFindings } from "../finding.ts";
+import { type Analysis, type Finding, getUnallowedFindings } from "../finding.ts";
 
 export const analysisDiagnostics = (analysis: Analysis): readonly Diagnostic[] => [
   ...analysis.problems,
-  ...openFindings(analysis).map(diagnosticOf),
+  ...getUnallowedFindings(analysis).map(findingToDiagnostic),
 ];
 
-function diagnosticOf({
+function findingToDiagnostic({
   rule,
   severity,
   undecided,
@@ -22,7 +22,7 @@ function diagnosticOf({
   isQuotable,
 }: Finding): Diagnostic {
   const [host, ...others] = new Set(instances.flatMap((one) => one.host ?? []));
-  const text = range === undefined || isQuotable ? message : withoutExcerpt(range, message);
+  const text = range === undefined || isQuotable ? message : prefixWithLocation(range, message);
   const name = instances[0] && stepName(subjectFromAddress(instances[0].address));
   return {
     severity,
@@ -36,5 +36,5 @@ function diagnosticOf({
   };
 }
 
-const withoutExcerpt = (range: SourceRange, message: string): string =>
+const prefixWithLocation = (range: SourceRange, message: string): string =>
   `${formatFileAndLine(range)}: ${message}`;

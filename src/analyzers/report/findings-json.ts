@@ -4,10 +4,10 @@
  */
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson, rangeJson } from "../../diagnostics/json.ts";
-import { type Analysis, openFindings } from "../finding.ts";
+import { type Analysis, getUnallowedFindings } from "../finding.ts";
 
-export function findingCounts(analysis: Analysis) {
-  const open = openFindings(analysis);
+export function countFindings(analysis: Analysis) {
+  const open = getUnallowedFindings(analysis);
   const errors = open.filter(({ severity }) => severity === "error").length;
   return {
     error_count: errors,
@@ -19,7 +19,7 @@ export function findingCounts(analysis: Analysis) {
 export const findingsJson = (analysis: Analysis) => ({
   format_version: "1.0",
   complete: !hasErrors(analysis.problems),
-  ...findingCounts(analysis),
+  ...countFindings(analysis),
   rules: analysis.rules.map(({ id }) => id),
   findings: analysis.findings.map(
     ({ rule, severity, undecided, message, instances, path, range, allowed }) => ({

@@ -12,7 +12,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { maskSourceSecrets } from "../../diagnostics/source-masking.ts";
 import { formatAddress, parseAddress } from "../../values/address.ts";
-import { type ActiveRule, type Analysis, type Finding, openFindings } from "../finding.ts";
+import { type ActiveRule, type Analysis, type Finding, getUnallowedFindings } from "../finding.ts";
 
 export interface SarifContext {
   readonly version: string;
@@ -22,17 +22,17 @@ export interface SarifContext {
   readonly fallback: SourceRange | undefined;
 }
 
-export function sarifLog(analysis: Analysis, { version, root, fallback }: SarifContext) {
+export function buildSarifLog(analysis: Analysis, { version, root, fallback }: SarifContext) {
   const { rules, problems } = analysis;
-  const located = (range: SourceRange | undefined, more = {}) =>
+  const toLocations = (range: SourceRange | undefined, more = {}) =>
     range === undefined ? [] : [{ physicalLocation: physicalLocation(range, root), ...more }];
-  const fingerprint = fingerprints();
-  const results = openFindings(analysis).map((finding) => ({
+  const fingerprint = createFingerprinter();
+  const results = getUnallowedFindings(analysis).map((finding) => ({
     ruleId: finding.rule.id,
     ruleIndex: rules.indexOf(finding.rule),
     level: finding.severity,
     message: { text: finding.message },
-    locations: located(rangeInRepository(finding, root) ?? fallback, {
+    locations: toLocations(findRangeInRepository(finding, root) ?? fallback, {
       logicalLocations: finding.instances.map(({ address }) => ({
         fullyQualifiedName: address,
         kind: "resource",
@@ -45,10 +45,10 @@ export function sarifLog(analysis: Analysis, { version, root, fallback }: SarifC
     .map(({ severity, summary, detail, range }) => ({
       level: severity,
       message: { text: `${summary}. ${detail}` },
-      locations: located(range),
+      locations: toLocations(range),
     }));
   const run = {
-    tool: { driver: { name: "conn3x", version, rules: rules.map(descriptor) } },
+    tool: { driver: { name: "conn3x", version, rules: rules.map(toRuleDescriptor) } },
     invocations: [{ executionSuccessful: !hasErrors(problems), toolExecutionNotifications }],
     columnKind: "utf16CodeUnits",
     results,
@@ -56,7 +56,7 @@ export function sarifLog(analysis: Analysis, { version, root, fallback }: SarifC
   return { $schema: "https://json.schemastore.org/sarif-2.1.0.json", version: "2.1.0", runs: [run] };
 }
 
-const descriptor = ({ id, description, severity, help = description }: ActiveRule) => ({
+const toRuleDescriptor = ({ id, description, severity, help = description }: ActiveRule) => ({
   id,
   shortDescription: { text: description },
   fullDescription: { text: description },
@@ -68,7 +68,7 @@ const descriptor = ({ id, description, severity, help = description }: ActiveRul
  * Returns the innermost location of a finding that is inside the repository. Code scanning services cannot display
  * other files, so a finding in a ready-made circuit is reported at the module call.
  */
-const rangeInRepository = ({ range, calls }: Finding, root: string): SourceRange | undefined =>
+const findRangeInRepository = ({ range, calls }: Finding, root: string): SourceRange | undefined =>
   [range ?? [], calls].flat().find(
     ({ file }) =>
       !relative(root, file.name)
@@ -94,7 +94,7 @@ function physicalLocation({ file, start, end }: SourceRange, root: string) {
  * Returns a function that computes SARIF fingerprints, which stay stable when lines move or hosts change. Multiple
  * findings of one rule for the same setting are numbered.
  */
-function fingerprints(): (finding: Finding) => string {
+function createFingerprinter(): (finding: Finding) => string {
   const seen = new Map<string, number>();
   return ({ rule, instances: [first], path }) => {
     const address = first && parseAddress(first.address);

@@ -1,11 +1,11 @@
 /** @module The `cron-without-mailto` rule reports cron jobs that do not set `MAILTO`. */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
-import { contentOf, isSet, isWanted, settingOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { getStringSetting, getUncommentedText, isPresentResource, isSet } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const job = { name: '"backup"', schedule: '"@daily"', command: '"/usr/local/bin/backup"' };
 
-export const cronWithoutMailto: ShippedRule = {
+export const cronWithoutMailto: BuiltInRule = {
   id: "cron-without-mailto",
   description: "Cron job failures go unnoticed",
   severity: "warning",
@@ -18,7 +18,7 @@ export const cronWithoutMailto: ShippedRule = {
   },
   *analyzeResource(resource) {
     const { environment, enabled } = resource.change.after ?? {};
-    if (isWanted(resource, "cron") && enabled !== false && !isSet(resource, "crontab")) {
+    if (isPresentResource(resource, "cron") && enabled !== false && !isSet(resource, "crontab")) {
       const unknown = asObject(asObject(resource.change.after_unknown).environment);
       const isMissing = isJsonObject(environment) && (environment.MAILTO ?? unknown.MAILTO) === undefined;
       if (isMissing || !isSet(resource, "environment"))
@@ -27,8 +27,11 @@ export const cronWithoutMailto: ShippedRule = {
             'The job output is sent to a local mailbox on the host. Add environment = { MAILTO = "…" }.',
         };
     }
-    if (isWanted(resource, "file") && /^\/etc\/cron(?:tab$|\.d\/)/.test(settingOf(resource, "path") ?? "")) {
-      const text = contentOf(resource, "content");
+    if (
+      isPresentResource(resource, "file") &&
+      /^\/etc\/cron(?:tab$|\.d\/)/.test(getStringSetting(resource, "path") ?? "")
+    ) {
+      const text = getUncommentedText(resource, "content");
       if (/^[ \t]*[\d*@]/m.test(text) && !/^[ \t]*(?:MAILTO\s*=|…)/m.test(text))
         yield {
           path: ["content"],

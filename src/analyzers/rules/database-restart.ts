@@ -2,14 +2,20 @@
 import { groupBy } from "../../values/group-by.ts";
 import { asArray } from "../../values/json/json-tree.ts";
 import type { ResourceChange } from "../analyzer.ts";
-import { listWith, optional, text } from "../forms/answers.ts";
-import { contentOf, hostOf, isWanted, serviceName, settingOf } from "./instance.ts";
-import type { ShippedRule } from "./rule.ts";
+import { listOf, nonEmptyString, optional } from "../forms/answers.ts";
+import {
+  getHostName,
+  getServiceName,
+  getStringSetting,
+  getUncommentedText,
+  isPresentResource,
+} from "./instance.ts";
+import type { BuiltInRule } from "./rule.ts";
 
 const knownDatabase =
   /^(?:postgres(?:ql)?|patroni|mysqld?|mariadb|mongodb?|redis|valkey|etcd|cassandra|scylla|elasticsearch|opensearch|clickhouse|cockroach(?:db)?|couchdb|influxdb)(?:-?[\d.]+)?(?:-server)?$/;
 
-export const databaseRestart: ShippedRule = {
+export const databaseRestart: BuiltInRule = {
   id: "database-restart",
   description: "Database restarts on all hosts at once",
   severity: "error",
@@ -18,21 +24,22 @@ export const databaseRestart: ShippedRule = {
     "This rule reports a handler or command that restarts a database on all hosts of a circuit in one batch, if the circuit has two or more hosts. No replica is available during the restart, and a configuration error takes all of them down. " +
     "Add `rollout { batch = 1 }` to the circuit, or use `-limit`. The rule skips a database whose package is installed by the same plan, because it is not in service yet. " +
     'Common database services are recognised automatically. List additional ones in the `analyzer` block: `databases = ["ledger"]`.',
-  settings: { databases: optional(listWith(text)) },
+  settings: { databases: optional(listOf(nonEmptyString)) },
   *analyze({ resource_changes, conn3x }, settings) {
-    const named = asArray(settings.databases).map((name) => serviceName(String(name)));
+    const named = asArray(settings.databases).map((name) => getServiceName(String(name)));
     const isDatabase = (name: string) => knownDatabase.test(name) || named.includes(name);
     const installed = groupBy(
-      resource_changes.filter((one) => isWanted(one, "package") && one.conn3x.effect === "new"),
-      hostOf,
+      resource_changes.filter((one) => isPresentResource(one, "package") && one.conn3x.effect === "new"),
+      getHostName,
     );
     const restarts = [...resource_changes, ...conn3x.left_out].flatMap((resource) =>
-      restartedBy(resource)
+      listRestartedServices(resource)
         .filter(
           (service) =>
-            isDatabase(service) && !installed.get(hostOf(resource))?.some((one) => installs(one, service)),
+            isDatabase(service) &&
+            !installed.get(getHostName(resource))?.some((one) => installsService(one, service)),
         )
-        .map((service) => ({ service, resource, host: hostOf(resource) ?? "" })),
+        .map((service) => ({ service, resource, host: getHostName(resource) ?? "" })),
     );
     for (const group of groupBy(
       restarts,
@@ -53,25 +60,27 @@ export const databaseRestart: ShippedRule = {
   },
 };
 
-const installs = ({ change: { after } }: ResourceChange, service: string): boolean =>
-  [after?.name, ...asArray(after?.names)].some((name) => productOf(String(name)) === productOf(service));
+const installsService = ({ change: { after } }: ResourceChange, service: string): boolean =>
+  [after?.name, ...asArray(after?.names)].some(
+    (name) => getProductName(String(name)) === getProductName(service),
+  );
 
 /**
  * Returns the base name that a service shares with its package, such as `mysql` for both `mysqld` and `mysql-server`.
  */
-const productOf = (name: string): string => name.replace(/(?:db?)?(?:-?[\d.]+)?(?:-server|-org)?$/, "");
+const getProductName = (name: string): string => name.replace(/(?:db?)?(?:-?[\d.]+)?(?:-server|-org)?$/, "");
 
-function restartedBy(resource: ResourceChange): readonly string[] {
-  if (isWanted(resource, "service_action"))
-    return settingOf(resource, "action") === "restart"
-      ? [serviceName(settingOf(resource, "name") ?? "")]
+function listRestartedServices(resource: ResourceChange): readonly string[] {
+  if (isPresentResource(resource, "service_action"))
+    return getStringSetting(resource, "action") === "restart"
+      ? [getServiceName(getStringSetting(resource, "name") ?? "")]
       : [];
-  if (!isWanted(resource, "command", "command_action")) return [];
-  const script = `${contentOf(resource, "run")}\n${contentOf(resource, "script")}`;
+  if (!isPresentResource(resource, "command", "command_action")) return [];
+  const script = `${getUncommentedText(resource, "run")}\n${getUncommentedText(resource, "script")}`;
   const calls = script.matchAll(
     /\bsystemctl (?:-\S+ )*(?:try-)?restart ([^\n;&|]+)|\bservice (\S+) restart/g,
   );
   return [...calls].flatMap(([, units, service]) =>
-    (units ?? service ?? "").split(/[\s"']+/).map(serviceName),
+    (units ?? service ?? "").split(/[\s"']+/).map(getServiceName),
   );
 }

@@ -2,13 +2,13 @@
 import { findEffectiveRule, type Rule, ruleFromSettings } from "../../resources/index.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange } from "../analyzer.ts";
-import { byMachine, isSet, isWanted, loginOf, settingOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { getLogin, getStringSetting, groupByMachine, isPresentResource, isSet } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const ruleSettings = ["port", "protocol", "source", "action"];
 const denyRest = exampleStep("rest", "firewall_rule", { action: '"deny"' });
 
-export const firewallShutsSsh: ShippedRule = {
+export const firewallShutsSsh: BuiltInRule = {
   id: "firewall-shuts-ssh",
   description: "Firewall rules would block SSH",
   severity: "error",
@@ -21,16 +21,18 @@ export const firewallShutsSsh: ShippedRule = {
     right: `${exampleStep("ssh", "firewall_rule", { port: '"22"', source: '"10.0.0.0/8"' })}\n${denyRest}`,
   },
   *analyze(snapshot) {
-    for (const resources of byMachine(snapshot)) {
-      const steps = resources.filter((resource) => isWanted(resource, "firewall_rule"));
+    for (const resources of groupByMachine(snapshot)) {
+      const steps = resources.filter((resource) => isPresentResource(resource, "firewall_rule"));
       if (steps.length === 0 || !steps.every(isKnown)) continue;
       const rules = steps.map((step) =>
         ruleFromSettings(
-          Object.fromEntries(ruleSettings.map((name) => [name, settingOf(step, name) ?? null])),
+          Object.fromEntries(ruleSettings.map((name) => [name, getStringSetting(step, name) ?? null])),
         ),
       );
-      const ports = sshPorts(resources, snapshot.conn3x.ssh);
-      const refusing = ports.map((port) => (Number.isInteger(port) ? refusingRule(rules, port) : undefined));
+      const ports = getSshPorts(resources, snapshot.conn3x.ssh);
+      const refusing = ports.map((port) =>
+        Number.isInteger(port) ? findBlockingRule(rules, port) : undefined,
+      );
       if (refusing.includes(undefined)) continue;
       const message = `This step blocks SSH port ${ports.join(" or ")}, and no other step allows it. Allow the port in an earlier step.`;
       yield { address: steps[rules.indexOf(refusing[0]!)]!.address, path: ["action"], message };
@@ -39,15 +41,15 @@ export const firewallShutsSsh: ShippedRule = {
 };
 
 const isKnown = (step: ResourceChange): boolean =>
-  ruleSettings.every((name) => !isSet(step, name) || settingOf(step, name) !== undefined);
+  ruleSettings.every((name) => !isSet(step, name) || getStringSetting(step, name) !== undefined);
 
 /** Returns the SSH ports of a host. The result has at least one element, and an unknown port is NaN. */
-function sshPorts(resources: readonly ResourceChange[], defaults: JsonObject): readonly number[] {
+function getSshPorts(resources: readonly ResourceChange[], defaults: JsonObject): readonly number[] {
   const configured = resources
-    .filter((resource) => isWanted(resource, "sshd"))
+    .filter((resource) => isPresentResource(resource, "sshd"))
     .flatMap(({ change }) => Object.entries(asObject(change.after?.settings)))
     .flatMap(([name, value]) => (name.toLowerCase() === "port" ? (String(value).match(/\d+/g) ?? []) : []));
-  const { port } = loginOf(resources[0]!);
+  const { port } = getLogin(resources[0]!);
   return configured.length > 0
     ? configured.map(Number)
     : [Number(port === null ? (defaults.port ?? 22) : port)];
@@ -57,13 +59,15 @@ function sshPorts(resources: readonly ResourceChange[], defaults: JsonObject): r
  * Returns the firewall rule that blocks a port for all clients, if there is one. The controller's address is not known
  * here, so any allowed network is assumed to include it.
  */
-function refusingRule(rules: readonly Rule[], port: number): Rule | undefined {
+function findBlockingRule(rules: readonly Rule[], port: number): Rule | undefined {
   const clients = rules.flatMap(({ action, source }) =>
     action === "allow" ? (source?.split("/")[0] ?? []) : [],
   );
-  const deciding = [anyClient, ...clients].map((client) => findEffectiveRule(rules, port, client));
+  const deciding = [arbitraryClientAddress, ...clients].map((client) =>
+    findEffectiveRule(rules, port, client),
+  );
   return deciding.some((rule) => rule?.action === "allow") ? undefined : deciding[0];
 }
 
 /** A sample client address from a reserved range, which in practice only `0.0.0.0/0` matches. */
-const anyClient = "192.88.99.1";
+const arbitraryClientAddress = "192.88.99.1";

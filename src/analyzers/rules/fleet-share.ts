@@ -1,13 +1,13 @@
 /** @module The `fleet-share` rule reports plans that change too large a percentage of the hosts. */
 import { optional } from "../forms/answers.ts";
-import { hostOf, kindOf } from "./instance.ts";
-import type { ShippedRule } from "./rule.ts";
+import { getHostName, getKindName } from "./instance.ts";
+import type { BuiltInRule } from "./rule.ts";
 
 const changingEffects = ["new", "taken_over", "updated", "replaced", "removed", "runs"];
-const onlyLooking = ["facts", "custom_facts", "assert", "wait_for"];
+const readOnlyKinds = ["facts", "custom_facts", "assert", "wait_for"];
 const defaultPercent = 50;
 
-export const fleetShare: ShippedRule = {
+export const fleetShare: BuiltInRule = {
   id: "fleet-share",
   description: "Plan changes too many hosts",
   severity: "error",
@@ -26,10 +26,10 @@ export const fleetShare: ShippedRule = {
     const changing = resource_changes.filter(
       (one) =>
         changingEffects.includes(one.conn3x.effect) &&
-        !onlyLooking.includes(kindOf(one)) &&
+        !readOnlyKinds.includes(getKindName(one)) &&
         !one.conn3x.allowed.includes("rollout/fleet-share"),
     );
-    const { size } = new Set(changing.flatMap((resource) => hostOf(resource) ?? []));
+    const { size } = new Set(changing.flatMap((resource) => getHostName(resource) ?? []));
     if (size > 1 && size * 100 > Number(limit) * conn3x.hosts)
       yield {
         message: `The plan changes ${size} of ${conn3x.hosts} hosts, which exceeds the limit of ${limit}%. Use -limit to apply it in stages, or raise max_changed_percent.`,

@@ -2,11 +2,11 @@
 
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
 import { optional } from "../forms/answers.ts";
-import { textOf } from "../input/redact.ts";
-import { fileKinds, isWanted, settingOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { asPlainString } from "../input/redact.ts";
+import { fileKinds, getStringSetting, isPresentResource } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
-const generated: readonly (readonly [path: RegExp, tool: string, instead: string])[] = [
+const generatedFiles: readonly (readonly [path: RegExp, tool: string, instead: string])[] = [
   [
     /^\/etc\/resolv\.conf$/,
     "the resolver or the DHCP client on most hosts",
@@ -33,15 +33,15 @@ const generated: readonly (readonly [path: RegExp, tool: string, instead: string
 ];
 
 /** Matches the header comment that configuration management tools add to the files that they manage. */
-const notice =
+const managedHeaderPattern =
   /\b(Ansible)[ _]managed|\b(?:managed|generated|maintained|created) (?:by|with) (Ansible|Puppet|Chef|Salt|CFEngine|cloud-init|NetworkManager)/i;
 
-function toolNamedIn(content: unknown): string | undefined {
-  const [, first, second] = notice.exec(textOf(content)?.slice(0, 1000) ?? "") ?? [];
+function findManagingTool(content: unknown): string | undefined {
+  const [, first, second] = managedHeaderPattern.exec(asPlainString(content)?.slice(0, 1000) ?? "") ?? [];
   return first ?? second;
 }
 
-export const foreignFile: ShippedRule = {
+export const foreignFile: BuiltInRule = {
   id: "foreign-file",
   description: "File is managed by another tool",
   severity: "warning",
@@ -62,19 +62,21 @@ export const foreignFile: ShippedRule = {
     right: exampleStep("timeout", "line", { path: '"/etc/default/grub"', line: '"GRUB_TIMEOUT=1"' }),
   },
   *analyzeResource(resource, settings) {
-    const path = isWanted(resource, ...fileKinds, "tree") ? settingOf(resource, "path") : undefined;
+    const path = isPresentResource(resource, ...fileKinds, "tree")
+      ? getStringSetting(resource, "path")
+      : undefined;
     if (path === undefined) return;
     const { before, after } = resource.change;
     const [, known, instead = "Manage the file with only one tool."] =
-      generated.find(([pattern]) => pattern.test(path)) ?? [];
-    const named = Object.entries(asObject(settings.foreign_paths)).find(([around]) =>
-      `${path}/`.startsWith(around.replace(/\/?$/, "/")),
+      generatedFiles.find(([pattern]) => pattern.test(path)) ?? [];
+    const named = Object.entries(asObject(settings.foreign_paths)).find(([prefix]) =>
+      `${path}/`.startsWith(prefix.replace(/\/?$/, "/")),
     );
     // If the configured content contains such a header too, the header on the host does not prove that another tool
     // manages the file.
     const noticed =
-      toolNamedIn(after?.content) === undefined
-        ? toolNamedIn((resource.conn3x.existing ?? before)?.content)
+      findManagingTool(after?.content) === undefined
+        ? findManagingTool((resource.conn3x.existing ?? before)?.content)
         : undefined;
     const tool = known ?? named?.[1] ?? noticed;
     if (tool !== undefined) yield { path: ["path"], message: `${path} is written by ${tool}. ${instead}` };

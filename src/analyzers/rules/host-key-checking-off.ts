@@ -1,11 +1,17 @@
 /** @module The `host-key-checking-off` rule reports settings and scripts that disable SSH host key checking. */
 import { asArray, asObject } from "../../values/json/json-tree.ts";
-import { contentOf, isWanted, kindOf, loginOf, settingOf } from "./instance.ts";
-import type { ShippedRule } from "./rule.ts";
+import {
+  getKindName,
+  getLogin,
+  getStringSetting,
+  getUncommentedText,
+  isPresentResource,
+} from "./instance.ts";
+import type { BuiltInRule } from "./rule.ts";
 
-const turnedOff = /StrictHostKeyChecking[\s="']+(?:no|off|false)\b/i;
+const checkingDisabledPattern = /StrictHostKeyChecking[\s="']+(?:no|off|false)\b/i;
 
-export const hostKeyCheckingOff: ShippedRule = {
+export const hostKeyCheckingOff: BuiltInRule = {
   id: "host-key-checking-off",
   description: "Host key checking is disabled",
   severity: "error",
@@ -18,9 +24,9 @@ export const hostKeyCheckingOff: ShippedRule = {
     right: 'ssh {\n  host_key_checking = "accept-new"\n}\n',
   },
   *analyze({ resource_changes, conn3x }) {
-    for (const resource of resource_changes.filter((one) => one.conn3x.active && kindOf(one) !== "")) {
+    for (const resource of resource_changes.filter((one) => one.conn3x.active && getKindName(one) !== "")) {
       const { address } = resource;
-      const login = loginOf(resource);
+      const login = getLogin(resource);
       const checking =
         login.host_key_checking === null ? conn3x.ssh.host_key_checking : login.host_key_checking;
       const advice = 'Set host_key_checking = "accept-new", or set host_key to the expected key.';
@@ -43,15 +49,17 @@ export const hostKeyCheckingOff: ShippedRule = {
     }
   },
   *analyzeResource(resource) {
-    if (!isWanted(resource)) return;
+    if (!isPresentResource(resource)) return;
     const message =
       "The SSH client on the host would accept any host key. Use accept-new, or add a known_host step.";
     if (
-      isWanted(resource, "ssh_config_option") &&
-      turnedOff.test(`${settingOf(resource, "name")} ${settingOf(resource, "value")}`)
+      isPresentResource(resource, "ssh_config_option") &&
+      checkingDisabledPattern.test(
+        `${getStringSetting(resource, "name")} ${getStringSetting(resource, "value")}`,
+      )
     )
       yield { path: ["value"], message };
     for (const name of ["run", "script", "command", "content", "line"])
-      if (turnedOff.test(contentOf(resource, name))) yield { path: [name], message };
+      if (checkingDisabledPattern.test(getUncommentedText(resource, name))) yield { path: [name], message };
   },
 };

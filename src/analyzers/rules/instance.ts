@@ -2,21 +2,21 @@
 import { groupBy } from "../../values/group-by.ts";
 import { asObject } from "../../values/json/json-tree.ts";
 import type { JsonObject, ResourceChange, Snapshot } from "../analyzer.ts";
-import { textOf } from "../input/redact.ts";
+import { asPlainString } from "../input/redact.ts";
 
 /**
  * Returns the kind of an instance, such as `file` for `conn3x_file`. Returns an empty string for resources of other
  * providers.
  */
-export const kindOf = ({ type }: ResourceChange): string => /^conn3x_(.*)/.exec(type)?.[1] ?? "";
+export const getKindName = ({ type }: ResourceChange): string => /^conn3x_(.*)/.exec(type)?.[1] ?? "";
 
 /**
  * Checks whether an instance is an active Conn3x resource whose `state` is not absent or purged. If `kinds` are given,
  * the instance must also have one of these kinds.
  */
-export const isWanted = (resource: ResourceChange, ...kinds: readonly string[]): boolean =>
+export const isPresentResource = (resource: ResourceChange, ...kinds: readonly string[]): boolean =>
   resource.conn3x.active &&
-  (kinds.length === 0 ? kindOf(resource) !== "" : kinds.includes(kindOf(resource))) &&
+  (kinds.length === 0 ? getKindName(resource) !== "" : kinds.includes(getKindName(resource))) &&
   !["absent", "purged"].includes(String(resource.change.after?.state));
 
 /** Checks whether the configuration assigns a value to a setting. The value may be unknown. */
@@ -25,36 +25,36 @@ export const isSet = ({ change, conn3x: { written } }: ResourceChange, name: str
   change.after?.[name] !== null;
 
 /** Returns the configured value of a string setting, or undefined if it is unset, unknown or sensitive. */
-export const settingOf = (resource: ResourceChange, name: string): string | undefined =>
-  isSet(resource, name) ? textOf(resource.change.after?.[name]) : undefined;
+export const getStringSetting = (resource: ResourceChange, name: string): string | undefined =>
+  isSet(resource, name) ? asPlainString(resource.change.after?.[name]) : undefined;
 
 /** Returns the known parts of a string setting, with `…` in place of unknown or sensitive interpolations. */
-export const knownTextOf = (resource: ResourceChange, name: string): string =>
-  settingOf(resource, name) ?? resource.conn3x.written?.[name]?.template ?? "";
+export const getKnownText = (resource: ResourceChange, name: string): string =>
+  getStringSetting(resource, name) ?? resource.conn3x.written?.[name]?.template ?? "";
 
 /**
  * Returns the known parts of a string setting without `#` comments. A `#` that follows a quotation mark is kept,
  * because it may be inside a string.
  */
-export const contentOf = (resource: ResourceChange, name: string): string =>
-  knownTextOf(resource, name).replace(/^([^\n"'#]*)(?<!\S)#.*/gm, "$1");
+export const getUncommentedText = (resource: ResourceChange, name: string): string =>
+  getKnownText(resource, name).replace(/^([^\n"'#]*)(?<!\S)#.*/gm, "$1");
 
-export const loginOf = ({ change }: ResourceChange): JsonObject =>
+export const getLogin = ({ change }: ResourceChange): JsonObject =>
   asObject((change.after ?? change.before)?.ssh);
 
 /** Returns the host name of an instance. For a resource outside a circuit, it returns the SSH address instead. */
-export const hostOf = (resource: ResourceChange): string | undefined =>
-  resource.conn3x.host ?? textOf(loginOf(resource).address);
+export const getHostName = (resource: ResourceChange): string | undefined =>
+  resource.conn3x.host ?? asPlainString(getLogin(resource).address);
 
 /**
  * Groups the active instances by SSH address and port. Each group spans all circuits and includes instances that are
  * excluded from this run.
  */
-export function byMachine({ resource_changes, conn3x }: Snapshot): Iterable<readonly ResourceChange[]> {
-  const wanted = [...resource_changes, ...conn3x.left_out].filter((resource) => isWanted(resource));
+export function groupByMachine({ resource_changes, conn3x }: Snapshot): Iterable<readonly ResourceChange[]> {
+  const wanted = [...resource_changes, ...conn3x.left_out].filter((resource) => isPresentResource(resource));
   return groupBy(wanted, (resource) => {
-    const { address, port } = loginOf(resource);
-    return `${textOf(address) ?? resource.conn3x.host}:${port ?? 22}`;
+    const { address, port } = getLogin(resource);
+    return `${asPlainString(address) ?? resource.conn3x.host}:${port ?? 22}`;
   }).values();
 }
 
@@ -74,4 +74,4 @@ export const fileKinds = [
 ];
 
 /** Returns the service name of a systemd unit, such as `postgresql` for `postgresql@16-main.service`. */
-export const serviceName = (unit: string): string => unit.replace(/(?:@.*)?\.service$|@.*/, "");
+export const getServiceName = (unit: string): string => unit.replace(/(?:@.*)?\.service$|@.*/, "");

@@ -1,6 +1,6 @@
 /** @module The `key-options-prefix` rule reports `authorized_keys` options that precede an interpolated key. */
-import { isWanted } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { isPresentResource } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /** Matches a quoted option value, in which sshd(8) treats `\"` as a literal quotation mark. */
 const quotedValue = /"(?:\\"|[^"\n])*"/g;
@@ -11,7 +11,7 @@ const quotedValue = /"(?:\\"|[^"\n])*"/g;
  */
 const prefixedInterpolation = /^[ \t]*(?!#|(?:ssh|ecdsa|sk)-)\S*[^\s…]\S*[ \t]+…/m;
 
-export const keyOptionsPrefix: ShippedRule = {
+export const keyOptionsPrefix: BuiltInRule = {
   id: "key-options-prefix",
   description: "Options in front of an interpolated SSH key restrict only its first line",
   severity: "warning",
@@ -31,7 +31,7 @@ export const keyOptionsPrefix: ShippedRule = {
     }),
   },
   *analyzeResource(resource) {
-    if (!isWanted(resource, "authorized_key")) return;
+    if (!isPresentResource(resource, "authorized_key")) return;
     const template = resource.conn3x.written?.key?.template ?? "";
     if (prefixedInterpolation.test(template.replace(quotedValue, '""')))
       yield {

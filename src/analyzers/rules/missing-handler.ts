@@ -1,10 +1,16 @@
 /** @module The `missing-handler` rule reports service configuration files that do not notify a handler. */
 import type { ResourceChange } from "../analyzer.ts";
-import { byMachine, fileKinds, isWanted, serviceName, settingOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import {
+  fileKinds,
+  getServiceName,
+  getStringSetting,
+  groupByMachine,
+  isPresentResource,
+} from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /** The configuration paths of services whose files are not named after the service. */
-const otherNames: readonly (readonly [service: RegExp, path: RegExp])[] = [
+const irregularConfigPaths: readonly (readonly [service: RegExp, path: RegExp])[] = [
   [/^sshd?$/, /^\/etc\/ssh\/sshd_config/],
   [/^(?:mariadb|mysqld?)$/, /^\/etc\/(?:mysql\/|my\.cnf)/],
   [/^(?:named|bind9)$/, /^\/etc\/(?:bind\/|named)/],
@@ -14,12 +20,12 @@ const otherNames: readonly (readonly [service: RegExp, path: RegExp])[] = [
 ];
 
 /** Matches files that take effect without a service reload. */
-const readByItself = /^\/etc\/(?:cron|ssh\/(?!sshd_config))|htpasswd|\.(?:html?|sh)$/;
+const noReloadNeededPattern = /^\/etc\/(?:cron|ssh\/(?!sshd_config))|htpasswd|\.(?:html?|sh)$/;
 
 const config = { path: '"/etc/nginx/conf.d/gzip.conf"', content: '"gzip_vary on;"' };
 const service = exampleStep("nginx", "service", { name: '"nginx"', running: "true" });
 
-export const missingHandler: ShippedRule = {
+export const missingHandler: BuiltInRule = {
   id: "missing-handler",
   description: "Service configuration does not notify a handler",
   severity: "warning",
@@ -33,13 +39,15 @@ export const missingHandler: ShippedRule = {
   },
   *analyze(snapshot) {
     const planned = new Set(snapshot.resource_changes);
-    for (const resources of byMachine(snapshot)) {
-      const services = [...new Set(resources.flatMap(runningService))];
+    for (const resources of groupByMachine(snapshot)) {
+      const services = [...new Set(resources.flatMap(listRunningServices))];
       for (const resource of resources) {
         const { notifies, written } = resource.conn3x;
         const path =
-          planned.has(resource) && written !== null && notifies.length === 0 ? pathOf(resource) : undefined;
-        const owner = path === undefined ? undefined : services.find((name) => configures(path, name));
+          planned.has(resource) && written !== null && notifies.length === 0
+            ? getConfigPath(resource)
+            : undefined;
+        const owner = path === undefined ? undefined : services.find((name) => isServiceConfig(path, name));
         if (owner === undefined) continue;
         const message = `The running ${owner} service will not pick up changes to this file. Add notify = [handler.NAME] with a handler that reloads or restarts the service.`;
         yield { address: resource.address, message };
@@ -48,28 +56,38 @@ export const missingHandler: ShippedRule = {
   },
 };
 
-function runningService(resource: ResourceChange): readonly string[] {
+function listRunningServices(resource: ResourceChange): readonly string[] {
   const { running, enabled } = resource.change.after ?? {};
-  const isStarted = isWanted(resource, "service", "systemd_unit") && (running ?? enabled) === true;
-  const name = isStarted || isWanted(resource, "service_action") ? settingOf(resource, "name") : undefined;
-  return name === undefined || /\.(?:timer|socket|path|mount|target)$/.test(name) ? [] : [serviceName(name)];
+  const isStarted = isPresentResource(resource, "service", "systemd_unit") && (running ?? enabled) === true;
+  const name =
+    isStarted || isPresentResource(resource, "service_action")
+      ? getStringSetting(resource, "name")
+      : undefined;
+  return name === undefined || /\.(?:timer|socket|path|mount|target)$/.test(name)
+    ? []
+    : [getServiceName(name)];
 }
 
-function pathOf(resource: ResourceChange): string | undefined {
+function getConfigPath(resource: ResourceChange): string | undefined {
   // Only the [Service] section affects a running service. The other sections of a unit control when it starts.
-  if (isWanted(resource, "systemd_unit") && settingOf(resource, "content")?.includes("[Service]") !== false)
-    return `/etc/systemd/system/${settingOf(resource, "name")}`;
-  return isWanted(resource, ...fileKinds, "tree", "link") ? settingOf(resource, "path") : undefined;
+  if (
+    isPresentResource(resource, "systemd_unit") &&
+    getStringSetting(resource, "content")?.includes("[Service]") !== false
+  )
+    return `/etc/systemd/system/${getStringSetting(resource, "name")}`;
+  return isPresentResource(resource, ...fileKinds, "tree", "link")
+    ? getStringSetting(resource, "path")
+    : undefined;
 }
 
-function configures(path: string, service: string): boolean {
-  if (readByItself.test(path)) return false;
+function isServiceConfig(path: string, service: string): boolean {
+  if (noReloadNeededPattern.test(path)) return false;
   const [, unit, named] =
     /^\/etc\/(?:systemd\/system\/([^/]+\.service)|(?:default\/|sysconfig\/|conf\.d\/)?([^/.]+))/.exec(path) ??
     [];
-  if (unit !== undefined) return serviceName(unit) === service;
+  if (unit !== undefined) return getServiceName(unit) === service;
   return (
     (named !== undefined && [named, `${named}d`, `${named}-server`].includes(service)) ||
-    otherNames.some(([name, files]) => name.test(service) && files.test(path))
+    irregularConfigPaths.some(([name, files]) => name.test(service) && files.test(path))
   );
 }

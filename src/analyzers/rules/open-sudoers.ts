@@ -1,16 +1,16 @@
 /** @module The `open-sudoers` rule reports overly permissive sudo rules. */
 import { asArray } from "../../values/json/json-tree.ts";
-import { contentOf, fileKinds, isWanted, settingOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { fileKinds, getStringSetting, getUncommentedText, isPresentResource } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /**
  * Matches sudo commands that grant unrestricted access: `ALL`, or a shell without arguments, for which sudoers(5)
  * allows any arguments.
  */
-const anything = /^(?:ALL|\/(?:usr\/)?bin\/(?:(?:ba|da|z)?sh|su|env)(?: \*)?)$/;
-const inOpenDirectory = /^\/(?:tmp|var\/tmp|dev\/shm)\//;
+const unrestrictedCommandPattern = /^(?:ALL|\/(?:usr\/)?bin\/(?:(?:ba|da|z)?sh|su|env)(?: \*)?)$/;
+const worldWritablePathPattern = /^\/(?:tmp|var\/tmp|dev\/shm)\//;
 
-export const openSudoers: ShippedRule = {
+export const openSudoers: BuiltInRule = {
   id: "open-sudoers",
   description: "Overly permissive sudo rule",
   severity: "warning",
@@ -34,25 +34,29 @@ export const openSudoers: ShippedRule = {
   },
   *analyzeResource(resource) {
     const isFile =
-      isWanted(resource, ...fileKinds) &&
-      /^\/etc\/sudoers(?:$|\.d\/)/.test(settingOf(resource, "path") ?? "");
-    if (!isFile && !isWanted(resource, "sudoers")) return;
+      isPresentResource(resource, ...fileKinds) &&
+      /^\/etc\/sudoers(?:$|\.d\/)/.test(getStringSetting(resource, "path") ?? "");
+    if (!isFile && !isPresentResource(resource, "sudoers")) return;
     const { users, commands, nopasswd } = resource.change.after ?? {};
     for (const command of asArray(commands))
-      for (const message of problemsOf(String(command), asArray(users).includes("ALL"), nopasswd === true))
+      for (const message of checkSudoCommand(
+        String(command),
+        asArray(users).includes("ALL"),
+        nopasswd === true,
+      ))
         yield { path: ["commands"], message };
     for (const name of ["content", "line"])
-      for (const line of contentOf(resource, name).replaceAll("\\\n", " ").split("\n"))
-        for (const message of problemsOfLine(line.trim())) yield { path: [name], message };
+      for (const line of getUncommentedText(resource, name).replaceAll("\\\n", " ").split("\n"))
+        for (const message of checkSudoersLine(line.trim())) yield { path: [name], message };
   },
 };
 
-function* problemsOf(command: string, isForAll: boolean, isWithoutPassword: boolean): Iterable<string> {
-  if (inOpenDirectory.test(command))
+function* checkSudoCommand(command: string, isForAll: boolean, isWithoutPassword: boolean): Iterable<string> {
+  if (worldWritablePathPattern.test(command))
     yield "The command is in a world-writable directory, so any user could replace it. Move it to a directory that only root can write to.";
-  else if (anything.test(command) && isForAll)
+  else if (unrestrictedCommandPattern.test(command) && isForAll)
     yield "The sudo rule lets every user run any command. Restrict it to specific users.";
-  else if (anything.test(command) && isWithoutPassword)
+  else if (unrestrictedCommandPattern.test(command) && isWithoutPassword)
     yield "The sudo rule allows any command without a password. Restrict it to specific commands.";
 }
 
@@ -60,7 +64,7 @@ function* problemsOf(command: string, isForAll: boolean, isWithoutPassword: bool
  * Yields the problems in a sudoers line of the form `USERS HOSTS = (RUNAS) TAG: COMMAND, …`. A tag also applies to the
  * commands that follow it.
  */
-function* problemsOfLine(line: string): Iterable<string> {
+function* checkSudoersLine(line: string): Iterable<string> {
   if (/^Defaults\s.*!authenticate\b/.test(line))
     yield "The !authenticate option disables the password prompt for all sudo rules. Set NOPASSWD on specific commands instead.";
   if (/^(?:Defaults|\w+_Alias|root\s)/.test(line) || !line.includes("=")) return;
@@ -70,7 +74,7 @@ function* problemsOfLine(line: string): Iterable<string> {
     .replace(/\([^()]*\)|\s#.*/g, "")
     .split(",")) {
     if (/PASSWD\s*:/.test(item)) isWithoutPassword = item.includes("NOPASSWD");
-    yield* problemsOf(
+    yield* checkSudoCommand(
       item.trim().replace(/^(?:[A-Z_]+\s*:\s*)+/, ""),
       /^ALL\s/.test(line),
       isWithoutPassword,

@@ -1,7 +1,7 @@
 /** @module The `pipe-to-shell` rule reports scripts that pass a download directly to an interpreter. */
 import type { ResourceChange } from "../analyzer.ts";
-import { contentOf, isWanted, knownTextOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { getKnownText, getUncommentedText, isPresentResource } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const scriptSettings = [
   "run",
@@ -22,10 +22,10 @@ const prefix = String.raw`(?:(?:sudo|doas|env|busybox|-u \w+|-\w+|\w+=(?:"[^"\n]
 /**
  * Matches interpreter arguments that do not name a script, in which case the interpreter executes its standard input.
  */
-const readsInput = String.raw`(?: +-[eEluvx]+| +-[eEuvx]*o \w+){0,8}(?: +-\w{0,4}s\b| +(?:--?|/dev/stdin)(?=\s|$)| *(?:$|[;&|)"'#>]|\d>))`;
+const stdinArguments = String.raw`(?: +-[eEluvx]+| +-[eEuvx]*o \w+){0,8}(?: +-\w{0,4}s\b| +(?:--?|/dev/stdin)(?=\s|$)| *(?:$|[;&|)"'#>]|\d>))`;
 const patterns = [
   new RegExp(
-    String.raw`(?<![\w./-])${download}(?:(?!&&|\|\|)[^\n;]){1,1000}?\|&?\s*${prefix}(?:${shell}|python[\d.]*|perl|ruby|php|node)${readsInput}`,
+    String.raw`(?<![\w./-])${download}(?:(?!&&|\|\|)[^\n;]){1,1000}?\|&?\s*${prefix}(?:${shell}|python[\d.]*|perl|ruby|php|node)${stdinArguments}`,
     "m",
   ),
   new RegExp(String.raw`(?:\b${shell}(?: -\w+){0,8} -\w*c|\beval) +["']?(?:\$\(|\x60) *${download}`),
@@ -36,10 +36,10 @@ const patterns = [
  * Checks whether an instance's `content` is a script or a systemd unit. Other files are skipped because they may only
  * mention a command.
  */
-const holdsScript = (resource: ResourceChange): boolean =>
-  isWanted(resource, "systemd_unit") || knownTextOf(resource, "content").startsWith("#!");
+const hasScriptContent = (resource: ResourceChange): boolean =>
+  isPresentResource(resource, "systemd_unit") || getKnownText(resource, "content").startsWith("#!");
 
-export const pipeToShell: ShippedRule = {
+export const pipeToShell: BuiltInRule = {
   id: "pipe-to-shell",
   description: "Downloaded script runs without verification",
   severity: "error",
@@ -62,9 +62,9 @@ export const pipeToShell: ShippedRule = {
     ].join("\n"),
   },
   *analyzeResource(resource) {
-    if (!isWanted(resource)) return;
-    for (const name of holdsScript(resource) ? [...scriptSettings, "content"] : scriptSettings) {
-      const script = contentOf(resource, name)
+    if (!isPresentResource(resource)) return;
+    for (const name of hasScriptContent(resource) ? [...scriptSettings, "content"] : scriptSettings) {
+      const script = getUncommentedText(resource, name)
         .replaceAll("\\\n", " ")
         .replace(/\becho +(?:'[^'\n]*'|"[^"$`\n]*") *(?=$|[;&])/gm, "");
       if (patterns.some((pattern) => pattern.test(script)))

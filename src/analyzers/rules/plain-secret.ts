@@ -1,8 +1,8 @@
 /** @module The `plain-secret` rule reports secrets that are hard-coded or not marked as sensitive. */
 import { at, formatPath } from "../../values/path.ts";
-import { secretsIn } from "../secret-patterns.ts";
-import { contentOf, isSet, isWanted, kindOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { findSecrets } from "../secret-patterns.ts";
+import { getKindName, getUncommentedText, isPresentResource, isSet } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 /** Matches credential settings. Plans mask them, but a literal value is still exposed in the repository. */
 const credential = /^(?:ssh\.)?(?:\w*password|passphrase|private_key|authorization)$/;
@@ -11,7 +11,7 @@ const credential = /^(?:ssh\.)?(?:\w*password|passphrase|private_key|authorizati
  * The settings that are not searched for secrets, because they contain search patterns or values that do not belong to
  * the step itself.
  */
-const notSearched = [
+const excludedSettings = [
   "regexp",
   "insert_after",
   "insert_before",
@@ -22,7 +22,7 @@ const notSearched = [
   "managed",
 ];
 
-export const plainSecret: ShippedRule = {
+export const plainSecret: BuiltInRule = {
   id: "plain-secret",
   description: "Unprotected secret in a setting",
   severity: "error",
@@ -40,7 +40,7 @@ export const plainSecret: ShippedRule = {
     }),
   },
   *analyzeResource(resource) {
-    if (!isWanted(resource) || kindOf(resource) === "assert") return;
+    if (!isPresentResource(resource) || getKindName(resource) === "assert") return;
     const advice = "Pass it in a variable with sensitive = true, and rotate the secret if it was committed.";
     const { after } = resource.change;
     const written = resource.conn3x.written ?? {};
@@ -48,9 +48,12 @@ export const plainSecret: ShippedRule = {
       if (literal && credential.test(name))
         yield { path: name.split("."), message: `The setting "${name}" is hard-coded. ${advice}` };
     const searched = Object.keys({ ...after, ...written })
-      .filter((name) => isSet(resource, name) && !notSearched.includes(name))
-      .map((name) => [name, typeof after?.[name] === "object" ? after[name] : contentOf(resource, name)]);
-    const found = secretsIn(Object.fromEntries(searched)).map(
+      .filter((name) => isSet(resource, name) && !excludedSettings.includes(name))
+      .map((name) => [
+        name,
+        typeof after?.[name] === "object" ? after[name] : getUncommentedText(resource, name),
+      ]);
+    const found = findSecrets(Object.fromEntries(searched)).map(
       (one) => [formatPath(at(...one.path)), one] as const,
     );
     for (const [name, { path, what }] of new Map(found.reverse()))

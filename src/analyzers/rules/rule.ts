@@ -1,12 +1,12 @@
 /** @module Defines the type of built-in rules, from which their reference documentation is generated. */
 import type { Rule } from "../analyzer.ts";
-import type { Fields } from "../forms/answers.ts";
+import type { FieldValidators } from "../forms/answers.ts";
 
-export interface ShippedRule extends Rule {
+export interface BuiltInRule extends Rule {
   readonly severity: "error" | "warning";
   readonly help: string;
   /** The arguments of the `analyzer` block that the rule reads. */
-  readonly settings?: Fields;
+  readonly settings?: FieldValidators;
   /** An HCL example that violates the rule, and its corrected version. The tests check both. */
   readonly example?: { readonly wrong: string; readonly right: string };
 }
@@ -20,9 +20,9 @@ export function exampleStep(
   name: string,
   kind: string,
   settings: Readonly<Record<string, string>>,
-  beside?: string,
+  stepArgument?: string,
 ): string {
   const width = Math.max(...Object.keys(settings).map(({ length }) => length));
   const lines = Object.entries(settings).map(([key, value]) => `    ${key.padEnd(width)} = ${value}\n`);
-  return `step "${name}" {\n  ${kind} {\n${lines.join("")}  }\n${beside === undefined ? "" : `  ${beside}\n`}}\n`;
+  return `step "${name}" {\n  ${kind} {\n${lines.join("")}  }\n${stepArgument === undefined ? "" : `  ${stepArgument}\n`}}\n`;
 }

@@ -1,23 +1,23 @@
 import { describe, expect, test } from "vitest";
-import { shippedAnalyzers } from "../forms/shipped.ts";
-import { circuitWith, lintText, outcomeOf, step } from "../testing/lint-text.ts";
+import { builtInAnalyzers } from "../forms/shipped.ts";
+import { buildCircuitText, lintText, step, summarizeAnalysis } from "../testing/lint-text.ts";
 
 const settings =
   'analyzer "reliability" {\npinned_packages = ["nginx", "postgresql-*"]\nforeign_paths = { "/etc/dd" = "Puppet" }\n}';
-const found = async (members: string, rest = "") =>
-  outcomeOf(await lintText(circuitWith(members, `${settings}\n${rest}`)));
+const lintMembers = async (members: string, rest = "") =>
+  summarizeAnalysis(await lintText(buildCircuitText(members, `${settings}\n${rest}`)));
 
-test.each([...shippedAnalyzers.values()].flat().filter(({ needsPlan }) => !needsPlan))(
+test.each([...builtInAnalyzers.values()].flat().filter(({ needsPlan }) => !needsPlan))(
   "$id reports its incorrect example and accepts the corrected one",
   async ({ id, example }) => {
-    expect(await found(example!.wrong + step("timezone", 'name = "UTC"'))).toEqual([id]);
-    expect(await found(example!.right + step("timezone", 'name = "UTC"'))).toEqual([]);
+    expect(await lintMembers(example!.wrong + step("timezone", 'name = "UTC"'))).toEqual([id]);
+    expect(await lintMembers(example!.right + step("timezone", 'name = "UTC"'))).toEqual([]);
   },
 );
 
 const run = (script: string) => step("command", `run = ${JSON.stringify(script)};;creates = "/x"`);
-const file = (path: string, content = "x", beside = "") =>
-  step("file", `path = "${path}";;content = ${JSON.stringify(content)}`, beside);
+const file = (path: string, content = "x", stepArguments = "") =>
+  step("file", `path = "${path}";;content = ${JSON.stringify(content)}`, stepArguments);
 const text = (content: string) => file("/srv/x", content);
 const sudo = (content: string) => file("/etc/sudoers.d/x", `${content}\n`);
 const directory = (more: string) => step("directory", `path = "/srv/x";;${more}`);
@@ -263,12 +263,12 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
 };
 
 describe.each(Object.entries(cases))("%s", (id, { wrong, right }) => {
-  test.each(wrong)("reports %j", async (members) => expect(await found(members)).toEqual([id]));
-  test.each(right)("accepts %j", async (members) => expect(await found(members)).toEqual([]));
+  test.each(wrong)("reports %j", async (members) => expect(await lintMembers(members)).toEqual([id]));
+  test.each(right)("accepts %j", async (members) => expect(await lintMembers(members)).toEqual([]));
 });
 
 test("uses the provider's login settings when the circuit does not override them", async () => {
   const provider = 'provider "conn3x" {\nssh {\nhost_key_checking = "off"\n}\n}';
-  expect(await found(text("x"), provider)).toEqual(["host-key-checking-off"]);
-  expect(await found(`ssh {\nhost_key_checking = "strict"\n}\n${text("x")}`, provider)).toEqual([]);
+  expect(await lintMembers(text("x"), provider)).toEqual(["host-key-checking-off"]);
+  expect(await lintMembers(`ssh {\nhost_key_checking = "strict"\n}\n${text("x")}`, provider)).toEqual([]);
 });

@@ -1,9 +1,9 @@
 /** @module The `unguarded-command` rule reports command steps that have no run condition. */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
-import { isSet, isWanted } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { isPresentResource, isSet } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
-export const unguardedCommand: ShippedRule = {
+export const unguardedCommand: BuiltInRule = {
   id: "unguarded-command",
   description: "Command has no run condition",
   severity: "warning",
@@ -15,7 +15,7 @@ export const unguardedCommand: ShippedRule = {
     right: exampleStep("init", "command", { run: '"shop init"', creates: '"/var/lib/shop/db"' }),
   },
   *analyzeResource(resource) {
-    if (!isWanted(resource, "command")) return;
+    if (!isPresentResource(resource, "command")) return;
     const { after, after_unknown } = resource.change;
     const isEmpty = (name: string) =>
       isJsonObject(after?.[name]) &&

@@ -1,32 +1,32 @@
 /** @module The `unpinned-package` rule reports packages in `pinned_packages` that are installed without a version. */
 
 import { asArray } from "../../values/json/json-tree.ts";
-import { listWith, optional, text } from "../forms/answers.ts";
-import { textOf } from "../input/redact.ts";
-import { isSet, isWanted, settingOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { listOf, nonEmptyString, optional } from "../forms/answers.ts";
+import { asPlainString } from "../input/redact.ts";
+import { getStringSetting, isPresentResource, isSet } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
-export const unpinnedPackage: ShippedRule = {
+export const unpinnedPackage: BuiltInRule = {
   id: "unpinned-package",
   description: "Package version is not pinned",
   severity: "error",
   help:
     "Without a `version`, hosts that are set up at different times may install different versions of a package. The rule checks only the packages that are listed in the " +
     '`analyzer` block: `pinned_packages = ["nginx", "postgresql-*"]`. A trailing `*` matches any suffix.',
-  settings: { pinned_packages: optional(listWith(text)) },
+  settings: { pinned_packages: optional(listOf(nonEmptyString)) },
   example: {
     wrong: exampleStep("nginx", "package", { name: '"nginx"' }),
     right: exampleStep("nginx", "package", { name: '"nginx"', version: '"1.22.*"' }),
   },
   *analyzeResource(resource, settings) {
     if (
-      !isWanted(resource, "package") ||
-      (isSet(resource, "version") && settingOf(resource, "version") !== "*")
+      !isPresentResource(resource, "package") ||
+      (isSet(resource, "version") && getStringSetting(resource, "version") !== "*")
     )
       return;
     const patterns = asArray(settings.pinned_packages).map(String);
     const setting = isSet(resource, "name") ? "name" : "names";
-    const names = [resource.change.after?.[setting]].flat().flatMap((name) => textOf(name) ?? []);
+    const names = [resource.change.after?.[setting]].flat().flatMap((name) => asPlainString(name) ?? []);
     const unpinned = names.filter((name) =>
       patterns.some((pattern) =>
         pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name.split(":")[0] === pattern,

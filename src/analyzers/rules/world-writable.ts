@@ -1,12 +1,12 @@
 /** @module The `world-writable` rule reports modes that give every user write access. */
 import { isOctalMode, parseModeChange } from "../../values/file-mode.ts";
-import { isSet, isWanted, kindOf, settingOf } from "./instance.ts";
-import { exampleStep, type ShippedRule } from "./rule.ts";
+import { getKindName, getStringSetting, isPresentResource, isSet } from "./instance.ts";
+import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const modeSettings = ["mode", "create_mode", "file_mode", "directory_mode", "key_mode"];
 const [othersWrite, sticky] = [0o002, 0o1000];
 
-export const worldWritable: ShippedRule = {
+export const worldWritable: BuiltInRule = {
   id: "world-writable",
   description: "World-writable file or directory",
   severity: "error",
@@ -22,9 +22,9 @@ export const worldWritable: ShippedRule = {
     }),
   },
   *analyzeResource(resource) {
-    if (!isWanted(resource)) return;
+    if (!isPresentResource(resource)) return;
     for (const name of modeSettings.filter((one) => isSet(resource, one))) {
-      const mode = settingOf(resource, name);
+      const mode = getStringSetting(resource, name);
       // If the step's source is unavailable, an unknown mode may simply be unset and read from the host, so it is not
       // reported.
       if (mode === undefined && resource.conn3x.written !== null)
@@ -38,8 +38,8 @@ export const worldWritable: ShippedRule = {
         name === "directory_mode" ||
         // A `permissions` step does not declare the file type, so assume that a mode with the sticky bit is meant for a
         // directory.
-        kindOf(resource) === "permissions" ||
-        (kindOf(resource) === "directory" && resource.change.after?.recurse !== true);
+        getKindName(resource) === "permissions" ||
+        (getKindName(resource) === "directory" && resource.change.after?.recurse !== true);
       if ((bits & othersWrite) === 0 || (isDirectory && (bits & sticky) !== 0)) continue;
       yield {
         path: [name],

@@ -3,12 +3,12 @@ import { lint } from "../../cli/analysis/lint.ts";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
-import { type Analysis, openFindings } from "../finding.ts";
+import { type Analysis, getUnallowedFindings } from "../finding.ts";
 
 /**
  * Returns a configuration with a two-host circuit whose members start on line 3. The variable `var.open` has no value.
  */
-export const circuitWith = (members: string, rest = ""): string => `circuit "web" {
+export const buildCircuitText = (members: string, rest = ""): string => `circuit "web" {
   hosts = { a = "10.0.0.1", b = "10.0.0.2" }
 ${members}
 }
@@ -27,8 +27,8 @@ ${rest}
  *
  * @param settings the kind's settings, separated by `;;`
  */
-export const step = (kind: string, settings: string, beside = "", name = kind): string =>
-  `step "${name}" {\n${kind} {\n${settings.replaceAll(";;", "\n")}\n}\n${beside}\n}\n`;
+export const step = (kind: string, settings: string, stepArguments = "", name = kind): string =>
+  `step "${name}" {\n${kind} {\n${settings.replaceAll(";;", "\n")}\n}\n${stepArguments}\n}\n`;
 
 /**
  * Compiles an inline configuration.
@@ -36,7 +36,7 @@ export const step = (kind: string, settings: string, beside = "", name = kind): 
  * @param module the source code of the module `./m`
  * @param directory the directory in which the module is located
  */
-export function sourceOf(text: string, module?: string, directory = "m") {
+export function compileText(text: string, module?: string, directory = "m") {
   const called =
     module === undefined
       ? []
@@ -57,10 +57,10 @@ export function sourceOf(text: string, module?: string, directory = "m") {
 }
 
 export const lintText = (text: string, module?: string): Promise<Analysis> =>
-  lint(sourceOf(text, module), { names: [] });
+  lint(compileText(text, module), { names: [] });
 
 /** Returns each problem as `SUMMARY: DETAIL`, followed by the rule ID of each finding that is not allowed. */
-export const outcomeOf = (analysis: Analysis): readonly string[] => [
+export const summarizeAnalysis = (analysis: Analysis): readonly string[] => [
   ...analysis.problems.map(({ summary, detail }) => `${summary}: ${detail}`),
-  ...openFindings(analysis).map(({ rule }) => rule.id.split("/")[1]!),
+  ...getUnallowedFindings(analysis).map(({ rule }) => rule.id.split("/")[1]!),
 ];

@@ -4,13 +4,13 @@ import { createProvider } from "../../core/index.ts";
 import { buildStaticPlan, type Plan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { AnalyzerInput } from "../input/deployment.ts";
-import { sourceOf } from "./lint-text.ts";
+import { compileText } from "./lint-text.ts";
 
 /**
  * Returns a plan that creates every resource in the configuration. The optional `edit` function can modify the plan.
  */
-export function planOf(text: string, edit = (plan: Plan) => plan) {
-  const source = sourceOf(text);
+export function planText(text: string, edit = (plan: Plan) => plan) {
+  const source = compileText(text);
   const { plan, diagnostics } = buildStaticPlan({
     ...source,
     provider: createProvider({ sessions: createSessionPool() }),
@@ -23,7 +23,7 @@ export function planOf(text: string, edit = (plan: Plan) => plan) {
   return edit(plan);
 }
 
-export function deploymentOf(text: string, edit?: (plan: Plan) => Plan) {
-  const plan = planOf(text, edit);
-  return new AnalyzerInput(sourceOf(text), plan).deploymentOf(plan);
+export function buildTestDeployment(text: string, edit?: (plan: Plan) => Plan) {
+  const plan = planText(text, edit);
+  return new AnalyzerInput(compileText(text), plan).buildDeployment(plan);
 }

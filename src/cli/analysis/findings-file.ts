@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Analysis } from "../../analyzers/finding.ts";
 import { findingsJson } from "../../analyzers/report/findings-json.ts";
-import { sarifLog } from "../../analyzers/report/sarif.ts";
+import { buildSarifLog } from "../../analyzers/report/sarif.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -21,7 +21,7 @@ export function findingsText(
   const document =
     format === "json"
       ? findingsJson(analysis)
-      : sarifLog(analysis, { version, root: repositoryRoot(), fallback });
+      : buildSarifLog(analysis, { version, root: repositoryRoot(), fallback });
   return `${JSON.stringify(document, undefined, 2)}\n`;
 }
 

@@ -3,8 +3,8 @@
  */
 import { openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/choose.ts";
-import { type Analysis, notAnalyzed } from "../../analyzers/finding.ts";
-import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
+import { type Analysis, createFailedAnalysis } from "../../analyzers/finding.ts";
+import { builtInAnalyzers } from "../../analyzers/forms/shipped.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -24,7 +24,7 @@ export async function lint(source: ReadConfiguration, selection: AnalyzerSelecti
   if (hasErrors(diagnostics)) return invalid(diagnostics);
   const analyzers = await openAnalyzers(
     { ...source, mode: "lint" },
-    { ...selection, defaults: [...shippedAnalyzers.keys()] },
+    { ...selection, defaults: [...builtInAnalyzers.keys()] },
   );
   try {
     const analysis = await analyzers.analyze(plan);
@@ -64,4 +64,4 @@ function skippedBlocks(root: Configuration): readonly Diagnostic[] {
 
 /** Warnings about the configuration are `validate`'s. */
 const invalid = (diagnostics: readonly Diagnostic[]): Analysis =>
-  notAnalyzed(diagnostics.filter(({ severity }) => severity === "error"));
+  createFailedAnalysis(diagnostics.filter(({ severity }) => severity === "error"));

@@ -4,7 +4,7 @@
 
 import { type Analyzers, openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/choose.ts";
-import { type Analysis, notAnalyzed, openFindings } from "../../analyzers/finding.ts";
+import { type Analysis, createFailedAnalysis, getUnallowedFindings } from "../../analyzers/finding.ts";
 import type { PlanSource } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -31,7 +31,7 @@ export async function withAnalyzers(
   const selection = selectedAnalyzers(options);
   const write = (analysis: Analysis) => writeFindings(options.value("findings"), analysis, configuration);
   // The file of an earlier run must not pass for this one's, however this one ends.
-  const refusals = [...(await write(notAnalyzed([noPlan])))];
+  const refusals = [...(await write(createFailedAnalysis([noPlan])))];
   if (hasErrors(source.diagnostics)) return 1;
   const analyzers = await openAnalyzers(source, selection);
   try {
@@ -56,7 +56,7 @@ export async function withAnalyzers(
 
 /** Showing the plan would put the secret that it was refused for into a log. */
 const revealsSecret = (analysis: Analysis): boolean =>
-  openFindings(analysis).some(({ rule }) => rule.id === "security/plain-secret");
+  getUnallowedFindings(analysis).some(({ rule }) => rule.id === "security/plain-secret");
 
 const noPlan = errorDiagnostic(
   "analysis-skipped",

@@ -1,7 +1,7 @@
 /**
  * @module `conn3x explain`
  */
-import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
+import { builtInAnalyzers } from "../../analyzers/forms/shipped.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
@@ -25,7 +25,7 @@ export async function runExplain({ terminal, args: [code] }: Context): Promise<E
   return 0;
 }
 
-const rules = [...shippedAnalyzers].flatMap(([analyzer, rules]) =>
+const rules = [...builtInAnalyzers].flatMap(([analyzer, rules]) =>
   rules.map((rule) => ({ id: `${analyzer}/${rule.id}`, rule })),
 );
 

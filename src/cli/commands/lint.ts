@@ -3,7 +3,7 @@
  */
 import type { Analysis } from "../../analyzers/finding.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
-import { findingCounts } from "../../analyzers/report/findings-json.ts";
+import { countFindings } from "../../analyzers/report/findings-json.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findingsText, writeFindings } from "../analysis/findings-file.ts";
 import { lint } from "../analysis/lint.ts";
@@ -34,7 +34,7 @@ export async function runLint({ terminal, options }: Context<LintOption>): Promi
 }
 
 function summary(analysis: Analysis): string {
-  const { error_count: errors, warning_count: warnings, allowed_count: allowed } = findingCounts(analysis);
+  const { error_count: errors, warning_count: warnings, allowed_count: allowed } = countFindings(analysis);
   const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
   const found =
     errors + warnings === 0 ? "no findings" : `${counted(errors, "error")}, ${counted(warnings, "warning")}`;

@@ -1,7 +1,7 @@
 /**
  * @module Formats explanations for a terminal.
  */
-import type { ShippedRule } from "../../analyzers/rules/rule.ts";
+import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
 import { wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Explanation, Topic } from "./explanation.ts";
 
@@ -26,7 +26,7 @@ export function explanationText(
 }
 
 /** Formats the description of a built-in analyzer rule. */
-export const ruleText = (id: string, { description, help, example }: ShippedRule, width: number): string =>
+export const ruleText = (id: string, { description, help, example }: BuiltInRule, width: number): string =>
   layOut(
     [
       `${id}: ${description}`,

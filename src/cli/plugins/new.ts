@@ -7,7 +7,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
-import { kindNameOf } from "../../plugins/resource/kind-name.ts";
+import { getPluginKindName } from "../../plugins/resource/kind-name.ts";
 import { resourcePrefix } from "../../plugins/settings-file.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { ValueSpec } from "../command-line/option.ts";
@@ -25,7 +25,7 @@ export async function runPluginNew({
   const prefix = isProgram ? resourcePrefix : packagePrefix;
   const directory = prefix + args[0];
   try {
-    const name = kindNameOf(directory, prefix);
+    const name = getPluginKindName(directory, prefix);
     const files = templateFiles(language, isProgram);
     // Fails if it exists, so nothing is overwritten.
     mkdirSync(directory);

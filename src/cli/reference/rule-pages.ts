@@ -1,13 +1,13 @@
 /**
  * @module A page for each rule of the shipped analyzers, and their list.
  */
-import { shippedAnalyzers } from "../../analyzers/forms/shipped.ts";
-import type { ShippedRule } from "../../analyzers/rules/rule.ts";
+import { builtInAnalyzers } from "../../analyzers/forms/shipped.ts";
+import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
 import { code, fenced, page, table } from "./markdown.ts";
 
 /** Texts by their paths in `docs/reference`. */
 export function rulePages(): readonly [string, string][] {
-  const all = [...shippedAnalyzers].flatMap(([name, rules]) =>
+  const all = [...builtInAnalyzers].flatMap(([name, rules]) =>
     rules.map((rule) => ({ id: `${name}/${rule.id}`, rule })),
   );
   const rows = all.map(({ id, rule }) => [
@@ -28,7 +28,7 @@ export function rulePages(): readonly [string, string][] {
   ];
 }
 
-const rulePage = (id: string, { description, severity, needsPlan, help, example }: ShippedRule): string =>
+const rulePage = (id: string, { description, severity, needsPlan, help, example }: BuiltInRule): string =>
   page(
     `# ${code(id)}`,
     `${description}. The default severity is \`${severity}\`. The rule is checked ${needsPlan ? "only during a plan" : "during a plan and by `conn3x lint`"}.`,

@@ -10,7 +10,7 @@ import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_thread
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
-import type { Launch } from "./launch.ts";
+import type { LaunchOptions } from "./launch.ts";
 import type { Send } from "./method.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 
@@ -19,7 +19,7 @@ declare const pluginThreadSource: string;
 
 /** The data that the worker thread starts with. */
 export interface ThreadData {
-  readonly launch: Launch;
+  readonly launch: LaunchOptions;
   readonly certificate: PemCertificate;
   /**
    * The message port to the calling thread. The worker sends one {@link Reply} with the process ID, and then one for
@@ -50,14 +50,14 @@ export interface BlockingPlugin {
 }
 
 /** The number of seconds to wait beyond the plug-in's timeout before the worker thread is considered dead. */
-const threadGrace = 30;
+const threadGraceSeconds = 30;
 
 /**
  * Starts a plug-in from a worker thread and returns a synchronous client for it.
  *
  * @throws PluginError if the plug-in fails to start
  */
-export async function startBlockingPlugin(launch: Launch): Promise<BlockingPlugin> {
+export async function startBlockingPlugin(launch: LaunchOptions): Promise<BlockingPlugin> {
   const { port1: port, port2 } = new MessageChannel();
   const answered = new Int32Array(new SharedArrayBuffer(4));
   const workerData: ThreadData = { launch, certificate: selfSignedCertificate(), port: port2, answered };
@@ -91,7 +91,7 @@ export async function startBlockingPlugin(launch: Launch): Promise<BlockingPlugi
     if (abandoned !== undefined) throw abandoned;
     const before = Atomics.load(answered, 0);
     port.postMessage({ path, request } satisfies ThreadRequest);
-    waitForChange(answered, before, launch.timeout + threadGrace);
+    waitForChange(answered, before, launch.timeout + threadGraceSeconds);
     if (Atomics.load(answered, 0) !== before) return unwrap<Uint8Array>(receiveMessageOnPort(port)!.message);
     void close();
     abandoned = pluginError(

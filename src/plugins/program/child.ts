@@ -12,10 +12,10 @@ import { createSocketDirectory } from "../../platform/grpc/socket.ts";
 import { startPermittedPlugin } from "../../platform/process/start.ts";
 import { watchGroup } from "../../platform/process/watchdog.ts";
 import type { Environment } from "../permission.ts";
-import type { Launch } from "./launch.ts";
+import type { LaunchOptions } from "./launch.ts";
 import { pluginError } from "./plugin-error.ts";
 
-export interface Child {
+export interface PluginChildProcess {
   /** The process ID, which is also the process group ID. */
   readonly pid: number;
   readonly directory: string;
@@ -32,7 +32,7 @@ export interface Child {
 }
 
 /** The maximum number of output characters to keep, which is also the maximum length of the handshake. */
-const mostOutput = 4000;
+const maxOutputLength = 4000;
 
 /**
  * Starts a plug-in process.
@@ -40,8 +40,8 @@ const mostOutput = 4000;
  * @param protocol the environment variables that the plug-in protocol defines
  * @throws PluginError if the process cannot be started
  */
-export async function startChild(launch: Launch, protocol: Environment): Promise<Child> {
-  const { program, directory } = await spawned(launch, protocol);
+export async function startChild(launch: LaunchOptions, protocol: Environment): Promise<PluginChildProcess> {
+  const { program, directory } = await spawnPlugin(launch, protocol);
   const pid = program.pid!;
   const killGroup = watchGroup(pid, directory);
   const exited = once(program, "exit");
@@ -61,7 +61,7 @@ export async function startChild(launch: Launch, protocol: Environment): Promise
   return { pid, directory, ended, end, ...readOutput(program.stdout, program.stderr) };
 }
 
-async function spawned({ name, path, environment }: Launch, protocol: Environment) {
+async function spawnPlugin({ name, path, environment }: LaunchOptions, protocol: Environment) {
   const socket = await createSocketDirectory().catch((error: unknown) => {
     throw pluginError(
       name,
@@ -83,23 +83,26 @@ async function spawned({ name, path, environment }: Launch, protocol: Environmen
     return { program, directory };
   } catch (error) {
     socket.remove();
-    const why = startProblems[(error as NodeJS.ErrnoException).code ?? ""] ?? systemErrorSentence(error);
+    const why = spawnErrorMessages[(error as NodeJS.ErrnoException).code ?? ""] ?? systemErrorSentence(error);
     throw pluginError(name, "failed to start", `Could not run ${path}: ${why}`);
   }
 }
 
 /** The explanations for errors that occur when starting an executable, keyed by error code. Source: execve(2). */
-const startProblems: Readonly<Record<string, string>> = {
+const spawnErrorMessages: Readonly<Record<string, string>> = {
   ENOENT: "the file, its interpreter or its dynamic loader does not exist.",
   EACCES: "the file is not executable, or its file system is mounted with noexec.",
 };
 
-function readOutput(stdout: Readable, stderr: Readable): Pick<Child, "firstLine" | "strayOutput" | "output"> {
+function readOutput(
+  stdout: Readable,
+  stderr: Readable,
+): Pick<PluginChildProcess, "firstLine" | "strayOutput" | "output"> {
   const events = new EventEmitter();
   let line: string | undefined = "";
   let output = "";
   const keep = (text: string): void => {
-    output = (output + text).slice(-mostOutput);
+    output = (output + text).slice(-maxOutputLength);
   };
   const stray = (text: string): void => {
     keep(text);
@@ -109,7 +112,7 @@ function readOutput(stdout: Readable, stderr: Readable): Pick<Child, "firstLine"
   stdout.setEncoding("utf8").on("data", (text: string) => {
     if (line === undefined) return stray(text);
     line += text;
-    if (!line.includes("\n") && line.length <= mostOutput) return;
+    if (!line.includes("\n") && line.length <= maxOutputLength) return;
     const [first, ...rest] = line.split("\n");
     line = undefined;
     events.emit("line", first);

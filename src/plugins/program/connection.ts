@@ -15,14 +15,14 @@ import { protocolError } from "./plugin-error.ts";
  *
  * @throws PluginError if no server responds, or if a TCP server does not require a client certificate
  */
-export async function connectTo(
+export async function connectToPlugin(
   name: string,
   address: Address,
   certificate: PemCertificate,
 ): Promise<ClientHttp2Session> {
   if ("path" in address) {
     const session = connectOverSocket(connect(address));
-    if (await isServed(session)) return session;
+    if (await isServerResponding(session)) return session;
     throw protocolError(
       name,
       "No gRPC server responded on the socket that the plug-in announced in its handshake.",
@@ -37,13 +37,13 @@ export async function connectTo(
     ALPNProtocols: ["h2"],
     rejectUnauthorized: true,
   };
-  if (await servesStrangers(server))
+  if (await acceptsAnonymousClients(server))
     throw protocolError(
       name,
       "The plug-in accepts connections without a client certificate, so any local user could call it. It must require mutual TLS.",
     );
   const session = connectOverSocket(connectTls({ ...server, cert, key }));
-  if (await isServed(session)) return session;
+  if (await isServerResponding(session)) return session;
   throw protocolError(
     name,
     "No gRPC server with the TLS certificate from CONN3X_PLUGIN_CERTIFICATE responded on the port that the plug-in announced.",
@@ -54,7 +54,7 @@ export async function connectTo(
  * Checks whether a server accepts clients without a certificate. TLS 1.3 reports a rejection only after the handshake,
  * so the check sends the HTTP/2 preface and waits for a response.
  */
-function servesStrangers(server: ConnectionOptions): Promise<boolean> {
+function acceptsAnonymousClients(server: ConnectionOptions): Promise<boolean> {
   const socket = connectTls(server, () =>
     socket.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0"),
   );
@@ -65,7 +65,7 @@ function servesStrangers(server: ConnectionOptions): Promise<boolean> {
 }
 
 /** Checks whether an HTTP/2 server responds, by waiting for its initial SETTINGS frame (RFC 9113, section 3.4). */
-const isServed = (session: ClientHttp2Session): Promise<boolean> =>
+const isServerResponding = (session: ClientHttp2Session): Promise<boolean> =>
   new Promise((resolve) => {
     session.once("remoteSettings", () => resolve(true));
     for (const event of ["error", "close"]) session.once(event, () => resolve(false));

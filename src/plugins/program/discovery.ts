@@ -9,7 +9,7 @@ import { isProgramName } from "../settings-file.ts";
 import { pluginError } from "./plugin-error.ts";
 import { isPrivateGroup } from "./private-group.ts";
 
-export interface FoundProgram {
+export interface ProgramFile {
   /** The absolute path of the executable, with symbolic links resolved. */
   readonly path: string;
   /** The checksum of the executable, written as `sha256:` followed by 64 hexadecimal digits. */
@@ -21,10 +21,10 @@ export interface FoundProgram {
  *
  * @throws PluginError if the file is missing or unreadable, or if another user could replace it
  */
-export async function findProgram(name: string, context: PluginContext): Promise<FoundProgram> {
-  const own = pluginDirectories(context);
+export async function findProgram(name: string, context: PluginContext): Promise<ProgramFile> {
+  const directories = listPluginDirectories(context);
   // Ignore relative PATH entries, because the current directory may be untrusted.
-  const searched = [...own, ...(context.environment.PATH ?? "").split(":").filter(isAbsolute)];
+  const searched = [...directories, ...(context.environment.PATH ?? "").split(":").filter(isAbsolute)];
   const found = isProgramName(name)
     ? searched.map((directory) => join(directory, name)).find(isFile)
     : undefined;
@@ -32,11 +32,11 @@ export async function findProgram(name: string, context: PluginContext): Promise
     throw pluginError(
       name,
       "is not installed",
-      `Install the program on the PATH or in one of these directories:\n  ${own.join("\n  ")}`,
+      `Install the program on the PATH or in one of these directories:\n  ${directories.join("\n  ")}`,
     );
   const path = realpathSync(found);
   const owners = [0, process.getuid?.(), statSync(context.directory).uid];
-  const exposed = exposedPart(path, owners) ?? exposedPart(found, owners);
+  const exposed = findUnsafePermissions(path, owners) ?? findUnsafePermissions(found, owners);
   if (exposed !== undefined)
     throw pluginError(
       name,
@@ -54,7 +54,7 @@ export async function findProgram(name: string, context: PluginContext): Promise
  * Returns the plug-in directories in search order. Empty and relative values are ignored, as the XDG Base Directory
  * Specification requires.
  */
-function pluginDirectories({ directory, environment }: PluginContext): readonly string[] {
+function listPluginDirectories({ directory, environment }: PluginContext): readonly string[] {
   const user = environment.XDG_DATA_HOME || join(environment.HOME ?? "", ".local/share");
   const system = (environment.XDG_DATA_DIRS || "/usr/local/share:/usr/share").split(":");
   const shared = [user, ...system].filter(isAbsolute).map((data) => join(data, "conn3x/plugins"));
@@ -73,12 +73,12 @@ function isFile(path: string): boolean {
  * Describes the first unsafe owner or mode of a file or its parent directories, or returns undefined if all are safe. A
  * user with write access could replace the executable after its checksum is verified.
  */
-function exposedPart(path: string, owners: readonly (number | undefined)[]): string | undefined {
+function findUnsafePermissions(path: string, owners: readonly (number | undefined)[]): string | undefined {
   const status = statSync(path);
   if (!owners.includes(status.uid)) return `${path} is owned by user ${status.uid}`;
   const isSticky = status.isDirectory() && (status.mode & 0o1000) !== 0;
   if ((status.mode & 0o002) !== 0 && !isSticky) return `${path} is world-writable`;
   if ((status.mode & 0o020) !== 0 && !isSticky && !isPrivateGroup(status))
     return `${path} is writable by group ${status.gid}`;
-  return path === dirname(path) ? undefined : exposedPart(dirname(path), owners);
+  return path === dirname(path) ? undefined : findUnsafePermissions(dirname(path), owners);
 }

@@ -5,7 +5,7 @@
  */
 import { dirname, resolve } from "node:path";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { Launch } from "./launch.ts";
+import type { LaunchOptions } from "./launch.ts";
 import { pluginError, protocolError } from "./plugin-error.ts";
 
 export const protocolVersion = "1";
@@ -28,7 +28,7 @@ export interface Handshake {
  */
 export function parseHandshake(
   line: string,
-  { name, version: pinned }: Pick<Launch, "name" | "version">,
+  { name, version: pinned }: Pick<LaunchOptions, "name" | "version">,
   directory: string,
 ): Handshake {
   const [, protocol] = /^conn3x\|(\d+)\|/.exec(line) ?? [];
@@ -38,7 +38,7 @@ export function parseHandshake(
       "uses an unsupported protocol version",
       `The plug-in uses protocol version ${protocol}, but this release of Conn3x uses version ${protocolVersion}. Update the older of the two.`,
     );
-  const [, version, network, where = "", declared] =
+  const [, version, network, endpoint = "", declared] =
     /^conn3x\|\d+\|([\w.+-]{1,64})\|(unix|tcp)\|([^|\r]+)(?:\|(\w+(?:,\w+)*)?)?\r?$/.exec(line) ?? [];
   if (version === undefined)
     throw protocolError(
@@ -51,22 +51,23 @@ export function parseHandshake(
       "does not match the pinned version",
       `The plug-in reports version ${version}, but version ${pinned} is pinned. If you trust the plug-in, run conn3x init -upgrade.`,
     );
-  const address = network === "unix" ? privateSocket(where, directory) : loopbackPort(where);
+  const address =
+    network === "unix" ? parseSocketAddress(endpoint, directory) : parseLoopbackAddress(endpoint);
   if (address === undefined)
     throw protocolError(
       name,
-      `The plug-in listens on ${quoted(where)}, but it must use a socket in its working directory or a port on 127.0.0.1 or [::1].`,
+      `The plug-in listens on ${quoted(endpoint)}, but it must use a socket in its working directory or a port on 127.0.0.1 or [::1].`,
     );
   return { version, address, variables: declared?.split(",").sort() ?? [] };
 }
 
-function privateSocket(where: string, directory: string): Address | undefined {
-  const path = resolve(directory, where);
+function parseSocketAddress(endpoint: string, directory: string): Address | undefined {
+  const path = resolve(directory, endpoint);
   return dirname(path) === directory ? { path } : undefined;
 }
 
-function loopbackPort(where: string): Address | undefined {
-  const [, v4, v6, digits] = /^(?:(127\.0\.0\.1)|\[(::1)\]):(\d+)$/.exec(where) ?? [];
+function parseLoopbackAddress(endpoint: string): Address | undefined {
+  const [, v4, v6, digits] = /^(?:(127\.0\.0\.1)|\[(::1)\]):(\d+)$/.exec(endpoint) ?? [];
   const [host, port] = [v4 ?? v6, Number(digits)];
   return host !== undefined && port > 0 && port < 65536 ? { host, port } : undefined;
 }

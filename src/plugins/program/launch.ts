@@ -2,7 +2,7 @@
 import type { Environment } from "../permission.ts";
 import type { ProgramSettings } from "../settings-file.ts";
 
-export interface Launch {
+export interface LaunchOptions {
   /** The name of the plug-in, such as `conn3x-resource-motd`. */
   readonly name: string;
   /** The absolute path of the executable. */
@@ -17,25 +17,25 @@ export interface Launch {
   readonly version?: string;
 }
 
-export function launchOf(
+export function createLaunchOptions(
   name: string,
   path: string,
-  own: Environment,
+  parentEnvironment: Environment,
   { environment = [], timeout = 30 }: ProgramSettings = {},
-): Launch {
+): LaunchOptions {
   // Always pass PATH, because scripts need it to find their interpreter.
-  const passed = ["PATH", ...environment].map((variable) => [variable, own[variable]]);
+  const passed = ["PATH", ...environment].map((variable) => [variable, parentEnvironment[variable]]);
   return {
     name,
     path,
     timeout,
     environment: Object.fromEntries(passed),
-    showsOutput: own.CONN3X_PLUGIN_OUTPUT === "show",
+    showsOutput: parentEnvironment.CONN3X_PLUGIN_OUTPUT === "show",
   };
 }
 
 /** Returns launch options whose environment is limited to PATH and the variables that the plug-in declares. */
-export function withDeclared<L extends Launch>(launch: L, declared: readonly string[]): L {
+export function restrictEnvironment<L extends LaunchOptions>(launch: L, declared: readonly string[]): L {
   const passed = Object.entries(launch.environment).filter(
     ([variable]) => variable === "PATH" || declared.includes(variable),
   );

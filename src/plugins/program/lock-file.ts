@@ -27,7 +27,7 @@ export type Pins = Readonly<Record<string, Pin>>;
  * Checks whether a checksum matches a lock file entry. If the entry has no checksum for this platform, that of any
  * other platform is accepted, because a script is identical everywhere.
  */
-export const accepts = ({ checksums }: Pin, checksum: string): boolean =>
+export const matchesPin = ({ checksums }: Pin, checksum: string): boolean =>
   platform in checksums ? checksums[platform] === checksum : Object.values(checksums).includes(checksum);
 
 /**
@@ -37,7 +37,7 @@ export const accepts = ({ checksums }: Pin, checksum: string): boolean =>
  */
 export function readPins(directory: string): Pins {
   const read = readJsonFile(resolve(directory, lockFile));
-  if (!("json" in read)) throw new PluginError({ ...read, detail: `${read.detail} ${repair}` });
+  if (!("json" in read)) throw new PluginError({ ...read, detail: `${read.detail} ${repairAdvice}` });
   const { json } = read;
   if (json === undefined) return {};
   const programs: unknown = isJsonObject(json) && json.format === 1 ? json.programs : undefined;
@@ -46,12 +46,12 @@ export function readPins(directory: string): Pins {
     errorDiagnostic(
       "invalid-plugin-lock-file",
       `Invalid ${lockFile}`,
-      `The file is corrupt or was written by a newer version of Conn3x. ${repair}`,
+      `The file is corrupt or was written by a newer version of Conn3x. ${repairAdvice}`,
     ),
   );
 }
 
-const repair = "Restore the file, or delete it and run conn3x init.";
+const repairAdvice = "Restore the file, or delete it and run conn3x init.";
 
 const isPins = (json: unknown): json is Pins => isJsonObject(json) && Object.values(json).every(isPin);
 

@@ -18,7 +18,7 @@ export const methodName = (path: string): string => path.slice(path.lastIndexOf(
  *
  * @throws PluginError if the bytes are not a valid response message
  */
-export function decodeAnswer<Request extends DescMessage, Response extends DescMessage>(
+export function decodeResponse<Request extends DescMessage, Response extends DescMessage>(
   plugin: string,
   method: Method<Request, Response>,
   bytes: Uint8Array,

@@ -15,20 +15,20 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { PluginContext } from "../permission.ts";
 import { findProgram } from "./discovery.ts";
 import { platform, writePins } from "./lock-file.ts";
-import { pinnedProgram, pinPrograms } from "./pinned.ts";
+import { pinPrograms, resolvePinnedProgram } from "./pinned.ts";
 import { isPrivateGroup } from "./private-group.ts";
 import { fakeProgram, writeProgram } from "./testing/fake-program.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 const name = "conn3x-resource-x";
 /** The SHA-256 checksum of "abc", from FIPS 180-2, appendix B.1. */
-const ofAbc = "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
+const abcChecksum = "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
 let directory: string;
 let context: PluginContext;
 const at = (path: string) => join(directory, path);
 const install = (text: string, where = ".conn3x/plugins") => writeProgram(at(`${where}/${name}`), text);
-const pinElsewhere = () =>
-  writePins(directory, { [name]: { version: "1.0.0", checksums: { aix_ppc64: ofAbc } } });
+const pinOnOtherPlatform = () =>
+  writePins(directory, { [name]: { version: "1.0.0", checksums: { aix_ppc64: abcChecksum } } });
 
 beforeEach(() => {
   directory = realpathSync(mkdtempSync(join(tmpdir(), "conn3x-pins-")));
@@ -50,7 +50,7 @@ test("prefers the most specific plug-in directory and ignores relative PATH entr
     ".conn3x/plugins",
   ]) {
     const path = install("abc", where);
-    expect(await findProgram(name, context)).toEqual({ path, checksum: ofAbc });
+    expect(await findProgram(name, context)).toEqual({ path, checksum: abcChecksum });
   }
 });
 
@@ -91,19 +91,19 @@ test.each([
 
 test("pins an executable once, and does not start a modified one until it is upgraded", async () => {
   install(fakeProgram(""));
-  await expect(pinnedProgram(name, context)).rejects.toThrow("is not pinned");
+  await expect(resolvePinnedProgram(name, context)).rejects.toThrow("is not pinned");
   await pinPrograms([name], context, false);
   const { ino } = statSync(at("conn3x.lock.json"));
   await pinPrograms([name], context, false);
   expect(statSync(at("conn3x.lock.json")).ino).toBe(ino);
 
   install(`${fakeProgram("", { version: "2.0.0" })}require("fs").writeFileSync("${at("ran")}", "")`);
-  await expect(pinnedProgram(name, context)).rejects.toThrow("does not match conn3x.lock.json");
+  await expect(resolvePinnedProgram(name, context)).rejects.toThrow("does not match conn3x.lock.json");
   await expect(pinPrograms([name], context, false)).rejects.toThrow("run conn3x init -upgrade");
   expect(existsSync(at("ran"))).toBe(false);
   await pinPrograms([name], context, true);
   expect(existsSync(at("ran"))).toBe(true);
-  expect(await pinnedProgram(name, context)).toMatchObject({ version: "2.0.0" });
+  expect(await resolvePinnedProgram(name, context)).toMatchObject({ version: "2.0.0" });
 
   await pinPrograms([], context, false);
   expect(readFileSync(at("conn3x.lock.json"), "utf8")).not.toContain(name);
@@ -120,18 +120,18 @@ test("passes only the environment variables that the plug-in has declared and th
   expect(await pinPrograms([name], { directory, environment }, false)).toMatchObject({
     [name]: { environment: ["BOTH", "DECLARED"] },
   });
-  expect((await pinnedProgram(name, { directory, environment })).environment).toEqual({
+  expect((await resolvePinnedProgram(name, { directory, environment })).environment).toEqual({
     PATH: "/bin",
     BOTH: "b",
   });
 });
 
 test("accepts an identical file that was pinned on another platform", async () => {
-  await pinElsewhere();
+  await pinOnOtherPlatform();
   install("abc");
-  expect(await pinnedProgram(name, context)).toMatchObject({ version: "1.0.0" });
+  expect(await resolvePinnedProgram(name, context)).toMatchObject({ version: "1.0.0" });
   install("abd");
-  await expect(pinnedProgram(name, context)).rejects.toThrow(
+  await expect(resolvePinnedProgram(name, context)).rejects.toThrow(
     `no checksum for ${platform}, only for aix_ppc64`,
   );
 });
@@ -140,7 +140,7 @@ test.each([
   ["1.0.0", ["aix_ppc64", platform]],
   ["1.1.0", [platform]],
 ])("after an upgrade to %s, keeps the checksums for %j", async (version, platforms) => {
-  await pinElsewhere();
+  await pinOnOtherPlatform();
   install(fakeProgram("", { version }));
   expect(Object.keys((await pinPrograms([name], context, true))[name]!.checksums)).toEqual(platforms);
 });
@@ -149,7 +149,9 @@ test("refuses to pin or run an executable unless plug-ins are allowed", async ()
   await expect(pinPrograms([name], { directory, environment: {} }, true)).rejects.toThrow(
     "CONN3X_PLUGINS=allow",
   );
-  await expect(pinnedProgram(name, { ...context, refused: "-no-exec is set" })).rejects.toThrow("-no-exec");
+  await expect(resolvePinnedProgram(name, { ...context, refused: "-no-exec is set" })).rejects.toThrow(
+    "-no-exec",
+  );
 });
 
 test.each([
@@ -168,5 +170,5 @@ test.each([
 ])("rejects a %s that contains %s", async (file, text, error) => {
   install("abc");
   writeFileSync(at(file), text);
-  await expect(pinnedProgram(name, context)).rejects.toThrow(error);
+  await expect(resolvePinnedProgram(name, context)).rejects.toThrow(error);
 });

@@ -6,11 +6,11 @@
  * try { await plugin.call(method, request); } finally { await plugin.close(); }
  */
 import { isDeepStrictEqual } from "node:util";
-import { type PluginContext, refusalOf } from "../permission.ts";
+import { checkPluginsAllowed, type PluginContext } from "../permission.ts";
 import { readSettings, settingsFile } from "../settings-file.ts";
-import { type FoundProgram, findProgram } from "./discovery.ts";
-import { type Launch, launchOf, withDeclared } from "./launch.ts";
-import { accepts, lockFile, type Pin, type Pins, platform, readPins, writePins } from "./lock-file.ts";
+import { findProgram, type ProgramFile } from "./discovery.ts";
+import { createLaunchOptions, type LaunchOptions, restrictEnvironment } from "./launch.ts";
+import { lockFile, matchesPin, type Pin, type Pins, platform, readPins, writePins } from "./lock-file.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 
 /**
@@ -19,8 +19,11 @@ import { PluginError, pluginError } from "./plugin-error.ts";
  * @param name the plug-in's name, in the form `conn3x-ROLE-NAME`
  * @throws PluginError if the plug-in is not allowed, not installed or does not match the lock file
  */
-export async function pinnedProgram(name: string, context: PluginContext): Promise<Launch & FoundProgram> {
-  const program = await permittedProgram(name, context);
+export async function resolvePinnedProgram(
+  name: string,
+  context: PluginContext,
+): Promise<LaunchOptions & ProgramFile> {
+  const program = await findAllowedProgram(name, context);
   const pin = readPins(context.directory)[name];
   if (pin === undefined)
     throw pluginError(
@@ -28,8 +31,8 @@ export async function pinnedProgram(name: string, context: PluginContext): Promi
       "is not pinned",
       `${lockFile} has no entry for this plug-in. List it under "programs" in ${settingsFile}, and run conn3x init.`,
     );
-  if (!accepts(pin, program.checksum)) throw mismatch(program, pin);
-  return { ...withDeclared(program, pin.environment ?? []), version: pin.version };
+  if (!matchesPin(pin, program.checksum)) throw createMismatchError(program, pin);
+  return { ...restrictEnvironment(program, pin.environment ?? []), version: pin.version };
 }
 
 /**
@@ -47,15 +50,19 @@ export async function pinPrograms(
   const before = readPins(context.directory);
   const pins: Record<string, Pin> = {};
   for (const name of new Set(names))
-    pins[name] = await pinOf(await permittedProgram(name, context), before[name], upgrade);
+    pins[name] = await resolvePin(await findAllowedProgram(name, context), before[name], upgrade);
   if (!isDeepStrictEqual(pins, before)) await writePins(context.directory, pins);
   return pins;
 }
 
-async function pinOf(program: Launch & FoundProgram, pin: Pin | undefined, upgrade: boolean): Promise<Pin> {
+async function resolvePin(
+  program: LaunchOptions & ProgramFile,
+  pin: Pin | undefined,
+  upgrade: boolean,
+): Promise<Pin> {
   if (pin !== undefined && !upgrade) {
-    if (accepts(pin, program.checksum)) return pin;
-    throw mismatch(program, pin);
+    if (matchesPin(pin, program.checksum)) return pin;
+    throw createMismatchError(program, pin);
   }
   const { readManifest } = await import("./plugin-process.ts");
   const { version, variables } = await readManifest(program);
@@ -67,14 +74,20 @@ async function pinOf(program: Launch & FoundProgram, pin: Pin | undefined, upgra
   };
 }
 
-async function permittedProgram(name: string, context: PluginContext): Promise<Launch & FoundProgram> {
-  const settings = refusalOf([name], context) ?? readSettings(context.directory);
+async function findAllowedProgram(
+  name: string,
+  context: PluginContext,
+): Promise<LaunchOptions & ProgramFile> {
+  const settings = checkPluginsAllowed([name], context) ?? readSettings(context.directory);
   if (!("programs" in settings)) throw new PluginError(settings);
   const found = await findProgram(name, context);
-  return { ...found, ...launchOf(name, found.path, context.environment, settings.programs[name]) };
+  return { ...found, ...createLaunchOptions(name, found.path, context.environment, settings.programs[name]) };
 }
 
-function mismatch({ name, path, checksum }: Launch & FoundProgram, { version, checksums }: Pin): PluginError {
+function createMismatchError(
+  { name, path, checksum }: LaunchOptions & ProgramFile,
+  { version, checksums }: Pin,
+): PluginError {
   const pinned =
     checksums[platform] ?? `no checksum for ${platform}, only for ${Object.keys(checksums).join(", ")}`;
   return pluginError(

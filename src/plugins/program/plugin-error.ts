@@ -22,8 +22,8 @@ export class PluginError extends ExternalCodeError {
  *
  * @param problem the phrase that follows the name in the summary, such as `did not respond`
  */
-export const pluginError = (name: string, what: string, detail: string, status?: string): PluginError =>
-  new PluginError(errorDiagnostic("plugin-failed", `Plug-in ${name} ${what}`, detail), status);
+export const pluginError = (name: string, problem: string, detail: string, status?: string): PluginError =>
+  new PluginError(errorDiagnostic("plugin-failed", `Plug-in ${name} ${problem}`, detail), status);
 
 /**
  * Creates an error that reports a violation of the plug-in protocol.

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import { Test } from "../../platform/grpc/testing/examples.generated.ts";
-import { type Launch, launchOf } from "./launch.ts";
+import { createLaunchOptions, type LaunchOptions } from "./launch.ts";
 import { startPlugin } from "./plugin-process.ts";
 import { fakeProgram, isRunning, writeProgram } from "./testing/fake-program.ts";
 
@@ -14,12 +14,19 @@ const root = mkdtempSync(join(tmpdir(), "conn3x-plugin-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
 const echo = createMethod(Test.method.echo);
-const own = { PATH: process.env.PATH, HOME: "/home/a", SSH_AUTH_SOCK: "/agent", REGION: "north" };
+const parentEnvironment = {
+  PATH: process.env.PATH,
+  HOME: "/home/a",
+  SSH_AUTH_SOCK: "/agent",
+  REGION: "north",
+};
 
-async function start(text: string, changes: Partial<Launch> = {}) {
+async function start(text: string, changes: Partial<LaunchOptions> = {}) {
   const path = writeProgram(join(mkdtempSync(join(root, "case-")), "program"), text);
   const plugin = await startPlugin({
-    ...launchOf("conn3x-resource-x", path, own, { environment: ["REGION", "UNSET"] }),
+    ...createLaunchOptions("conn3x-resource-x", path, parentEnvironment, {
+      environment: ["REGION", "UNSET"],
+    }),
     ...changes,
   });
   onTestFinished(plugin.close);

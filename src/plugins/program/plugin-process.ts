@@ -7,11 +7,11 @@ import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/prot
 import { type PemCertificate, selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import { type CallResult, unaryCall } from "../../platform/grpc/client.ts";
 import type { Method } from "../../platform/grpc/protobuf.ts";
-import { type Child, startChild } from "./child.ts";
-import { connectTo } from "./connection.ts";
+import { type PluginChildProcess, startChild } from "./child.ts";
+import { connectToPlugin } from "./connection.ts";
 import { type Handshake, parseHandshake, protocolVersion } from "./handshake.ts";
-import { type Launch, withDeclared } from "./launch.ts";
-import { decodeAnswer, methodName } from "./method.ts";
+import { type LaunchOptions, restrictEnvironment } from "./launch.ts";
+import { decodeResponse, methodName } from "./method.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 import { Supervisor } from "./supervisor.ts";
 
@@ -37,15 +37,15 @@ export interface PluginProcess {
 }
 
 const mebibyte = 2 ** 20;
-const largestAnswer = 64 * mebibyte;
+const maxResponseBytes = 64 * mebibyte;
 
 /**
  * Starts a plug-in and connects to it.
  *
  * @throws PluginError if startup fails, in which case the process and its directory are cleaned up
  */
-export const startPlugin = async (launch: Launch): Promise<PluginProcess> =>
-  startPluginWith(launch, selfSignedCertificate());
+export const startPlugin = async (launch: LaunchOptions): Promise<PluginProcess> =>
+  startPluginWithCertificate(launch, selfSignedCertificate());
 
 /**
  * Starts a plug-in with a certificate that was created for it. The worker thread uses this function, so that its bundle does not
@@ -53,7 +53,10 @@ export const startPlugin = async (launch: Launch): Promise<PluginProcess> =>
  *
  * @throws PluginError
  */
-export async function startPluginWith(launch: Launch, certificate: PemCertificate): Promise<PluginProcess> {
+export async function startPluginWithCertificate(
+  launch: LaunchOptions,
+  certificate: PemCertificate,
+): Promise<PluginProcess> {
   const { name } = launch;
   const child = await startChild(launch, {
     CONN3X_PLUGIN_PROTOCOLS: protocolVersion,
@@ -64,7 +67,7 @@ export async function startPluginWith(launch: Launch, certificate: PemCertificat
   const started = supervisor.watch("startup", async () => {
     const { address, ...manifest } = parseHandshake(await child.firstLine, launch, child.directory);
     supervisor.markStarted();
-    return { manifest, session: await connectTo(name, address, certificate) };
+    return { manifest, session: await connectToPlugin(name, address, certificate) };
   });
   const { manifest, session } = await started.catch(async (error: unknown) => {
     await child.end();
@@ -73,9 +76,9 @@ export async function startPluginWith(launch: Launch, certificate: PemCertificat
   void child.ended.then(() => session.destroy());
   const send: PluginProcess["send"] = (path, request) =>
     supervisor.watch(methodName(path), async () => {
-      supervisor.knowsValues ||= request.length > 0;
-      const result = await unaryCall(session, path, request, largestAnswer);
-      await causesNoticed(result, child);
+      supervisor.hasReceivedValues ||= request.length > 0;
+      const result = await unaryCall(session, path, request, maxResponseBytes);
+      await waitForSupervisor(result, child);
       if (result.is === "answer") return result.message;
       throw callError(name, methodName(path), result, supervisor);
     });
@@ -84,7 +87,7 @@ export async function startPluginWith(launch: Launch, certificate: PemCertificat
     manifest,
     send,
     call: async (method, request) =>
-      decodeAnswer(name, method, await send(method.path, method.request.encode(request))),
+      decodeResponse(name, method, await send(method.path, method.request.encode(request))),
     close: child.end,
   };
 }
@@ -95,8 +98,8 @@ export async function startPluginWith(launch: Launch, certificate: PemCertificat
  *
  * @throws PluginError if the plug-in fails to start
  */
-export async function readManifest(launch: Launch): Promise<Manifest> {
-  const { manifest, close } = await startPlugin(withDeclared(launch, []));
+export async function readManifest(launch: LaunchOptions): Promise<Manifest> {
+  const { manifest, close } = await startPlugin(restrictEnvironment(launch, []));
   await close();
   return manifest;
 }
@@ -105,7 +108,7 @@ export async function readManifest(launch: Launch): Promise<Manifest> {
  * Waits so that the supervisor can report a more specific error first, such as unexpected output or the crash that
  * broke the connection.
  */
-const causesNoticed = (result: CallResult, child: Child): Promise<unknown> =>
+const waitForSupervisor = (result: CallResult, child: PluginChildProcess): Promise<unknown> =>
   result.is === "broken" ? Promise.race([child.ended, sleep(5000, undefined, { ref: false })]) : nextTurn();
 
 function callError(
@@ -119,13 +122,13 @@ function callError(
       return pluginError(
         name,
         "failed",
-        `The ${method} call returned the gRPC status ${result.status}.${supervisor.quote(result.details)}`,
+        `The ${method} call returned the gRPC status ${result.status}.${supervisor.formatOutput(result.details)}`,
         result.status,
       );
     case "too_large":
       return protocolError(
         name,
-        `The plug-in's ${method} response is ${Math.ceil(result.bytes / mebibyte)} MiB, but the limit is ${largestAnswer / mebibyte} MiB.`,
+        `The plug-in's ${method} response is ${Math.ceil(result.bytes / mebibyte)} MiB, but the limit is ${maxResponseBytes / mebibyte} MiB.`,
       );
     case "malformed":
       return protocolError(

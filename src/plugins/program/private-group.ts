@@ -16,17 +16,19 @@ export function isPrivateGroup(
   etc = "/etc",
 ): boolean {
   if (uid === gid) return true;
-  const [user, ...others] = entries(join(etc, "passwd")).filter(([, , , group]) => group === String(gid));
+  const [user, ...others] = readAccountFile(join(etc, "passwd")).filter(
+    ([, , , group]) => group === String(gid),
+  );
   const [name, , number] = user ?? [];
   if (number !== String(uid) || others.length > 0) return false;
-  const groups = entries(join(etc, "group")).filter(([, , group]) => group === String(gid));
+  const groups = readAccountFile(join(etc, "group")).filter(([, , group]) => group === String(gid));
   return (
     groups.length > 0 &&
     groups.every(([group, , , members]) => group === name && (!members || members === name))
   );
 }
 
-function entries(path: string): readonly string[][] {
+function readAccountFile(path: string): readonly string[][] {
   try {
     return readFileSync(path, "utf8")
       .split("\n")

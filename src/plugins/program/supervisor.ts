@@ -3,20 +3,20 @@
  * all pending and future calls. A plug-in is never restarted within a run.
  */
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Child } from "./child.ts";
-import type { Launch } from "./launch.ts";
+import type { PluginChildProcess } from "./child.ts";
+import type { LaunchOptions } from "./launch.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 
 export class Supervisor {
-  readonly #launch: Launch;
-  readonly #child: Child;
+  readonly #launch: LaunchOptions;
+  readonly #child: PluginChildProcess;
   readonly #waiting = new Set<{ readonly during: string; readonly reject: (error: PluginError) => void }>();
   #fault: PluginError | undefined;
   #hasStarted = false;
   /** Whether the plug-in has received data from the configuration or a host, which may include secrets. */
-  knowsValues = false;
+  hasReceivedValues = false;
 
-  constructor(launch: Launch, child: Child) {
+  constructor(launch: LaunchOptions, child: PluginChildProcess) {
     this.#launch = launch;
     this.#child = child;
     void child.ended.then((how) => {
@@ -25,7 +25,7 @@ export class Supervisor {
       const advice = this.#hasStarted
         ? ""
         : ` Check that it is built for ${process.platform} on ${process.arch} and that its dependencies are installed.`;
-      const detail = `${launch.path} ${how} ${this.#when()}.${advice}${this.quote(child.output())}`;
+      const detail = `${launch.path} ${how} ${this.#when()}.${advice}${this.formatOutput(child.output())}`;
       this.#fail(pluginError(launch.name, "crashed", detail));
     });
   }
@@ -35,7 +35,7 @@ export class Supervisor {
     this.#hasStarted = true;
     void this.#child.strayOutput.then(() => {
       const detail = `The plug-in wrote to standard output ${this.#when()}. Plug-ins must write logs to standard error.`;
-      this.#fail(protocolError(this.#launch.name, detail + this.quote(this.#child.output())));
+      this.#fail(protocolError(this.#launch.name, detail + this.formatOutput(this.#child.output())));
     });
   }
 
@@ -51,7 +51,7 @@ export class Supervisor {
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         const detail = `The plug-in was stopped after ${timeout} s without a response during ${during}. If it needs more time, raise its "timeout" in conn3x.json.`;
-        this.#fail(pluginError(name, "did not respond", detail + this.quote(this.#child.output())));
+        this.#fail(pluginError(name, "did not respond", detail + this.formatOutput(this.#child.output())));
       }, timeout * 1000);
       const settling =
         <V>(settle: (value: V) => void) =>
@@ -70,9 +70,9 @@ export class Supervisor {
    * Formats plug-in output for the end of an error message. The output is hidden if it may contain secrets, because
    * stack traces and exceptions often include values.
    */
-  quote(text: string): string {
+  formatOutput(text: string): string {
     if (text.trim() === "") return "";
-    if (this.knowsValues && !this.#launch.showsOutput)
+    if (this.hasReceivedValues && !this.#launch.showsOutput)
       return " The plug-in's output is hidden because it may contain secrets. Set CONN3X_PLUGIN_OUTPUT=show to display it.";
     return ` Plug-in output:\n${sanitizeText(text.trimEnd()).replace(/^/gm, "  ")}`;
   }

@@ -5,10 +5,10 @@ import { workerData } from "node:worker_threads";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import type { Reply, ThreadData, ThreadRequest } from "./blocking-plugin.ts";
 import { PluginError } from "./plugin-error.ts";
-import { startPluginWith } from "./plugin-process.ts";
+import { startPluginWithCertificate } from "./plugin-process.ts";
 
 const { launch, certificate, port, answered } = workerData as ThreadData;
-const started = startPluginWith(launch, certificate);
+const started = startPluginWithCertificate(launch, certificate);
 
 async function reply<T>(work: Promise<T>): Promise<void> {
   const message: Reply<T> = await work.then(

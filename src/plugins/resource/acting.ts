@@ -4,11 +4,11 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { shellText } from "./answers.ts";
-import { BadAnswer, type Call, ReportedError } from "./client.ts";
-import type { Declaration } from "./declaration.ts";
+import { requireShellSafe } from "./answers.ts";
+import { InvalidResponseError, type PluginCaller, ReportedError } from "./client.ts";
+import type { KindDeclaration } from "./declaration.ts";
 import type { ProgramKind } from "./reading.ts";
-import { wireChanging, wireFound, wireObject } from "./requests.ts";
+import { encodeChanges, encodeObject, encodeReadResult } from "./requests.ts";
 import type {
   Operation as WireOperation,
   Put as WirePut,
@@ -16,9 +16,9 @@ import type {
 } from "./resource.generated.ts";
 import { service } from "./service.ts";
 
-export function actingParts(
-  call: Call,
-  { schema, id }: Declaration,
+export function createOperationHooks(
+  call: PluginCaller,
+  { schema, id }: KindDeclaration,
   isOurs: (facts: string, object: PlainObject) => boolean,
 ): Pick<ProgramKind, "operate" | "remove"> {
   const unreadable = (object: PlainObject, why: string, cause: FailureCause | undefined): Refusal => ({
@@ -31,10 +31,10 @@ export function actingParts(
   return {
     operate(want, found, prior, changing) {
       if (found.state === "unreadable") return [unreadable(want, found.why, found.cause)];
-      const objects = { want: wireObject(schema, want), prior: prior && wireObject(schema, prior) };
-      const request = { ...objects, found: wireFound(found), ...wireChanging(changing) };
+      const objects = { want: encodeObject(schema, want), prior: prior && encodeObject(schema, prior) };
+      const request = { ...objects, found: encodeReadResult(found), ...encodeChanges(changing) };
       try {
-        return call(service.operate, request, operationsIn);
+        return call(service.operate, request, decodeOperations);
       } catch (error) {
         if (!(error instanceof ReportedError)) throw error;
         // Return the error as an operation so that it does not fail the plan. Planning also calls Operate for objects
@@ -48,54 +48,60 @@ export function actingParts(
     remove(prior, found) {
       if (found.state === "unreadable") return [unreadable(prior, found.why, found.cause)];
       if (found.state === "absent" || !isOurs(found.facts, prior)) return [];
-      return call(service.remove, { prior: wireObject(schema, prior), factsJson: found.facts }, operationsIn);
+      return call(
+        service.remove,
+        { prior: encodeObject(schema, prior), factsJson: found.facts },
+        decodeOperations,
+      );
     },
   };
 }
 
-const operationsIn = ({ operations }: { readonly operations: readonly WireOperation[] }) =>
-  operations.map(operationOf);
+const decodeOperations = ({ operations }: { readonly operations: readonly WireOperation[] }) =>
+  operations.map(decodeOperation);
 
-function operationOf({ operation }: WireOperation): Operation {
-  if (operation.case === "put") return putOf(operation.value);
+function decodeOperation({ operation }: WireOperation): Operation {
+  if (operation.case === "put") return decodePut(operation.value);
   if (operation.case === "run") {
     const run = operation.value;
     const stdin = run.stdin.length > 0 && { stdin: Buffer.from(run.stdin) };
-    return { do: "command", ...scriptOf(run), ...stdin, accept: [0], shown: (output) => output };
+    return { do: "command", ...decodeScript(run), ...stdin, accept: [0], shown: (output) => output };
   }
-  if (operation.case !== "wait") throw new BadAnswer("contains an operation other than put, run or wait");
-  const { purpose, timeout = 60, ...question } = scriptOf(operation.value);
+  if (operation.case !== "wait")
+    throw new InvalidResponseError("contains an operation other than put, run or wait");
+  const { purpose, timeout = 60, ...question } = decodeScript(operation.value);
   return { do: "wait", question: { type: "command", ...question, timeout }, interval: 1, timeout, purpose };
 }
 
-function putOf({ path, content, mode, parents, owner, group, validate }: WirePut): PutOperation {
+function decodePut({ path, content, mode, parents, owner, group, validate }: WirePut): PutOperation {
   if (!/^\/.*[^/]$/s.test(path))
-    throw new BadAnswer("contains a put operation whose path is relative or ends with a slash");
+    throw new InvalidResponseError("contains a put operation whose path is relative or ends with a slash");
   if (!/^(?:[0-7]{3,4})?$/.test(mode))
-    throw new BadAnswer("contains a mode that is not three or four octal digits");
+    throw new InvalidResponseError("contains a mode that is not three or four octal digits");
   return {
     do: "put",
-    path: shellText(path),
+    path: requireShellSafe(path),
     content: Buffer.from(content),
     follow: false,
     parents,
     ...(mode !== "" && { mode: Number.parseInt(mode, 8) }),
     ...Object.fromEntries(
-      Object.entries({ owner, group, validate }).filter(([, text]) => shellText(text) !== ""),
+      Object.entries({ owner, group, validate }).filter(([, text]) => requireShellSafe(text) !== ""),
     ),
   };
 }
 
-const secondsOfWeek = 7 * 24 * 3600;
+const secondsPerWeek = 7 * 24 * 3600;
 
-function scriptOf({ script, purpose, timeout }: WireScript) {
+function decodeScript({ script, purpose, timeout }: WireScript) {
   if (script === "" || purpose === "")
-    throw new BadAnswer("contains an operation without a script or a purpose");
-  if (timeout > secondsOfWeek) throw new BadAnswer("contains a timeout that is longer than one week");
+    throw new InvalidResponseError("contains an operation without a script or a purpose");
+  if (timeout > secondsPerWeek)
+    throw new InvalidResponseError("contains a timeout that is longer than one week");
   // Log only the purpose, because the script may contain an encoded secret that masking would not recognize.
   const written = `(plug-in script: ${sanitizeLine(purpose)})`;
   return {
-    script: shellText(script),
+    script: requireShellSafe(script),
     purpose: sanitizeLine(purpose),
     written,
     ...(timeout > 0 && { timeout }),

@@ -10,10 +10,10 @@ import { type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Type } from "../../values/type.ts";
 import { friendlyName } from "../../values/type-text.ts";
-import { BadAnswer } from "./client.ts";
+import { InvalidResponseError } from "./client.ts";
 
 /** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every kind. */
-export type OwnAttributes = ReadonlyMap<string, AttributeSchema>;
+export type DeclaredAttributes = ReadonlyMap<string, AttributeSchema>;
 
 type Flag = "computed" | "observed" | "identity";
 
@@ -22,19 +22,21 @@ type Flag = "computed" | "observed" | "identity";
  *
  * @param flag a flag that must be set on the attribute
  */
-export function ownAttribute(own: OwnAttributes, name: string, flag?: Flag): AttributeSchema {
+export function requireAttribute(own: DeclaredAttributes, name: string, flag?: Flag): AttributeSchema {
   const attribute = own.get(name);
   if (attribute === undefined)
-    throw new BadAnswer(`refers to the attribute ${quoted(name)}, which is not in the schema`);
+    throw new InvalidResponseError(`refers to the attribute ${quoted(name)}, which is not in the schema`);
   if (flag !== undefined && !attribute[flag])
-    throw new BadAnswer(`refers to the attribute ${quoted(name)}, which the schema does not mark as ${flag}`);
+    throw new InvalidResponseError(
+      `refers to the attribute ${quoted(name)}, which the schema does not mark as ${flag}`,
+    );
   return attribute;
 }
 
-export function typedValue(name: string, json: Json | undefined, type: Type): Plain {
+export function decodeAttributeValue(name: string, json: Json | undefined, type: Type): Plain {
   const read = json === undefined ? undefined : fromJson(json, type);
   if (read !== undefined && "value" in read) return toPlain(read.value);
-  throw new BadAnswer(
+  throw new InvalidResponseError(
     `contains a value for ${quoted(name)} that is not a JSON-encoded ${friendlyName(type)}`,
   );
 }
@@ -43,20 +45,21 @@ export function typedValue(name: string, json: Json | undefined, type: Type): Pl
  * Parses a JSON object of attribute values, and checks that each attribute has the given flag. An empty string is
  * treated as an empty object.
  */
-export function settingsIn(text: string, own: OwnAttributes, flag: Flag): PlainObject {
+export function parseAttributes(text: string, own: DeclaredAttributes, flag: Flag): PlainObject {
   const json = tryParseJson(text || "{}");
-  if (!isJsonObject(json)) throw new BadAnswer("contains attributes that are not encoded as a JSON object");
+  if (!isJsonObject(json))
+    throw new InvalidResponseError("contains attributes that are not encoded as a JSON object");
   return Object.fromEntries(
     Object.entries(json).map(([name, value]) => [
       name,
-      typedValue(name, value, ownAttribute(own, name, flag).type),
+      decodeAttributeValue(name, value, requireAttribute(own, name, flag).type),
     ]),
   );
 }
 
 /** Checks that a string contains no NUL character, which a shell cannot handle, and returns the string. */
-export function shellText(text: string): string {
+export function requireShellSafe(text: string): string {
   if (text.includes("\0"))
-    throw new BadAnswer("contains a NUL character in a string that is passed to the shell");
+    throw new InvalidResponseError("contains a NUL character in a string that is passed to the shell");
   return text;
 }

@@ -3,7 +3,7 @@ import { type DescMessage, isMessage, type MessageInitShape, type MessageShape }
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { Method } from "../../platform/grpc/protobuf.ts";
-import { decodeAnswer, type Send } from "../program/method.ts";
+import { decodeResponse, type Send } from "../program/method.ts";
 import { PluginError, protocolError } from "../program/plugin-error.ts";
 import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
 
@@ -11,7 +11,7 @@ import { ErrorSchema, type Error as WireError } from "./resource.generated.ts";
  * An error that indicates an invalid plug-in response. The message completes the sentence "The plug-in's METHOD
  * response …" and must not include attribute values.
  */
-export class BadAnswer extends Error {}
+export class InvalidResponseError extends Error {}
 
 /** An error that a plug-in deliberately returned in the `error` field of a response. */
 export class ReportedError extends PluginError {}
@@ -22,26 +22,27 @@ export class ReportedError extends PluginError {}
  * @param read validates and converts the response, and throws {@link InvalidResponseError} if it is invalid
  * @throws PluginError if the call fails, or if the response is an error or is invalid
  */
-export type Call = <Request extends DescMessage, Response extends DescMessage, Result>(
+export type PluginCaller = <Request extends DescMessage, Response extends DescMessage, Result>(
   method: Method<Request, Response>,
   request: NoInfer<MessageInitShape<Request>>,
-  read: (answer: NoInfer<MessageShape<Response>>) => Result,
+  read: (response: NoInfer<MessageShape<Response>>) => Result,
 ) => Result;
 
-export const callerOf =
-  (plugin: string, send: Send): Call =>
+export const createCaller =
+  (plugin: string, send: Send): PluginCaller =>
   (method, request, read) => {
-    const answer = decodeAnswer(plugin, method, send(method.path, method.request.encode(request)));
-    if ("error" in answer && isMessage(answer.error, ErrorSchema)) throw reported(plugin, answer.error);
+    const response = decodeResponse(plugin, method, send(method.path, method.request.encode(request)));
+    if ("error" in response && isMessage(response.error, ErrorSchema))
+      throw toReportedError(plugin, response.error);
     try {
-      return read(answer);
+      return read(response);
     } catch (error) {
-      if (!(error instanceof BadAnswer)) throw error;
+      if (!(error instanceof InvalidResponseError)) throw error;
       throw protocolError(plugin, `The plug-in's ${method.name} response ${error.message}.`);
     }
   };
 
-function reported(plugin: string, { summary, detail, hostUnsafe }: WireError): PluginError {
+function toReportedError(plugin: string, { summary, detail, hostUnsafe }: WireError): PluginError {
   const warning = hostUnsafe
     ? " The plug-in reports that the host is in an unsafe state. Inspect the host before you continue."
     : "";

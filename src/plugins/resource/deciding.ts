@@ -10,11 +10,11 @@ import type { ChangeAction } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
-import { type OwnAttributes, ownAttribute, settingsIn } from "./answers.ts";
-import { BadAnswer, type Call } from "./client.ts";
-import type { Declaration } from "./declaration.ts";
+import { type DeclaredAttributes, parseAttributes, requireAttribute } from "./answers.ts";
+import { InvalidResponseError, type PluginCaller } from "./client.ts";
+import type { KindDeclaration } from "./declaration.ts";
 import type { ProgramKind } from "./reading.ts";
-import { wireAround, wireChanging, wireFound, wireObject } from "./requests.ts";
+import { encodeChanges, encodeObject, encodePlanContext, encodeReadResult } from "./requests.ts";
 import type {
   DiagnosticsResponse,
   PlanResponse,
@@ -22,38 +22,39 @@ import type {
 } from "./resource.generated.ts";
 import { actions, service } from "./service.ts";
 
-export function decidingParts(
-  call: Call,
-  { schema, own, has }: Declaration,
+export function createPlanningHooks(
+  call: PluginCaller,
+  { schema, own, has }: KindDeclaration,
 ): Pick<ProgramKind, "check" | "plan" | "changed" | "planCheck"> {
-  const diagnosticsIn = ({ diagnostics }: DiagnosticsResponse) =>
-    diagnostics.map((one) => diagnosticOf(own, one));
-  const planCheck: ProgramKind["planCheck"] = (object, found, around) => {
+  const decodeDiagnostics = ({ diagnostics }: DiagnosticsResponse) =>
+    diagnostics.map((one) => decodeDiagnostic(own, one));
+  const planCheck: ProgramKind["planCheck"] = (object, found, context) => {
     const request = {
-      planned: wireObject(schema, object),
-      found: wireFound(found),
-      ...wireAround(schema, around),
+      planned: encodeObject(schema, object),
+      found: encodeReadResult(found),
+      ...encodePlanContext(schema, context),
     };
-    return call(service.planCheck, request, diagnosticsIn);
+    return call(service.planCheck, request, decodeDiagnostics);
   };
   return {
     ...(has("Check") && {
-      check: (config) => call(service.check, { config: wireObject(schema, config) }, diagnosticsIn),
+      check: (config) => call(service.check, { config: encodeObject(schema, config) }, decodeDiagnostics),
     }),
     ...(has("Plan") && {
-      plan: (diff) => call(service.plan, planRequest(schema, diff), (answer) => amendPlan(own, diff, answer)),
+      plan: (diff) =>
+        call(service.plan, buildPlanRequest(schema, diff), (response) => amendPlan(own, diff, response)),
     }),
-    ...(has("Changed") && { changed: (question) => changed(call, schema, question) }),
+    ...(has("Changed") && { changed: (question) => callChanged(call, schema, question) }),
     ...(has("PlanCheck") && { planCheck }),
   };
 }
 
-function diagnosticOf(
-  own: OwnAttributes,
+function decodeDiagnostic(
+  own: DeclaredAttributes,
   { summary, detail, attribute, warning }: WireDiagnostic,
 ): Diagnostic {
-  if (attribute !== "") ownAttribute(own, attribute);
-  if (summary === "") throw new BadAnswer("contains a diagnostic without a summary");
+  if (attribute !== "") requireAttribute(own, attribute);
+  if (summary === "") throw new InvalidResponseError("contains a diagnostic without a summary");
   return {
     severity: warning ? "warning" : "error",
     code: "plugin-diagnostic",
@@ -63,10 +64,10 @@ function diagnosticOf(
   };
 }
 
-function planRequest(schema: BlockSchema, diff: ResourceDiff) {
+function buildPlanRequest(schema: BlockSchema, diff: ResourceDiff) {
   const names = [...Object.keys(schema.attributes), ...Object.keys(schema.blocks)];
   const object = (side: "config" | "get" | "prior" | "lastApplied") =>
-    wireObject(schema, Object.fromEntries(names.map((name) => [name, diff[side](name)])));
+    encodeObject(schema, Object.fromEntries(names.map((name) => [name, diff[side](name)])));
   return {
     config: object("config"),
     planned: object("get"),
@@ -76,47 +77,49 @@ function planRequest(schema: BlockSchema, diff: ResourceDiff) {
   };
 }
 
-function amendPlan(own: OwnAttributes, diff: ResourceDiff, answer: PlanResponse): void {
-  const computed = settingsIn(answer.computedJson, own, "computed");
-  for (const name of [...Object.keys(computed), ...answer.unknown]) {
-    const { optional } = ownAttribute(own, name, "computed");
+function amendPlan(own: DeclaredAttributes, diff: ResourceDiff, response: PlanResponse): void {
+  const computed = parseAttributes(response.computedJson, own, "computed");
+  for (const name of [...Object.keys(computed), ...response.unknown]) {
+    const { optional } = requireAttribute(own, name, "computed");
     // An ignored attribute keeps the host's value, so the plug-in cannot override it.
     if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
-      throw new BadAnswer(`sets ${quoted(name)}, which is already set in the configuration`);
+      throw new InvalidResponseError(`sets ${quoted(name)}, which is already set in the configuration`);
     if (name in computed) diff.setNew(name, computed[name]!);
     else diff.setNewComputed(name);
   }
-  for (const name of answer.replace) {
-    ownAttribute(own, name);
+  for (const name of response.replace) {
+    requireAttribute(own, name);
     if (!diff.hasChange(name))
-      throw new BadAnswer(
+      throw new InvalidResponseError(
         `requests a replacement because of ${quoted(name)}, but that attribute is unchanged`,
       );
     diff.forceReplace(name);
   }
-  for (const one of answer.diagnostics) {
-    const { code, summary, detail, attribute } = diagnosticOf(own, one);
-    if (attribute === undefined) throw new BadAnswer("contains a diagnostic without an attribute");
+  for (const one of response.diagnostics) {
+    const { code, summary, detail, attribute } = decodeDiagnostic(own, one);
+    if (attribute === undefined) throw new InvalidResponseError("contains a diagnostic without an attribute");
     diff[one.warning ? "warn" : "veto"](attribute, code, summary, detail);
   }
 }
 
-function changed(call: Call, schema: BlockSchema, question: ChangeHookInput): ChangeAction {
+function callChanged(call: PluginCaller, schema: BlockSchema, question: ChangeHookInput): ChangeAction {
   const request = {
-    old: wireObject(schema, question.old),
-    new: wireObject(schema, question.new),
+    old: encodeObject(schema, question.old),
+    new: encodeObject(schema, question.new),
     proposed: actions.indexOf(question.proposed),
-    ...wireChanging(question),
+    ...encodeChanges(question),
   };
   return call(service.changed, request, ({ action }) => {
-    const answer = actions[action];
-    if (answer === undefined)
-      throw new BadAnswer(`contains the action ${action}, but the action must be NONE, UPDATE or REPLACE`);
-    if (answer === "none" && question.proposed !== "none")
-      throw new BadAnswer(
+    const response = actions[action];
+    if (response === undefined)
+      throw new InvalidResponseError(
+        `contains the action ${action}, but the action must be NONE, UPDATE or REPLACE`,
+      );
+    if (response === "none" && question.proposed !== "none")
+      throw new InvalidResponseError(
         "reports no change, although the configuration or the host differs from the last applied values",
       );
-    return answer;
+    return response;
   });
 }

@@ -17,15 +17,15 @@ import { fillPath, settingsOfPath } from "../../values/schema/attribute-flags.ts
 import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../plugin-kinds.ts";
-import { type OwnAttributes, ownAttribute, typedValue } from "./answers.ts";
-import { BadAnswer } from "./client.ts";
+import { type DeclaredAttributes, decodeAttributeValue, requireAttribute } from "./answers.ts";
+import { InvalidResponseError } from "./client.ts";
 import type { GetSchemaResponse, Attribute as WireAttribute } from "./resource.generated.ts";
 import { type OptionalMethod, optionalMethods } from "./service.ts";
 import { intactAttributes, intactName } from "./write-only.ts";
 
-export interface Declaration {
+export interface KindDeclaration {
   readonly schema: ResourceSchema;
-  readonly own: OwnAttributes;
+  readonly own: DeclaredAttributes;
   readonly id: Identifier;
   /** The names of the attributes that are passed to the Query and Parse methods. */
   readonly queried: readonly string[];
@@ -33,64 +33,73 @@ export interface Declaration {
   readonly has: (method: OptionalMethod) => boolean;
 }
 
-const anything: Occupies = () => ({ what: "anything", followsLinks: false });
+const occupiesAnyFileType: Occupies = () => ({ what: "anything", followsLinks: false });
 
 /**
  * Converts a GetSchema response to the schema and metadata of a kind.
  *
  * @throws InvalidResponseError if the schema is invalid
  */
-export function declarationOf(answer: GetSchemaResponse): Declaration {
-  const own = new Map(answer.attributes.map((attribute) => [attribute.name, attributeOf(attribute)]));
+export function parseDeclaration(response: GetSchemaResponse): KindDeclaration {
+  const own = new Map(response.attributes.map((attribute) => [attribute.name, parseAttribute(attribute)]));
   const namesOf = (has: (attribute: WireAttribute) => boolean) =>
-    answer.attributes.filter(has).map(({ name }) => name);
+    response.attributes.filter(has).map(({ name }) => name);
   const identities = namesOf(({ identity }) => identity);
-  checkNames(answer, own, identities);
+  checkNames(response, own, identities);
   const schema: ResourceSchema = {
-    ...buildHostResourceSchema(sanitizeText(answer.description), {
+    ...buildHostResourceSchema(sanitizeText(response.description), {
       ...Object.fromEntries(own),
-      ...intactAttributes(answer.attributes),
+      ...intactAttributes(response.attributes),
       on_remove: onRemove,
     }),
-    paths: answer.paths.map((pattern) => ({ pattern, occupies: anything })),
+    paths: response.paths.map((pattern) => ({ pattern, occupies: occupiesAnyFileType })),
   };
-  const filling = (pattern: string) => (object: PlainObject) =>
+  const createPatternFiller = (pattern: string) => (object: PlainObject) =>
     fillPath(schema, { pattern }, (name) => object[name])?.join("") ?? pattern;
   return {
     schema,
     own,
-    id: { from: identities, of: filling(answer.id) },
+    id: { from: identities, of: createPatternFiller(response.id) },
     queried: namesOf(({ identity, queried }) => identity || queried),
-    ...(answer.lock !== "" && { exclusive: filling(answer.lock) }),
-    has: (method) => answer.optionalMethods.includes(method),
+    ...(response.lock !== "" && { exclusive: createPatternFiller(response.lock) }),
+    has: (method) => response.optionalMethods.includes(method),
   };
 }
 
-function checkNames(answer: GetSchemaResponse, own: OwnAttributes, identities: readonly string[]): void {
-  if (own.size < answer.attributes.length) throw new BadAnswer("declares two attributes with the same name");
+function checkNames(
+  response: GetSchemaResponse,
+  own: DeclaredAttributes,
+  identities: readonly string[],
+): void {
+  if (own.size < response.attributes.length)
+    throw new InvalidResponseError("declares two attributes with the same name");
   for (const { writeOnly } of own.values())
     if (writeOnly !== undefined && own.has(writeOnly))
-      throw new BadAnswer(`declares the attribute ${quoted(writeOnly)}, which Conn3x adds automatically`);
-  if (identities.length === 0) throw new BadAnswer("does not declare an identity attribute");
-  for (const pattern of [answer.id, answer.lock, ...answer.paths])
-    for (const name of settingsOfPath({ pattern })) ownAttribute(own, name, "identity");
-  const unnamed = identities.find((name) => !answer.id.includes(`{${name}}`));
+      throw new InvalidResponseError(
+        `declares the attribute ${quoted(writeOnly)}, which Conn3x adds automatically`,
+      );
+  if (identities.length === 0) throw new InvalidResponseError("does not declare an identity attribute");
+  for (const pattern of [response.id, response.lock, ...response.paths])
+    for (const name of settingsOfPath({ pattern })) requireAttribute(own, name, "identity");
+  const unnamed = identities.find((name) => !response.id.includes(`{${name}}`));
   if (unnamed !== undefined)
-    throw new BadAnswer(
+    throw new InvalidResponseError(
       `declares an id that does not include {${unnamed}}, so two objects could have the same ID`,
     );
-  for (const name of answer.attributes.flatMap(({ follows }) => follows)) ownAttribute(own, name);
-  const unknown = answer.optionalMethods.find((name) => !optionalMethods.includes(name as OptionalMethod));
-  if (unknown !== undefined) throw new BadAnswer(`lists ${quoted(unknown)}, which is not an optional method`);
+  for (const name of response.attributes.flatMap(({ follows }) => follows)) requireAttribute(own, name);
+  const unknown = response.optionalMethods.find((name) => !optionalMethods.includes(name as OptionalMethod));
+  if (unknown !== undefined)
+    throw new InvalidResponseError(`lists ${quoted(unknown)}, which is not an optional method`);
 }
 
-function attributeOf(attribute: WireAttribute): AttributeSchema {
+function parseAttribute(attribute: WireAttribute): AttributeSchema {
   const { name, type: typeName, description, defaultJson, follows, writeOnly } = attribute;
   const { required, optional, computed, sensitive, identity, observed } = attribute;
-  const invalid = (why: string) => new BadAnswer(`declares the attribute ${quoted(name)}, which ${why}`);
+  const invalid = (why: string) =>
+    new InvalidResponseError(`declares the attribute ${quoted(name)}, which ${why}`);
   const type = typeFromJson(tryParseJson(typeName) ?? typeName);
   if (type === undefined || hasDynamic(type)) throw invalid(`has the unknown type ${quoted(typeName)}`);
-  const problem = attributeProblem(attribute, type);
+  const problem = findAttributeProblem(attribute, type);
   if (problem !== undefined) throw invalid(problem);
   return {
     required,
@@ -103,11 +112,11 @@ function attributeOf(attribute: WireAttribute): AttributeSchema {
     description: sanitizeText(description),
     ...(writeOnly && { writeOnly: intactName(name), sensitive: true, observed: false }),
     ...(follows.length > 0 && { follows }),
-    ...(defaultJson !== "" && { default: typedValue(name, tryParseJson(defaultJson), type) }),
+    ...(defaultJson !== "" && { default: decodeAttributeValue(name, tryParseJson(defaultJson), type) }),
   };
 }
 
-function attributeProblem(attribute: WireAttribute, { kind }: Type): string | undefined {
+function findAttributeProblem(attribute: WireAttribute, { kind }: Type): string | undefined {
   const { name, required, optional, computed, identity, sensitive, defaultJson } = attribute;
   const hasDefault = defaultJson !== "";
   if (!isKindName(name))

@@ -14,7 +14,7 @@ const stepBlocks = ["allow", "drift", "dynamic", "lifecycle", "retries", "ssh"];
  * @param program the name of the plug-in, which must begin with `prefix`
  * @throws PluginError if the name is invalid or already in use
  */
-export function kindNameOf(program: string, prefix = resourcePrefix): string {
+export function getPluginKindName(program: string, prefix = resourcePrefix): string {
   const name = program.slice(prefix.length);
   if (!program.startsWith(prefix) || !isKindName(name))
     throw pluginError(

@@ -6,8 +6,8 @@ import type { PluginContext } from "../permission.ts";
 import type { PluginSet } from "../plugin-set.ts";
 import { startBlockingPlugin } from "../program/blocking-plugin.ts";
 import type { Send } from "../program/method.ts";
-import { pinnedProgram } from "../program/pinned.ts";
-import { programKind } from "./program-kind.ts";
+import { resolvePinnedProgram } from "../program/pinned.ts";
+import { createProgramKind } from "./program-kind.ts";
 
 /**
  * Starts the named resource plug-ins concurrently and registers their kinds. Returns an error diagnostic if loading
@@ -20,12 +20,12 @@ export async function loadPrograms(
 ): Promise<readonly Diagnostic[]> {
   try {
     // Verify every plug-in against the lock file before starting any of them.
-    const launches = await Promise.all(names.map((name) => pinnedProgram(name, context)));
+    const launches = await Promise.all(names.map((name) => resolvePinnedProgram(name, context)));
     const starts = launches.map(startBlockingPlugin);
     for (const start of await Promise.allSettled(starts))
       if (start.status === "fulfilled") set.addProcess(start.value);
     for (const [i, { name, checksum }] of launches.entries()) {
-      const kind = programKind(name, cachingAnswers((await starts[i]!).send));
+      const kind = createProgramKind(name, withResponseCache((await starts[i]!).send));
       set.addKind({ ...kind, schema: { ...kind.schema, checksum } });
     }
     return [];
@@ -35,7 +35,7 @@ export async function loadPrograms(
 }
 
 /** The size in bytes above which the response cache is cleared. */
-const capacity = 16 * 2 ** 20;
+const maxCacheBytes = 16 * 2 ** 20;
 /** The approximate overhead of a cache entry in bytes, excluding the response. */
 const entryBytes = 300;
 
@@ -43,20 +43,20 @@ const entryBytes = 300;
  * Wraps `send` with a response cache. Caching is safe because plug-in methods are pure, and useful because many
  * requests are repeated across hosts and phases.
  */
-export function cachingAnswers(send: Send): Send {
-  const answers = new Map<string, Uint8Array>();
+export function withResponseCache(send: Send): Send {
+  const responses = new Map<string, Uint8Array>();
   let size = 0;
   return (path, request) => {
     const key = path + createHash("sha256").update(request).digest("base64");
-    const known = answers.get(key);
+    const known = responses.get(key);
     if (known !== undefined) return known;
-    if (size > capacity) {
-      answers.clear();
+    if (size > maxCacheBytes) {
+      responses.clear();
       size = 0;
     }
-    const answer = send(path, request);
-    answers.set(key, answer);
-    size += answer.length + entryBytes;
-    return answer;
+    const response = send(path, request);
+    responses.set(key, response);
+    size += response.length + entryBytes;
+    return response;
   };
 }

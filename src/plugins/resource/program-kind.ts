@@ -3,12 +3,12 @@
  */
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { Send } from "../program/method.ts";
-import { actingParts } from "./acting.ts";
-import { callerOf } from "./client.ts";
-import { decidingParts } from "./deciding.ts";
-import { declarationOf } from "./declaration.ts";
-import { kindNameOf } from "./kind-name.ts";
-import { type ProgramKind, readingParts } from "./reading.ts";
+import { createOperationHooks } from "./acting.ts";
+import { createCaller } from "./client.ts";
+import { createPlanningHooks } from "./deciding.ts";
+import { parseDeclaration } from "./declaration.ts";
+import { getPluginKindName } from "./kind-name.ts";
+import { createReadHooks, type ProgramKind } from "./reading.ts";
 import { service } from "./service.ts";
 
 /**
@@ -17,12 +17,12 @@ import { service } from "./service.ts";
  * @throws PluginError if the plug-in's name or schema is invalid. The kind's hooks also throw this error if a call
  *   fails.
  */
-export function programKind(program: string, send: Send): Kind {
-  const name = kindNameOf(program);
-  const call = callerOf(program, send);
-  const declaration = call(service.getSchema, {}, declarationOf);
+export function createProgramKind(program: string, send: Send): Kind {
+  const name = getPluginKindName(program);
+  const call = createCaller(program, send);
+  const declaration = call(service.getSchema, {}, parseDeclaration);
   const { schema, id, own, exclusive } = declaration;
-  const reading = readingParts(call, declaration);
+  const reading = createReadHooks(call, declaration);
   const kind: ProgramKind = {
     role: "step",
     name,
@@ -37,8 +37,8 @@ export function programKind(program: string, send: Send): Kind {
       `Either the plug-in ${program} did not return all of the required operations, or another process is changing the object.`,
     ...(exclusive && { exclusive }),
     ...reading,
-    ...decidingParts(call, declaration),
-    ...actingParts(call, declaration, reading.exists),
+    ...createPlanningHooks(call, declaration),
+    ...createOperationHooks(call, declaration, reading.exists),
   };
   return kind as unknown as Kind;
 }

@@ -32,7 +32,7 @@ function withoutSecrets(login: Plain): Plain {
 /** Encodes a key as one segment of a JSON Pointer (RFC 6901). */
 const pointerStep = (key: unknown): string => `/${String(key).replaceAll("~", "~0").replaceAll("/", "~1")}`;
 
-function wireValue(plain: Plain): WireValue {
+function encodeValue(plain: Plain): WireValue {
   const unknown: string[] = [];
   const write = (part: Plain, pointer: string): string => {
     const inner = (item: Plain, key: string | number) => write(item, pointer + pointerStep(key));
@@ -52,31 +52,31 @@ function wireValue(plain: Plain): WireValue {
  * Encodes an object for a plug-in request. Unset attributes are replaced with their defaults, and login secrets are
  * removed.
  */
-export function wireObject({ attributes }: BlockSchema, object: PlainObject): WireValue {
+export function encodeObject({ attributes }: BlockSchema, object: PlainObject): WireValue {
   const settings = Object.entries(object).map(([name, value]) => [
     name,
     name === loginBlock ? withoutSecrets(value) : (value ?? attributes[name]?.default ?? null),
   ]);
-  return wireValue(Object.fromEntries(settings));
+  return encodeValue(Object.fromEntries(settings));
 }
 
-export function wireFound(found: ReadResult<string>): Pick<WireFound, "state"> {
+export function encodeReadResult(found: ReadResult<string>): Pick<WireFound, "state"> {
   if (found.state === "present") return { state: { case: "factsJson", value: found.facts } };
   if (found.state === "unreadable") return { state: { case: "unreadable", value: found.why } };
   return { state: { case: "absent", value: true } };
 }
 
-export const wireChanging = ({ changes = [], dependencies = [] }: Partial<ChangeContext> = {}) => ({
-  changes: changes.flatMap(wireChange),
+export const encodeChanges = ({ changes = [], dependencies = [] }: Partial<ChangeContext> = {}) => ({
+  changes: changes.flatMap(encodeChange),
   dependencies: dependencies.map(({ address, action }) => ({ address, action: actions.indexOf(action) })),
 });
 
-function wireChange({ path, before, after, sensitive }: ChangeContext["changes"][number]) {
+function encodeChange({ path, before, after, sensitive }: ChangeContext["changes"][number]) {
   const steps = path.flatMap(Object.values);
   const isLogin = getRootName(path) === loginBlock;
   if (isLogin && steps.some(isLoginSecret)) return [];
   const side = (value: Plain | undefined) =>
-    value === undefined ? undefined : wireValue(isLogin ? withoutSecrets(value) : value);
+    value === undefined ? undefined : encodeValue(isLogin ? withoutSecrets(value) : value);
   return [{ path: steps.map(pointerStep).join(""), before: side(before), after: side(after), sensitive }];
 }
 
@@ -84,13 +84,13 @@ function wireChange({ path, before, after, sensitive }: ChangeContext["changes"]
  * Encodes the plan context for a PlanCheck request. It omits `removals`, which contains only data that the kind itself
  * reports through `removedNames` and `sideEffects`.
  */
-export function wireAround(
+export function encodePlanContext(
   schema: BlockSchema,
   { prior, hasOtherChanges: others = false, login, provided }: Partial<PlanContext> = {},
 ) {
   const names = [...kinds.keys()].map((type) => [type, [...(provided?.(type) ?? [])].sort()] as const);
   return {
-    prior: prior && wireObject(schema, prior),
+    prior: prior && encodeObject(schema, prior),
     others,
     login: login && {
       user: login.user,

@@ -4,7 +4,7 @@ import type { DescMessage } from "@bufbuild/protobuf";
 import protobuf from "protobufjs";
 import { expect, test, vi } from "vitest";
 import type { Codec } from "../../platform/grpc/protobuf.ts";
-import { cachingAnswers } from "./load-programs.ts";
+import { withResponseCache } from "./load-programs.ts";
 import { service } from "./service.ts";
 import { protoFile } from "./testing/fake-kind.ts";
 
@@ -12,10 +12,10 @@ const source = readFileSync(protoFile, "utf8");
 const root = protobuf.parse(source).root.resolveAll();
 
 /** Builds a message with every field set, except that only the member at `choice` of each oneof is set. */
-function filled({ fieldsArray }: protobuf.Type, choice: number): object {
+function buildFullMessage({ fieldsArray }: protobuf.Type, choice: number): object {
   const sample = ({ resolvedType, type, name }: protobuf.Field) =>
     resolvedType instanceof protobuf.Type
-      ? filled(resolvedType, choice)
+      ? buildFullMessage(resolvedType, choice)
       : ({ string: name, bytes: Buffer.from(name), bool: true }[type] ?? 2);
   const fields = fieldsArray.filter((field) => !field.partOf || field.partOf.fieldsArray[choice] === field);
   return Object.fromEntries(fields.map((one) => [one.name, one.repeated ? [sample(one)] : sample(one)]));
@@ -31,11 +31,11 @@ test.each(root.lookupService("Resource").methodsArray)(
       [request, method.resolvedRequestType!],
       [response, method.resolvedResponseType!],
     ];
-    for (const [ours, theirs] of sides)
+    for (const [codec, referenceType] of sides)
       for (const choice of [0, 1, 2]) {
-        const bytes = Buffer.from(theirs.encode(filled(theirs, choice)).finish());
+        const bytes = Buffer.from(referenceType.encode(buildFullMessage(referenceType, choice)).finish());
         // The codecs refuse unknown fields, so the bytes survive only if both sides define the same fields.
-        expect(ours.encode(ours.decode(bytes))).toEqual(bytes);
+        expect(codec.encode(codec.decode(bytes))).toEqual(bytes);
       }
   },
 );
@@ -52,7 +52,7 @@ test("docs/guides/write-a-plugin.md documents each field with its comment from r
 
 test("sends identical requests to the plug-in only once", () => {
   const send = vi.fn((path: string, request: Uint8Array) => Buffer.from(`${path}${request}`));
-  const cached = cachingAnswers(send);
+  const cached = withResponseCache(send);
   const calls = ["a1", "a2", "b1", "a1"];
   expect(calls.map(([path, request]) => String(cached(path!, Buffer.from(request!))))).toEqual(calls);
   expect(send).toHaveBeenCalledTimes(3);

@@ -36,7 +36,7 @@ export function fingerprint(factsJson: string, name: string): string | undefined
  * Returns `NAME_intact: false` for each desired write-only value that is missing or different on the host, according to
  * the facts.
  */
-export function missingSecrets(schema: BlockSchema, factsJson: string, want: PlainObject): PlainObject {
+export function findMissingSecrets(schema: BlockSchema, factsJson: string, want: PlainObject): PlainObject {
   const missing = writeOnlySettings(schema).filter(({ name, intact }) => {
     const value = want[name];
     if (typeof value !== "string" || !schema.attributes[intact]!.observed) return false;

@@ -12,7 +12,7 @@ export interface CompileOptions {
   readonly format?: "hcl" | "json";
 }
 
-export interface Compiled {
+export interface CompileResult {
   /**
    * The contents of the generated files, keyed by path relative to the configuration directory. The map is empty if
    * there were errors.
@@ -26,7 +26,10 @@ export interface Compiled {
  * Compiles the circuits in a directory and returns the generated files without writing them to disk. Configuration
  * errors are returned as diagnostics and do not reject the promise.
  */
-export async function compile({ directory = ".", format = "hcl" }: CompileOptions = {}): Promise<Compiled> {
+export async function compile({
+  directory = ".",
+  format = "hcl",
+}: CompileOptions = {}): Promise<CompileResult> {
   const plugins = await loadPlugins(directory, process.env);
   try {
     if (hasErrors(plugins.problems)) return { files: new Map(), diagnostics: plugins.problems };
@@ -36,7 +39,7 @@ export async function compile({ directory = ".", format = "hcl" }: CompileOption
   }
 }
 
-async function compileDirectory(directory: string, format: CompileOptions["format"]): Promise<Compiled> {
+async function compileDirectory(directory: string, format: CompileOptions["format"]): Promise<CompileResult> {
   const configuration = await loadConfiguration(directory, { kinds });
   const { diagnostics } = configuration;
   if (hasErrors(diagnostics)) return { files: new Map(), diagnostics };

@@ -10,7 +10,7 @@
  * await run.close();
  */
 
-export { type Compiled, type CompileOptions, compile } from "./compile.ts";
+export { type CompileResult, type CompileOptions, compile } from "./compile.ts";
 export { openPlan, type OpenPlan, type PlanOptions } from "./open-plan.ts";
 export type { Diagnostic, Severity } from "../../diagnostics/diagnostic.ts";
 export type { SourceRange } from "../../diagnostics/source.ts";

@@ -76,8 +76,8 @@ const directory = ".";
 export async function openPlan(options: PlanOptions = {}): Promise<OpenPlan> {
   const plugins = await loadPlugins(directory, process.env);
   const run = hasErrors(plugins.problems)
-    ? withoutPlan(plugins.problems)
-    : await closingOnError(plugins, () => planDirectory(options));
+    ? createFailedPlan(plugins.problems)
+    : await closeOnError(plugins, () => planDirectory(options));
   if (run.plan === undefined) await plugins.close();
   return { ...run, close: () => run.close().finally(plugins.close) };
 }
@@ -85,8 +85,8 @@ export async function openPlan(options: PlanOptions = {}): Promise<OpenPlan> {
 async function planDirectory(options: PlanOptions): Promise<OpenPlan> {
   const { variables = {}, mode } = options;
   const configuration = await loadConfiguration(directory, { kinds });
-  if (hasErrors(configuration.diagnostics)) return withoutPlan(configuration.diagnostics);
-  const input = { configuration, variables: Object.entries(variables).map(inputOf) };
+  if (hasErrors(configuration.diagnostics)) return createFailedPlan(configuration.diagnostics);
+  const input = { configuration, variables: Object.entries(variables).map(toVariableInput) };
   if (mode === "refresh-only" || configuration.analyzers.length === 0) return openRun(input, options);
   return openAnalyzedRun(input, options);
 }
@@ -98,15 +98,15 @@ async function openAnalyzedRun(input: PlanSource, options: PlanOptions): Promise
   const { openAnalyzers } = await import("../../analyzers/analyze.ts");
   const analyzers = await openAnalyzers(input);
   try {
-    if (hasErrors(analyzers.problems)) return withoutPlan(analyzers.problems);
+    if (hasErrors(analyzers.problems)) return createFailedPlan(analyzers.problems);
     const run = await openRun(input, options, analyzers.onPlanned);
     const { plan, close } = run;
     if (plan === undefined) return run;
     const findings = analysisDiagnostics(
-      await closingOnError(run, () => analyzers.analyze(plan, options.signal)),
+      await closeOnError(run, () => analyzers.analyze(plan, options.signal)),
     );
     const diagnostics = [...run.diagnostics, ...findings];
-    return hasErrors(findings) ? { ...withoutPlan(diagnostics), close } : { ...run, diagnostics };
+    return hasErrors(findings) ? { ...createFailedPlan(diagnostics), close } : { ...run, diagnostics };
   } finally {
     await analyzers.close();
   }
@@ -119,7 +119,7 @@ async function openRun(
 ): Promise<OpenPlan> {
   const { mode = "normal", refresh = true, signal } = options;
   const sessions = createSessionPool();
-  const run = await closingOnError(sessions, () =>
+  const run = await closeOnError(sessions, () =>
     embeddedEngine.startRun({
       project: { configuration, variables, variableOptions: [], statePath: undefined },
       connections: { sessions, provider: createProvider({ sessions }), ...(signal && { signal }) },
@@ -143,7 +143,7 @@ async function openRun(
   return { plan: run.plan, diagnostics, apply: () => run.apply(), close };
 }
 
-function inputOf([name, value]: [string, unknown]): VariableInput {
+function toVariableInput([name, value]: [string, unknown]): VariableInput {
   if (typeof value === "string") return { name, text: value, form: "raw", source };
   const parsed = parseJson(new SourceFile(source, JSON.stringify(value ?? null)));
   // This check only narrows the type, because JSON.stringify produces valid JSON.
@@ -155,7 +155,7 @@ function inputOf([name, value]: [string, unknown]): VariableInput {
 /** The name that diagnostics show as the source of the variable values. */
 const source = "variables";
 
-const withoutPlan = (diagnostics: readonly Diagnostic[]): OpenPlan => ({
+const createFailedPlan = (diagnostics: readonly Diagnostic[]): OpenPlan => ({
   plan: undefined,
   diagnostics,
   apply: () =>
@@ -165,7 +165,7 @@ const withoutPlan = (diagnostics: readonly Diagnostic[]): OpenPlan => ({
   close: async () => [],
 });
 
-async function closingOnError<T>(opened: { close(): Promise<unknown> }, work: () => Promise<T>): Promise<T> {
+async function closeOnError<T>(opened: { close(): Promise<unknown> }, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

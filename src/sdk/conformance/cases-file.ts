@@ -6,10 +6,10 @@ import { readJsonFile } from "../../plugins/json-file.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import type { LifeCase } from "../testing/life-case.ts";
+import type { LifecycleCase } from "../testing/life-case.ts";
 
 export interface CasesFile {
-  readonly cases: readonly Case[];
+  readonly cases: readonly ConformanceCase[];
   /** The settings of the `ssh` block for the test host. If it is unset, the tests run on the local machine. */
   readonly ssh?: PlainObject;
   /** The names of the environment variables that the plug-in may receive, provided that it also declares them. */
@@ -20,7 +20,7 @@ export interface CasesFile {
  * The JSON form of a {@link LifecycleCase}. Strings can contain `{root}` as a placeholder for the test directory.
  * `edited` and `another` list only the settings that differ from `settings`.
  */
-interface Case {
+interface ConformanceCase {
   readonly settings: PlainObject;
   readonly proof: string;
   readonly vanish: string;
@@ -31,12 +31,12 @@ interface Case {
   readonly drifted?: readonly string[];
 }
 
-const forms = {
+const typeChecks = {
   object: isJsonObject,
   list: Array.isArray,
   string: (json: unknown) => typeof json === "string",
 };
-type Shape = Readonly<Record<string, keyof typeof forms>>;
+type Shape = Readonly<Record<string, keyof typeof typeChecks>>;
 
 const fileShape: Shape = { cases: "list", ssh: "object", environment: "list" };
 const caseShape: Shape = {
@@ -58,7 +58,7 @@ const caseShape: Shape = {
 export function readCases(path: string): CasesFile {
   const read = readJsonFile(path);
   if (!("json" in read)) throw new PluginError(read);
-  const problem = fileProblem(read.json);
+  const problem = findFileProblem(read.json);
   if (problem === undefined) return read.json as CasesFile;
   throw new PluginError(
     errorDiagnostic(
@@ -69,45 +69,45 @@ export function readCases(path: string): CasesFile {
   );
 }
 
-function fileProblem(json: unknown): string | undefined {
+function findFileProblem(json: unknown): string | undefined {
   if (json === undefined) return "The file does not exist.";
-  const problem = shapeProblem(json, fileShape, ["cases"]);
+  const problem = findShapeProblem(json, fileShape, ["cases"]);
   if (problem !== undefined) return problem;
   const { cases } = json as CasesFile;
   if (cases.length === 0) return 'The "cases" list must not be empty.';
-  return cases.map((one) => shapeProblem(one, caseShape, ["settings", "proof", "vanish"])).find(Boolean);
+  return cases.map((one) => findShapeProblem(one, caseShape, ["settings", "proof", "vanish"])).find(Boolean);
 }
 
-function shapeProblem(json: unknown, shape: Shape, required: readonly string[]): string | undefined {
+function findShapeProblem(json: unknown, shape: Shape, required: readonly string[]): string | undefined {
   if (!isJsonObject(json)) return `Expected an object that contains ${required.map(quoted).join(", ")}.`;
   for (const name of [...Object.keys(json), ...required]) {
     if (!Object.hasOwn(shape, name))
       return `The key ${quoted(name)} is not supported.${didYouMean(name, Object.keys(shape))}`;
-    if (!forms[shape[name]!](json[name]))
+    if (!typeChecks[shape[name]!](json[name]))
       return `The value of ${quoted(name)} must be a JSON ${shape[name]}.`;
   }
   return undefined;
 }
 
-const rooted =
+const substituteRoot =
   <T>(json: T) =>
   (root: string): T =>
     JSON.parse(JSON.stringify(json), (_, part) =>
       typeof part === "string" ? part.replaceAll("{root}", root) : part,
     );
 
-export function lifeCaseOf(type: string, title: string, given: Case): LifeCase {
-  const { settings, proof, vanish, prepare = "true", edited, another = {}, drift, drifted = [] } = given;
+export function toLifecycleCase(type: string, title: string, testCase: ConformanceCase): LifecycleCase {
+  const { settings, proof, vanish, prepare = "true", edited, another = {}, drift, drifted = [] } = testCase;
   const [known] = Object.keys(another);
   return {
     type,
     title,
-    settings: rooted(settings),
-    proof: rooted(proof),
-    vanish: rooted(vanish),
-    prepare: rooted(prepare),
-    ...(edited && { edited: rooted({ ...settings, ...edited }) }),
-    ...(known !== undefined && { known, another: rooted({ ...settings, ...another }) }),
-    ...(drift !== undefined && { drift: { script: rooted(drift), paths: drifted } }),
+    settings: substituteRoot(settings),
+    proof: substituteRoot(proof),
+    vanish: substituteRoot(vanish),
+    prepare: substituteRoot(prepare),
+    ...(edited && { edited: substituteRoot({ ...settings, ...edited }) }),
+    ...(known !== undefined && { known, another: substituteRoot({ ...settings, ...another }) }),
+    ...(drift !== undefined && { drift: { script: substituteRoot(drift), paths: drifted } }),
   };
 }

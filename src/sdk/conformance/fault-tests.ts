@@ -5,13 +5,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
-import type { Launch } from "../../plugins/program/launch.ts";
+import type { LaunchOptions } from "../../plugins/program/launch.ts";
 import { methodName } from "../../plugins/program/method.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { service } from "../../plugins/resource/service.ts";
 import { isNull } from "../../values/value.ts";
 import type { Fixture } from "../testing/fixture.ts";
-import type { Stored } from "../testing/harness.ts";
+import type { StoredInstance } from "../testing/harness.ts";
 import { expect, test } from "./runner.ts";
 import type { PluginUnderTest, RecordedCall } from "./subject.ts";
 
@@ -22,13 +22,13 @@ const oneOfEachMethod = (calls: readonly RecordedCall[]) => [
   ...new Map(calls.map((call) => [call.path, call])).values(),
 ];
 
-export function messageTests(subject: PluginUnderTest): void {
-  const expectAgain = ({ path, request, answer }: RecordedCall) =>
+export function defineMessageTests(subject: PluginUnderTest): void {
+  const expectSameResponse = ({ path, request, response: answer }: RecordedCall) =>
     expect(Buffer.from(subject.plugin.send(path, request)).toString("latin1"), methodName(path)).toBe(
       Buffer.from(answer).toString("latin1"),
     );
   /** Sends a request and returns its gRPC status name. Failures that have no gRPC status are rethrown. */
-  const statusOf = (path: string, request: Uint8Array): string => {
+  const sendForStatus = (path: string, request: Uint8Array): string => {
     try {
       subject.plugin.send(path, request);
       return "OK";
@@ -40,7 +40,7 @@ export function messageTests(subject: PluginUnderTest): void {
 
   test("returns the same responses after a restart, with the requests in reverse order", async () => {
     await subject.restart();
-    subject.calls.toReversed().forEach(expectAgain);
+    subject.calls.toReversed().forEach(expectSameResponse);
   });
 
   test("accepts a 5 MiB request with unknown fields", () => {
@@ -49,14 +49,14 @@ export function messageTests(subject: PluginUnderTest): void {
       .bytes(Buffer.alloc(5 * 2 ** 20))
       .finish();
     for (const call of oneOfEachMethod(subject.calls))
-      expectAgain({ ...call, request: Buffer.concat([call.request, later]) });
+      expectSameResponse({ ...call, request: Buffer.concat([call.request, later]) });
   });
 
   test("rejects malformed requests and unknown methods, and keeps running", () => {
-    expect(statusOf(`${service.plan.path}Later`, empty)).toBe("UNIMPLEMENTED");
+    expect(sendForStatus(`${service.plan.path}Later`, empty)).toBe("UNIMPLEMENTED");
     for (const call of oneOfEachMethod(subject.calls)) {
-      expect(statusOf(call.path, garbage), methodName(call.path)).not.toBe("OK");
-      expectAgain(call);
+      expect(sendForStatus(call.path, garbage), methodName(call.path)).not.toBe("OK");
+      expectSameResponse(call);
     }
   });
 
@@ -70,14 +70,14 @@ export function messageTests(subject: PluginUnderTest): void {
   });
 }
 
-export function killTests(subject: PluginUnderTest, fixture: Fixture): void {
+export function defineKillTests(subject: PluginUnderTest, fixture: Fixture): void {
   test("completes the work in the next run after being killed during any call", async () => {
     const before = subject.calls.length;
-    await wholeLife(fixture, (run) => run());
+    await runLifecycle(fixture, (run) => run());
     for (const { path } of oneOfEachMethod(subject.calls.slice(before))) {
       let failure = "no error";
-      subject.killedIn = path;
-      await wholeLife(fixture, (run) =>
+      subject.killOnMethod = path;
+      await runLifecycle(fixture, (run) =>
         run().catch(async (error: unknown) => {
           failure = String(error);
           await subject.restart();
@@ -92,15 +92,15 @@ export function killTests(subject: PluginUnderTest, fixture: Fixture): void {
 /**
  * Creates, updates and deletes the test object in separate runs, each of which starts from the previous run's state.
  */
-async function wholeLife(
+async function runLifecycle(
   fixture: Fixture,
-  carryOut: (run: () => Promise<void>) => Promise<void>,
+  execute: (run: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const { row, stage, root, driver, settings, edited, isProven } = fixture;
   await stage().shell(row.vanish!(root()));
-  let stored: Stored | undefined;
+  let stored: StoredInstance | undefined;
   for (const [i, wanted] of [settings(), ...(row.edited ? [edited()] : []), undefined].entries()) {
-    await carryOut(async () => {
+    await execute(async () => {
       const applied = await driver().apply(stored, wanted);
       stored = isNull(applied.state) ? undefined : applied;
       expect(applied.diagnostics).toEqual([]);
@@ -113,7 +113,7 @@ async function wholeLife(
  * Defines a test that the plug-in survives an idle period, such as while a user reviews a plan. The process starts
  * immediately and idles while the other tests run.
  */
-export async function silenceTest(launch: Launch, seconds: number): Promise<void> {
+export async function defineIdleTest(launch: LaunchOptions, seconds: number): Promise<void> {
   const idle = await startBlockingPlugin(launch);
   const schema = idle.send(service.getSchema.path, empty);
   const end = Date.now() + seconds * 1000;

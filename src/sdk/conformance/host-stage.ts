@@ -5,8 +5,8 @@ import { quote } from "../../host/shell/script.ts";
 import { createSessionPool, type Session } from "../../host/ssh/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import type { Stage } from "../testing/fixture.ts";
-import { asConfigured } from "../testing/harness.ts";
+import type { ContractHost } from "../testing/fixture.ts";
+import { normalizeSettings } from "../testing/harness.ts";
 import { afterAll, beforeAll, expect } from "./runner.ts";
 
 /**
@@ -14,7 +14,7 @@ import { afterAll, beforeAll, expect } from "./runner.ts";
  *
  * @param ssh the settings of the `ssh` block for the host
  */
-export function hostStage(ssh: PlainObject): () => Stage {
+export function useRemoteHost(ssh: PlainObject): () => ContractHost {
   const sessions = createSessionPool();
   let session: Session;
   let base: string;
@@ -25,7 +25,7 @@ export function hostStage(ssh: PlainObject): () => Stage {
   };
   const shell = async (script: string) => (await session.run({ script })).status;
   beforeAll(async () => {
-    const block = fromPlain(asConfigured(sshBlock, ssh), schemaType(sshBlock));
+    const block = fromPlain(normalizeSettings(sshBlock, ssh), schemaType(sshBlock));
     const login = resolveConfiguredLogin({ sshDefaults: undefined, circuitLogins: undefined }, block);
     if ("problem" in login) throw new Error(login.problem);
     session = sessions.session(login);

@@ -1,33 +1,33 @@
 /** @module Wraps the plug-in under test, so that tests can record its calls, kill it and restart it. */
 import { type BlockingPlugin, startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
-import type { Launch } from "../../plugins/program/launch.ts";
+import type { LaunchOptions } from "../../plugins/program/launch.ts";
 import type { Send } from "../../plugins/program/method.ts";
 
 export interface RecordedCall {
   readonly path: string;
   readonly request: Uint8Array;
-  readonly answer: Uint8Array;
+  readonly response: Uint8Array;
 }
 
 export class PluginUnderTest {
   /** The successful calls that were made through {@link send}, in order. */
   readonly calls: RecordedCall[] = [];
   /** The path of a gRPC method. The plug-in is killed the next time that this method is called. */
-  killedIn: string | undefined;
+  killOnMethod: string | undefined;
 
   constructor(
-    readonly launch: Launch,
+    readonly launch: LaunchOptions,
     public plugin: BlockingPlugin,
   ) {}
 
   readonly send: Send = (path, request) => {
-    if (path === this.killedIn) {
-      this.killedIn = undefined;
+    if (path === this.killOnMethod) {
+      this.killOnMethod = undefined;
       process.kill(-this.plugin.pid, "SIGKILL");
     }
-    const answer = this.plugin.send(path, request);
-    this.calls.push({ path, request, answer });
-    return answer;
+    const response = this.plugin.send(path, request);
+    this.calls.push({ path, request, response });
+    return response;
   };
 
   async restart(): Promise<void> {

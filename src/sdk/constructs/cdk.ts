@@ -15,7 +15,7 @@ import type { Inputs } from "./input.ts";
 import type { Ssh } from "./kinds.generated.ts";
 import { hasPlaceholder } from "./placeholder.ts";
 import { synthesize } from "./synthesize.ts";
-import { addTarget, SynthesisError, type Tokens } from "./target.ts";
+import { addTarget, SynthesisError, type TokenAdapter } from "./target.ts";
 import { writeAndCompile } from "./write.ts";
 
 type Cdk = typeof import("cdktn");
@@ -32,7 +32,7 @@ export interface Conn3xProviderProps {
 export class Conn3xProvider extends Construct {
   constructor(scope: Construct, id: string, props: Conn3xProviderProps = {}) {
     super(scope, id);
-    const cdk = cdkOf(this);
+    const cdk = loadCdk(this);
     const stack = cdk.TerraformStack.of(this);
     extendSynthesis(cdk, stack);
     new Block(this, "provider", { type: "provider", labels: ["conn3x"], body: props });
@@ -58,7 +58,7 @@ export class Conn3xProvider extends Construct {
  * Loads the CDK library that created a construct's stack. The library is identified by the package name that jsii
  * attaches to each class.
  */
-function cdkOf(construct: Construct): Cdk {
+function loadCdk(construct: Construct): Cdk {
   for (const scope of construct.node.scopes) {
     for (let type = scope.constructor; type !== null; type = Object.getPrototypeOf(type)) {
       const name = /^(cdktn|cdktf)\.TerraformStack$/.exec(
@@ -78,7 +78,7 @@ function extendSynthesis(cdk: Cdk, stack: TerraformStack): void {
   addTarget({
     root: stack,
     directory: () => resolve(outdir, cdk.Manifest.stacksFolder, stack.node.id),
-    tokens: tokensOf(cdk),
+    tokens: createTokenAdapter(cdk),
   });
   const original = stack.synthesizer;
   stack.synthesizer = {
@@ -95,7 +95,7 @@ function extendSynthesis(cdk: Cdk, stack: TerraformStack): void {
   };
 }
 
-function tokensOf({ Tokenization, DefaultTokenResolver, StringConcat }: Cdk): Tokens {
+function createTokenAdapter({ Tokenization, DefaultTokenResolver, StringConcat }: Cdk): TokenAdapter {
   const resolver = new DefaultTokenResolver(new StringConcat());
   return {
     isToken(value) {

@@ -15,7 +15,7 @@ import {
 } from "./members.ts";
 
 /** A number of hosts, given as a count or as a percentage. */
-type Share = number | `${number}%`;
+type HostCount = number | `${number}%`;
 
 export interface CircuitProps extends CommonOptions {
   /**
@@ -32,8 +32,8 @@ export interface CircuitProps extends CommonOptions {
    * `pause` is a duration such as `"30s"`.
    */
   rollout?: Inputs<{
-    batch?: Share | readonly Share[];
-    max_failures?: Share;
+    batch?: HostCount | readonly HostCount[];
+    max_failures?: HostCount;
     pause?: string;
     first?: readonly string[];
   }>;

@@ -1,6 +1,6 @@
 /** @module Defines the base class for constructs that are synthesized to one configuration block. */
 import { Construct, type IConstruct } from "constructs";
-import { SynthesisError, targetOf } from "./target.ts";
+import { getTarget, SynthesisError } from "./target.ts";
 
 export interface ElementProps {
   /**
@@ -19,12 +19,12 @@ export interface CommonOptions extends ElementProps {
   allow_findings?: Record<`${string}/${string}`, string>;
 }
 
-let created = 0;
+let creationCounter = 0;
 
 export abstract class Element extends Construct {
   readonly name: string;
   /** The creation sequence number. Steps run in this order, regardless of their position in the construct tree. */
-  readonly #position = created++;
+  readonly #position = creationCounter++;
 
   /**
    * Creates an element and derives its default name from the construct path.
@@ -36,7 +36,7 @@ export abstract class Element extends Construct {
     id: string,
     readonly blockType: string,
     name: string | undefined,
-    readonly owner: IConstruct = targetOf(scope).root,
+    readonly owner: IConstruct = getTarget(scope).root,
   ) {
     super(scope, id);
     const path = this.node.scopes.slice(owner.node.scopes.length);
@@ -71,7 +71,7 @@ export abstract class Element extends Construct {
   }
 
   protected requireSameTarget(scope: IConstruct): void {
-    if (!scope.node.scopes.includes(targetOf(this).root))
+    if (!scope.node.scopes.includes(getTarget(this).root))
       throw new SynthesisError(
         scope,
         `Cannot reference ${this.node.path} because it is in another stack or app. Pass its values through an output.`,

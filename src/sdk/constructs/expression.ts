@@ -3,8 +3,8 @@ import { resolve } from "node:path";
 import type { IConstruct } from "constructs";
 import { isIdentifier } from "../../values/strings.ts";
 import type { Expression, Reference } from "./input.ts";
-import { expressions, placeholderFor, type Render } from "./placeholder.ts";
-import { embeddable, operandOf, requireOperandsBetween, sourceOf } from "./source.ts";
+import { createPlaceholder, expressions, type Render } from "./placeholder.ts";
+import { checkInterpolationPositions, normalizeForEmbedding, toHclOperand, toHclSource } from "./source.ts";
 import { pathFromTarget } from "./target.ts";
 
 /**
@@ -15,7 +15,7 @@ import { pathFromTarget } from "./target.ts";
  */
 export function reference<T>(render: Render, isIndexed = false): Reference<T> {
   let placeholder: string | undefined;
-  const asText = () => (placeholder ??= placeholderFor(render));
+  const asText = () => (placeholder ??= createPlaceholder(render));
   const protocols: Record<PropertyKey, unknown> = {
     toString: asText,
     toJSON: asText,
@@ -30,7 +30,7 @@ export function reference<T>(render: Render, isIndexed = false): Reference<T> {
     // These two members implement `IResolvable`, so that CDK functions and resources accept the reference as a token.
     creationStack: [],
     resolve: ({ scope, suppressBraces }: { scope: IConstruct; suppressBraces?: boolean }) =>
-      suppressBraces ? operandOf(self, scope) : `\${${render(scope)}}`,
+      suppressBraces ? toHclOperand(self, scope) : `\${${render(scope)}}`,
   };
   const self: object = new Proxy(protocols, {
     get: (own, key) =>
@@ -38,16 +38,17 @@ export function reference<T>(render: Render, isIndexed = false): Reference<T> {
         ? own[key]
         : reference(
             (scope) =>
-              operandOf(self, scope) + (isIndexed ? `[${sourceOf(key, scope)}]` : accessor(key, scope)),
+              toHclOperand(self, scope) +
+              (isIndexed ? `[${toHclSource(key, scope)}]` : renderAccessor(key, scope)),
           ),
   });
   expressions.set(self, render);
   return self as Reference<T>;
 }
 
-function accessor(key: string, scope: IConstruct): string {
+function renderAccessor(key: string, scope: IConstruct): string {
   if (isIdentifier(key)) return `.${key}`;
-  return `[${/^(0|[1-9]\d*)$/.test(key) ? key : sourceOf(key, scope)}]`;
+  return `[${/^(0|[1-9]\d*)$/.test(key) ? key : toHclSource(key, scope)}]`;
 }
 
 /**
@@ -65,8 +66,11 @@ export function expr<T = unknown>(
     part.replace(/\\(\\|`|\$)/g, (all, one) => (one === "\\" ? all : one)),
   );
   return reference<T>((scope) => {
-    requireOperandsBetween(raw, scope);
-    return embeddable(String.raw({ raw }, ...values.map((value) => operandOf(value, scope))), scope);
+    checkInterpolationPositions(raw, scope);
+    return normalizeForEmbedding(
+      String.raw({ raw }, ...values.map((value) => toHclOperand(value, scope))),
+      scope,
+    );
   });
 }
 
@@ -79,6 +83,6 @@ export function expr<T = unknown>(
 export function localPath(path: string): Expression<string> {
   const absolute = resolve(path);
   return reference<string>((scope) =>
-    sourceOf(`${expr`path.module`}/${pathFromTarget(scope, absolute)}`, scope),
+    toHclSource(`${expr`path.module`}/${pathFromTarget(scope, absolute)}`, scope),
   );
 }

@@ -24,7 +24,7 @@ export type { Dependency } from "./element.ts";
 
 export { expr, localPath } from "./expression.ts";
 export { each, type Host, host } from "./circuit.ts";
-export type { Expression, Input, Inputs, Reference, Untyped } from "./input.ts";
+export type { Expression, Input, Inputs, Reference, UntypedExpression } from "./input.ts";
 
 export { declareKind, type Definition, type Kind } from "./kind.ts";
 export * from "./kinds.generated.ts";

@@ -15,12 +15,12 @@ export interface Expression<T = unknown> {
  * An expression whose type is not known at compile time. The expression and its attributes can be assigned to any
  * setting.
  */
-export interface Untyped extends Expression<never> {
-  readonly [attribute: string]: Untyped;
+export interface UntypedExpression extends Expression<never> {
+  readonly [attribute: string]: UntypedExpression;
 }
 
 /** An expression whose attributes and elements can be accessed as further expressions, as in `host.facts.os.family`. */
-export type Reference<T> = unknown extends T ? Untyped : Expression<T> & Members<T>;
+export type Reference<T> = unknown extends T ? UntypedExpression : Expression<T> & Members<T>;
 
 type Members<T> = [T] extends [readonly (infer Element)[]]
   ? { readonly [index: number]: Reference<Element> }
@@ -40,9 +40,9 @@ interface Resolvable {
 /** A value of type `T` that can be a literal, an expression, or a collection that mixes both. */
 export type Input<T> = unknown extends T
   ? unknown
-  : WrittenOut<T> | Expression<T extends string ? string : Exclude<T, undefined>> | Resolvable;
+  : LiteralInput<T> | Expression<T extends string ? string : Exclude<T, undefined>> | Resolvable;
 
-type WrittenOut<T> = T extends readonly (infer Element)[]
+type LiteralInput<T> = T extends readonly (infer Element)[]
   ? readonly Input<Element>[]
   : T extends object
     ? Inputs<T>

@@ -10,7 +10,7 @@ import { expr, reference } from "./expression.ts";
 import type { Expression, Input, Inputs, Reference } from "./input.ts";
 import type { Definition, Kind } from "./kind.ts";
 import type { CommonAttributes, Drift, Ssh } from "./kinds.generated.ts";
-import type { CallOf, KnownSource, OutputsOf } from "./ready-made.ts";
+import type { KnownSource, ModuleOutputs, ModuleVariables } from "./ready-made.ts";
 import { pathFromTarget, SynthesisError } from "./target.ts";
 
 export interface HandlerOptions extends CommonOptions {
@@ -74,7 +74,8 @@ export interface StepOptions<Settings = Record<string, unknown>> extends Sequenc
   };
 }
 
-export type ModuleOptions<Source extends string = string> = CallOptions<Source> & CallOf<NoInfer<Source>>;
+export type ModuleOptions<Source extends string = string> = CallOptions<Source> &
+  ModuleVariables<NoInfer<Source>>;
 
 interface CallOptions<Source extends string> extends SequenceOptions {
   /**
@@ -225,7 +226,7 @@ export class Handler<
 /** A call to a circuit module. The module's steps run at this position in the calling circuit. */
 export class Module<Outputs = unknown, Source extends string = string> extends Member<ModuleOptions> {
   /** A reference to the module's outputs. */
-  readonly outputs = reference<OutputsOf<Source, Outputs>>((scope) => this.addressFrom(scope));
+  readonly outputs = reference<ModuleOutputs<Source, Outputs>>((scope) => this.addressFrom(scope));
   protected readonly compiledType = "module";
 
   constructor(scope: Construct, id: string, options: ModuleOptions<Source>) {

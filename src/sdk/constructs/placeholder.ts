@@ -13,13 +13,13 @@ const renderers = new Map<string, Render>();
 
 export const placeholderPattern = new RegExp(`<${prefix}\\d+>`, "g");
 
-export function placeholderFor(render: Render): string {
+export function createPlaceholder(render: Render): string {
   const placeholder = `<${prefix}${renderers.size}>`;
   renderers.set(placeholder, render);
   return placeholder;
 }
 
-export const rendererOf = (placeholder: string): Render | undefined => renderers.get(placeholder);
+export const getRenderer = (placeholder: string): Render | undefined => renderers.get(placeholder);
 
 /**
  * Checks whether a string contains a placeholder, even one that a function such as `toUpperCase` or `encodeURI` has

@@ -5,15 +5,15 @@
 import type { ReadyMadeCircuits } from "./circuits.generated.ts";
 import type { Inputs } from "./input.ts";
 
-type ReadyMade = keyof ReadyMadeCircuits;
+type ReadyMadeSource = keyof ReadyMadeCircuits;
 
 /** The `variables` option of a module call, which is optional if every variable has a default. */
-type Given<Variables> = object extends Variables
+type VariablesOption<Variables> = object extends Variables
   ? { variables?: Inputs<Variables> }
   : { variables: Inputs<Variables> };
 
-export type CallOf<Source extends string> = Source extends ReadyMade
-  ? Given<ReadyMadeCircuits[Source]["variables"]>
+export type ModuleVariables<Source extends string> = Source extends ReadyMadeSource
+  ? VariablesOption<ReadyMadeCircuits[Source]["variables"]>
   : {
       /**
        * The values of the module's input variables. Synthesis checks the names, and `conn3x validate` checks the
@@ -25,12 +25,12 @@ export type CallOf<Source extends string> = Source extends ReadyMade
 /**
  * A module source. Sources that start with `conn3x//` must name a ready-made circuit, so that typos are compile errors.
  */
-export type KnownSource<Source extends string> = Source extends ReadyMade
+export type KnownSource<Source extends string> = Source extends ReadyMadeSource
   ? Source
   : Source extends `conn3x//${string}`
-    ? ReadyMade
+    ? ReadyMadeSource
     : Source;
 
-export type OutputsOf<Source extends string, Declared> = Source extends ReadyMade
+export type ModuleOutputs<Source extends string, Declared> = Source extends ReadyMadeSource
   ? ReadyMadeCircuits[Source]["outputs"]
   : Declared;

@@ -10,35 +10,36 @@ import { printExpression } from "../../lang/hcl/print/print.ts";
 import { forEachSubexpression, noBoundNames } from "../../lang/hcl/subexpressions.ts";
 import type { Expression, TemplatePart } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/strings.ts";
-import { expressions, hasPlaceholder, placeholderPattern, rendererOf } from "./placeholder.ts";
-import { SynthesisError, targetOf } from "./target.ts";
+import { expressions, getRenderer, hasPlaceholder, placeholderPattern } from "./placeholder.ts";
+import { getTarget, SynthesisError } from "./target.ts";
 
 /** Matches a CDK token that is encoded in a string. Source: `tokens/private/encoding.ts` in CDK Terrain and CDKTF. */
 const tokenPattern = /[$#&]\{TfToken\[[\w:.-]+\]\}|-\d\.\d+e\+2\d\d/;
-const computedPart = new RegExp(`(${placeholderPattern.source}|${tokenPattern.source})`);
+const computedPartPattern = new RegExp(`(${placeholderPattern.source}|${tokenPattern.source})`);
 const strip = { left: false, right: false };
-const nowhere = { file: new SourceFile("", ""), start: 0, end: 0 };
+const emptyRange = { file: new SourceFile("", ""), start: 0, end: 0 };
 
 /**
  * Converts a JavaScript value to an HCL syntax tree.
  *
  * @throws SynthesisError if the value has no HCL equivalent or contains an `expr` with a syntax error
  */
-export const treeOf = (value: unknown, scope: IConstruct): Expression => parse(sourceOf(value, scope), scope);
+export const toHclTree = (value: unknown, scope: IConstruct): Expression =>
+  parse(toHclSource(value, scope), scope);
 
 /** Converts a JavaScript value to HCL source code, as seen from the construct `scope`. */
-export function sourceOf(value: unknown, scope: IConstruct): string {
+export function toHclSource(value: unknown, scope: IConstruct): string {
   if (typeof value === "string") return stringSource(value, scope);
   const render = expressions.get(Object(value));
   if (render !== undefined) return render(scope);
-  const { tokens } = targetOf(scope);
+  const { tokens } = getTarget(scope);
   if (tokens?.isToken(value)) return resolvedSource(tokens.resolve(value, scope), scope);
-  return dataSource(value, scope, sourceOf);
+  return dataSource(value, scope, toHclSource);
 }
 
 /** Converts a value to HCL source code, and adds parentheses if an adjacent operator could change its meaning. */
-export function operandOf(value: unknown, scope: IConstruct): string {
-  const tree = treeOf(value, scope);
+export function toHclOperand(value: unknown, scope: IConstruct): string {
+  const tree = toHclTree(value, scope);
   const source = printExpression(tree);
   return ["unary", "binary", "conditional", "splat"].includes(tree.kind) ? `(${source})` : source;
 }
@@ -47,7 +48,7 @@ export function operandOf(value: unknown, scope: IConstruct): string {
  * Normalizes handwritten HCL, which may contain line breaks, comments and heredocs, so that it can be embedded in
  * another expression.
  */
-export function embeddable(source: string, scope: IConstruct): string {
+export function normalizeForEmbedding(source: string, scope: IConstruct): string {
   const enclosed = parse(`(${source}\n)`, scope);
   const tree = enclosed.kind === "parentheses" ? enclosed.inner : enclosed;
   if (tree.kind === "template") return templateSource(tree.parts);
@@ -63,7 +64,7 @@ export function embeddable(source: string, scope: IConstruct): string {
  * @param pieces the HCL fragments around the interpolated values
  * @throws SynthesisError if a value is inside quotes, a heredoc or a comment
  */
-export function requireOperandsBetween(pieces: readonly string[], scope: IConstruct): void {
+export function checkInterpolationPositions(pieces: readonly string[], scope: IConstruct): void {
   const marker = "conn3x_operand";
   let missing = pieces.length - 1;
   const count = (part: Expression): void => {
@@ -78,20 +79,21 @@ export function requireOperandsBetween(pieces: readonly string[], scope: IConstr
     );
 }
 
-function dataSource(value: unknown, scope: IConstruct, inner: typeof sourceOf): string {
+function dataSource(value: unknown, scope: IConstruct, inner: typeof toHclSource): string {
   if (value === null || typeof value === "boolean" || typeof value === "bigint" || Number.isFinite(value))
     return String(value);
   if (Array.isArray(value)) return `[${Array.from(value, (item) => inner(item, scope)).join(", ")}]`;
   if (!isPlainObject(value)) {
-    const what = Object(value) === value ? `An instance of ${Object(value).constructor.name}` : String(value);
+    const description =
+      Object(value) === value ? `An instance of ${Object(value).constructor.name}` : String(value);
     throw new SynthesisError(
       scope,
-      `${what} cannot be converted to an HCL value. Use strings, numbers, booleans, null, arrays, plain objects and expressions.`,
+      `${description} cannot be converted to an HCL value. Use strings, numbers, booleans, null, arrays, plain objects and expressions.`,
     );
   }
   const keySource = (key: string) => {
     if (isIdentifier(key) && key !== "for") return key;
-    return computedPart.test(key) ? `(${inner(key, scope)})` : inner(key, scope);
+    return computedPartPattern.test(key) ? `(${inner(key, scope)})` : inner(key, scope);
   };
   const items = Object.entries(value)
     .filter(([, item]) => item !== undefined)
@@ -110,23 +112,23 @@ function isPlainObject(value: unknown): value is object {
 }
 
 function stringSource(text: string, scope: IConstruct): string {
-  const parts = text.split(computedPart).flatMap((part, index): TemplatePart[] => {
+  const parts = text.split(computedPartPattern).flatMap((part, index): TemplatePart[] => {
     const source = index % 2 === 1 ? computedSource(part, scope) : undefined;
     if (source !== undefined)
-      return [{ kind: "interpolation", expression: parse(source, scope), strip, ...nowhere }];
+      return [{ kind: "interpolation", expression: parse(source, scope), strip, ...emptyRange }];
     if (hasPlaceholder(part))
       throw new SynthesisError(
         scope,
         "A JavaScript string function modified an expression whose value is not known during synthesis. Use an HCL function instead, for example: expr`upper(${host.name})`.",
       );
-    return part === "" ? [] : [{ kind: "literal", value: part, ...nowhere }];
+    return part === "" ? [] : [{ kind: "literal", value: part, ...emptyRange }];
   });
   return templateSource(parts);
 }
 
 function computedSource(part: string, scope: IConstruct): string | undefined {
-  const { tokens } = targetOf(scope);
-  return rendererOf(part)?.(scope) ?? (tokens && resolvedSource(tokens.resolve(part, scope), scope));
+  const { tokens } = getTarget(scope);
+  return getRenderer(part)?.(scope) ?? (tokens && resolvedSource(tokens.resolve(part, scope), scope));
 }
 
 /**
@@ -135,24 +137,27 @@ function computedSource(part: string, scope: IConstruct): string | undefined {
  */
 function resolvedSource(value: unknown, scope: IConstruct): string {
   if (typeof value !== "string") return dataSource(value ?? null, scope, resolvedSource);
-  const template = value.replace(placeholderPattern, (found) => `\${${sourceOf(found, scope)}}`);
-  return templateSource(checked(parseTemplate(new SourceFile("", template)), scope).parts);
+  const template = value.replace(placeholderPattern, (found) => `\${${toHclSource(found, scope)}}`);
+  return templateSource(requireValidSyntax(parseTemplate(new SourceFile("", template)), scope).parts);
 }
 
 function templateSource(parts: readonly TemplatePart[]): string {
   const [first] = parts;
   if (parts.length === 1 && first?.kind === "interpolation") return printExpression(first.expression);
-  return printExpression({ kind: "template", form: "quoted", parts, ...nowhere });
+  return printExpression({ kind: "template", form: "quoted", parts, ...emptyRange });
 }
 
 const parse = (source: string, scope: IConstruct): Expression =>
-  checked(parseExpression(new SourceFile("", `${source}\n`)), scope).expression;
+  requireValidSyntax(parseExpression(new SourceFile("", `${source}\n`)), scope).expression;
 
 /**
  * Returns a parse result, or throws a `SynthesisError` if it has errors. The message omits the source code, which may
  * contain a secret.
  */
-function checked<T extends { readonly diagnostics: readonly Diagnostic[] }>(parsed: T, scope: IConstruct): T {
+function requireValidSyntax<T extends { readonly diagnostics: readonly Diagnostic[] }>(
+  parsed: T,
+  scope: IConstruct,
+): T {
   const problem = parsed.diagnostics.find(({ severity }) => severity === "error");
   if (problem === undefined) return parsed;
   throw new SynthesisError(scope, `An expression is not valid HCL. ${problem.summary}: ${problem.detail}`);

@@ -25,7 +25,7 @@ import {
 
 const run = command({ run: "true" });
 
-function written(value: unknown): unknown {
+function synthesizeValue(value: unknown): unknown {
   const app = new App();
   new Output(app, "it", { value });
   return (synthesize(app)["conn3x.tf.json"] as { output: { it: { value: unknown } } }).output.it.value;
@@ -48,7 +48,7 @@ describe("converting values to HCL", () => {
     ['{"name":"${host.name}"}', () => JSON.stringify({ name: host.name })],
     [["${1 + 2}", "a\n"], () => [expr({ raw: ["\n1 +\n2 # sum"] }), expr({ raw: ["<<E\na\nE"] })]],
     ["${path.module}/../files/a", () => localPath("files/a")],
-  ])("produces %j", (expected, value) => expect(written(value())).toEqual(expected));
+  ])("produces %j", (expected, value) => expect(synthesizeValue(value())).toEqual(expected));
 
   test("preserves the literal text around an expression", () => {
     const text = fc.string({ unit: fc.constantFrom(...'$%{}~"\\\n\r a') });
@@ -60,7 +60,7 @@ describe("converting values to HCL", () => {
     };
     const stays = fc.property(text, text, (before, after) => {
       const { parts, diagnostics } = parseTemplate(
-        new SourceFile("", String(written(`${before}${host.name}${after}`))),
+        new SourceFile("", String(synthesizeValue(`${before}${host.name}${after}`))),
       );
       expect([diagnostics, parts.map(read).join("")]).toEqual([[], `${before}HOST${after}`]);
     });
@@ -76,7 +76,7 @@ describe("converting values to HCL", () => {
     ["[it] A value in expr cannot be interpolated inside quotes", () => expr`upper("web-${host.name}")`],
     ["A value in expr cannot be interpolated inside quotes", () => expr`["${", timestamp(), "}"]`],
     ["Do the calculation in HCL", () => Number(host.port)],
-  ])("fails with: %s", (message, value) => expect(() => written(value())).toThrow(message));
+  ])("fails with: %s", (message, value) => expect(() => synthesizeValue(value())).toThrow(message));
 });
 
 test("orders members by creation, names them by construct path and applies aspects once", () => {

@@ -7,7 +7,7 @@ import { BlockTree, expressionToJson, getAttributeForm, referenceToJson } from "
 import type { Json } from "../../values/json/json-tree.ts";
 import { Element } from "./element.ts";
 import { expressions, hasPlaceholder } from "./placeholder.ts";
-import { treeOf } from "./source.ts";
+import { toHclTree } from "./source.ts";
 import { SynthesisError } from "./target.ts";
 
 /**
@@ -46,8 +46,8 @@ const elementJson = (element: Element): Json<number> =>
 
 function bodyJson(type: string, body: object, scope: Element): Json<number> {
   if (Array.isArray(body)) return body.map((one) => bodyJson(type, one, scope));
-  const given = Object.entries(body).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(given.map(([name, value]) => [name, memberJson(type, name, value, scope)]));
+  const entries = Object.entries(body).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(entries.map(([name, value]) => [name, memberJson(type, name, value, scope)]));
 }
 
 function memberJson(type: string, name: string, value: unknown, scope: Element): Json<number> {
@@ -60,7 +60,7 @@ function memberJson(type: string, name: string, value: unknown, scope: Element):
     case "static":
       return constantJson(name, value, scope);
     case "evaluated":
-      return expressionToJson(treeOf(value, scope));
+      return expressionToJson(toHclTree(value, scope));
   }
 }
 
@@ -68,7 +68,7 @@ function addressJson(value: unknown, scope: IConstruct): Json<number> {
   if (Array.isArray(value)) return value.map((one) => addressJson(one, scope));
   if (value instanceof Element) return value.addressFrom(scope);
   const object = Object(value);
-  return referenceToJson(treeOf(!expressions.has(object) && "fqn" in object ? object.fqn : value, scope));
+  return referenceToJson(toHclTree(!expressions.has(object) && "fqn" in object ? object.fqn : value, scope));
 }
 
 /**

@@ -3,16 +3,16 @@ import { relative, sep } from "node:path";
 import type { IConstruct } from "constructs";
 
 /** An adapter that detects and resolves the tokens of a CDK. */
-export interface Tokens {
+export interface TokenAdapter {
   isToken(value: unknown): boolean;
   /** Resolves a token to the JSON that the CDK would write to `cdk.tf.json`, in which every string is a template. */
   resolve(token: unknown, scope: IConstruct): unknown;
 }
 
-export interface Target {
+export interface SynthesisTarget {
   readonly root: IConstruct;
   directory(): string;
-  readonly tokens?: Tokens;
+  readonly tokens?: TokenAdapter;
 }
 
 /** An error in the definition of a construct. The message starts with the construct's path. */
@@ -24,9 +24,9 @@ export class SynthesisError extends Error {
   }
 }
 
-const targets = new WeakMap<IConstruct, Target>();
+const targets = new WeakMap<IConstruct, SynthesisTarget>();
 
-export function addTarget(target: Target): void {
+export function addTarget(target: SynthesisTarget): void {
   if (targets.has(target.root))
     throw new SynthesisError(
       target.root,
@@ -35,7 +35,7 @@ export function addTarget(target: Target): void {
   targets.set(target.root, target);
 }
 
-export function targetOf(construct: IConstruct): Target {
+export function getTarget(construct: IConstruct): SynthesisTarget {
   const root = construct.node.scopes.findLast((scope) => targets.has(scope));
   if (root !== undefined) return targets.get(root)!;
   throw new SynthesisError(
@@ -46,4 +46,4 @@ export function targetOf(construct: IConstruct): Target {
 
 /** Returns a path relative to the output directory, so that the synthesized files are identical in every checkout. */
 export const pathFromTarget = (scope: IConstruct, path: string): string =>
-  relative(targetOf(scope).directory(), path).replaceAll(sep, "/");
+  relative(getTarget(scope).directory(), path).replaceAll(sep, "/");

@@ -9,7 +9,7 @@ import { formatLocation } from "../../diagnostics/render.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import { runProgramSync } from "../../platform/process/start.ts";
 import { synthesize } from "./synthesize.ts";
-import { SynthesisError, targetOf } from "./target.ts";
+import { getTarget, SynthesisError } from "./target.ts";
 
 /**
  * Writes the files of an app or stack to its output directory and compiles them.
@@ -18,7 +18,7 @@ import { SynthesisError, targetOf } from "./target.ts";
  */
 export function writeAndCompile(root: IConstruct): string {
   const files = synthesize(root);
-  const directory = targetOf(root).directory();
+  const directory = getTarget(root).directory();
   mkdirSync(directory, { recursive: true });
   for (const [name, content] of Object.entries(files))
     writeFileSync(join(directory, name), `${JSON.stringify(content, undefined, 2)}\n`);
@@ -37,7 +37,7 @@ export function writeAndCompile(root: IConstruct): string {
   if (status !== 0)
     throw new SynthesisError(
       root,
-      `Failed to compile the circuits in ${directory}.\n${withNames(stderr, directory)}`,
+      `Failed to compile the circuits in ${directory}.\n${addMemberNames(stderr, directory)}`,
     );
   return stderr;
 }
@@ -46,7 +46,7 @@ export function writeAndCompile(root: IConstruct): string {
  * Adds the circuit and member names to each source location, because a line number in a generated file is of little
  * use. The enclosing blocks are identified by their indentation.
  */
-function withNames(diagnostics: string, directory: string): string {
+function addMemberNames(diagnostics: string, directory: string): string {
   const locations = new RegExp(formatLocation("(main\\.circuit\\.hcl\\.json)", "(\\d+)"), "g");
   return diagnostics.replace(locations, (location, name, line) => {
     const before = readFileSync(join(directory, name), "utf8").split("\n", Number(line)).join("\n");

@@ -8,9 +8,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
 import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../cli/demo/host/demo-host.ts";
-import type { Stage } from "./fixture.ts";
+import type { ContractHost } from "./fixture.ts";
 
-export interface DemoStageOptions extends DemoHostOptions {
+export interface DemoTestHostOptions extends DemoHostOptions {
   /** The paths to delete before each test case, relative to the host's root directory. */
   readonly clear?: readonly string[];
 }
@@ -19,7 +19,7 @@ export interface DemoStageOptions extends DemoHostOptions {
  * Registers hooks that start and stop an in-process test host. Call this function once at the top level of a test file.
  * The returned function provides the host and works only inside tests and hooks.
  */
-export function demoStage({ clear = [], ...options }: DemoStageOptions = {}): () => Stage {
+export function useDemoHost({ clear = [], ...options }: DemoTestHostOptions = {}): () => ContractHost {
   let host: DemoHost;
   let keys: string;
   beforeAll(async () => {

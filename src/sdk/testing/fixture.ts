@@ -4,12 +4,12 @@ import type { Decision, ReasonKind } from "../../revision/decision.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import { type ContractProvider, createDriver } from "./harness.ts";
-import type { LifeCase } from "./life-case.ts";
+import type { LifecycleCase } from "./life-case.ts";
 
 /**
  * A host for the contract suite, with shell access that lets tests inspect and modify it independently of the provider.
  */
-export interface Stage {
+export interface ContractHost {
   /** The settings of the `ssh` block that connects to the host. */
   readonly ssh: PlainObject;
   /** Runs a POSIX shell script on the host and returns its exit status. */
@@ -18,7 +18,7 @@ export interface Stage {
   readonly makeRoot: () => Promise<string>;
 }
 
-export const field = (value: Value, name: string) =>
+export const getAttribute = (value: Value, name: string) =>
   toPlain((value.data as ReadonlyMap<string, Value>).get(name)!);
 
 export type Fixture = ReturnType<typeof createFixture>;
@@ -27,7 +27,11 @@ export type Fixture = ReturnType<typeof createFixture>;
  * Creates the fixture for a test case. Call this function inside `describe`, because it registers a hook that prepares
  * the host. The fixture's functions work only inside tests.
  */
-export function createFixture(row: LifeCase, stage: () => Stage, provider: () => ContractProvider) {
+export function createFixture(
+  row: LifecycleCase,
+  stage: () => ContractHost,
+  provider: () => ContractProvider,
+) {
   let root: string;
   beforeAll(async () => {
     root = await stage().makeRoot();

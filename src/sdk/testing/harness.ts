@@ -11,10 +11,10 @@ import { jsonText, toJson } from "../../values/json/json.ts";
 import { fromPlain, isPlainObject, type PlainObject } from "../../values/plain.ts";
 import { type BlockSchema, schemaType } from "../../values/schema/schema.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
-import { checkPlan, checkResult, checkSecondPlan, checkStored } from "./rules.ts";
+import { checkPlan, checkResult, checkSecondPlan, checkStoredState } from "./rules.ts";
 
 /** A resource instance as it is stored in the state. */
-export interface Stored {
+export interface StoredInstance {
   readonly state: Value;
   readonly private: Uint8Array;
 }
@@ -22,23 +22,23 @@ export interface Stored {
 /** Simulates an engine for one resource type. */
 export interface Driver {
   /** Plans a change, and fails the test if the plan violates a protocol rule. */
-  plan(stored: Stored | undefined, settings: PlainObject | undefined): Promise<PlanResponse>;
+  plan(stored: StoredInstance | undefined, settings: PlainObject | undefined): Promise<PlanResponse>;
   /**
    * Plans and applies a change. A replacement is applied as a destroy followed by a create.
    *
    * @param before the settings for the initial plan, which may contain unknown values. Defaults to `settings`.
    */
   apply(
-    stored: Stored | undefined,
+    stored: StoredInstance | undefined,
     settings: PlainObject | undefined,
     before?: PlainObject,
-  ): Promise<Applied>;
+  ): Promise<AppliedInstance>;
   /** Creates the initial and the final plan without applying them, and returns the final plan's action. */
-  planTwice(stored: Stored | undefined, before: PlainObject, settings: PlainObject): Promise<Action>;
-  read(stored: Stored): Promise<Stored & { readonly diagnostics: readonly Diagnostic[] }>;
+  planTwice(stored: StoredInstance | undefined, before: PlainObject, settings: PlainObject): Promise<Action>;
+  read(stored: StoredInstance): Promise<StoredInstance & { readonly diagnostics: readonly Diagnostic[] }>;
 }
 
-export interface Applied extends Stored {
+export interface AppliedInstance extends StoredInstance {
   readonly decision: Decision;
   readonly diagnostics: readonly Diagnostic[];
 }
@@ -46,11 +46,11 @@ export interface Applied extends Stored {
 const noBytes = new Uint8Array();
 
 /** Normalizes settings to the form that OpenTofu Core sends, in which an omitted repeated block is an empty list. */
-export function asConfigured({ blocks }: BlockSchema, settings: PlainObject): PlainObject {
+export function normalizeSettings({ blocks }: BlockSchema, settings: PlainObject): PlainObject {
   const inner = Object.entries(blocks).map(([name, block]) => {
     const value = settings[name] ?? null;
     if (block.repeated) return [name, value ?? []] as const;
-    return [name, isPlainObject(value) ? asConfigured(block, value) : value] as const;
+    return [name, isPlainObject(value) ? normalizeSettings(block, value) : value] as const;
   });
   return { ...settings, ...Object.fromEntries(inner) };
 }
@@ -60,16 +60,16 @@ export interface ContractProvider
   extends Pick<Provider, "schema" | "readResource" | "planResource" | "applyResource" | "close"> {
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
   /** Upgrades a stored object, given as JSON, that already has the current schema version. */
-  upgrade(type: string, json: string): Promise<Upgraded>;
+  upgrade(type: string, json: string): Promise<UpgradeResult>;
   /** Starts a new graph walk. A provider can omit this method if earlier plans do not affect later ones. */
   begin?(): Promise<void>;
   /** Whether plans include the reasons for a change. The plugin protocol has no field for them. */
   readonly givesReasons: boolean;
 }
 
-export type Upgraded = ReturnType<Provider["upgradeState"]>;
+export type UpgradeResult = ReturnType<Provider["upgradeState"]>;
 
-export const inProcess = (provider: Provider): ContractProvider => ({
+export const toContractProvider = (provider: Provider): ContractProvider => ({
   ...provider,
   validate: async (type, config) => provider.validateResourceConfig(type, config),
   upgrade: async (type, json) =>
@@ -77,16 +77,16 @@ export const inProcess = (provider: Provider): ContractProvider => ({
   givesReasons: true,
 });
 
-type Called = Pick<ContractProvider, "schema" | "readResource" | "planResource" | "applyResource"> &
+type DriverProvider = Pick<ContractProvider, "schema" | "readResource" | "planResource" | "applyResource"> &
   Partial<Pick<ContractProvider, "validate" | "upgrade" | "begin">>;
 
-export function createDriver(provider: Called, type: string): Driver {
+export function createDriver(provider: DriverProvider, type: string): Driver {
   const schema = provider.schema.resources.get(type)!;
   const none = nullValue(schemaType(schema));
-  const configOf = (settings: PlainObject | undefined) =>
-    settings === undefined ? none : fromPlain(asConfigured(schema, settings), schemaType(schema));
+  const toConfig = (settings: PlainObject | undefined) =>
+    settings === undefined ? none : fromPlain(normalizeSettings(schema, settings), schemaType(schema));
 
-  const plan = async (stored: Stored | undefined, config: Value) => {
+  const plan = async (stored: StoredInstance | undefined, config: Value) => {
     const prior = stored?.state ?? none;
     if (!isNull(config)) expectNoErrors((await provider.validate?.(type, config)) ?? []);
     const priorPrivate = stored?.private ?? noBytes;
@@ -100,7 +100,7 @@ export function createDriver(provider: Called, type: string): Driver {
    * Creates the initial plan. For a replacement, OpenTofu Core also plans the new object and passes along the private
    * data (E11).
    */
-  const planFirst = async (stored: Stored | undefined, config: Value) => {
+  const planFirst = async (stored: StoredInstance | undefined, config: Value) => {
     await provider.begin?.();
     const changing = await plan(stored, config);
     const replaces = changing.decision.action === "replace";
@@ -112,15 +112,15 @@ export function createDriver(provider: Called, type: string): Driver {
   /**
    * Creates the final plan during apply. For a replacement, the old object has already been destroyed at this point.
    */
-  const planAgain = async (stored: Stored | undefined, first: Planned, config: Value) => {
+  const planAgain = async (stored: StoredInstance | undefined, first: InitialPlans, config: Value) => {
     await provider.begin?.();
     const second = await plan(first.changing.decision.action === "replace" ? undefined : stored, config);
     checkSecondPlan(first.making, second);
     return second;
   };
 
-  const act = async (
-    stored: Stored | undefined,
+  const applyPlan = async (
+    stored: StoredInstance | undefined,
     config: Value,
     planned: Pick<PlanResponse, "planned" | "private">,
   ) => {
@@ -132,13 +132,13 @@ export function createDriver(provider: Called, type: string): Driver {
       planned: planned.planned,
       plannedPrivate: planned.private,
     });
-    if (hasErrors(response.diagnostics)) checkStored(schema, response.state);
+    if (hasErrors(response.diagnostics)) checkStoredState(schema, response.state);
     else checkResult(schema, planned.planned, response.state);
     return response;
   };
 
   /** Checks that a state upgrade leaves an object unchanged. Engines upgrade every instance before each plan. */
-  const upgraded = async (state: Value) => {
+  const checkUpgrade = async (state: Value) => {
     if (provider.upgrade === undefined) return;
     const json = jsonText(toJson(state, schemaType(schema)));
     const { value, diagnostics } = await provider.upgrade(type, json);
@@ -152,36 +152,36 @@ export function createDriver(provider: Called, type: string): Driver {
   return {
     async plan(stored, settings) {
       await provider.begin?.();
-      return plan(stored, configOf(settings));
+      return plan(stored, toConfig(settings));
     },
     async planTwice(stored, before, settings) {
-      const first = await planFirst(stored, configOf(before));
-      return (await planAgain(stored, first, configOf(settings))).decision.action;
+      const first = await planFirst(stored, toConfig(before));
+      return (await planAgain(stored, first, toConfig(settings))).decision.action;
     },
     async apply(stored, settings, before = settings) {
-      const config = configOf(settings);
-      const first = await planFirst(stored, configOf(before));
+      const config = toConfig(settings);
+      const first = await planFirst(stored, toConfig(before));
       const { decision } = first.changing;
       if (decision.action === "none") return { ...stored!, decision, diagnostics: [] };
       const second = await planAgain(stored, first, config);
       if (second.decision.action === "none") return { ...stored!, decision, diagnostics: [] };
-      if (decision.action !== "replace") return { ...(await act(stored, config, second)), decision };
+      if (decision.action !== "replace") return { ...(await applyPlan(stored, config, second)), decision };
       // OpenTofu Core stores one plan for both halves of a replacement, so the destroy receives the private data from
       // the create plan.
-      const gone = await act(stored, none, { planned: none, private: first.making.private });
-      if (hasErrors(gone.diagnostics)) return { ...gone, decision };
-      return { ...(await act(undefined, config, await plan(undefined, config))), decision };
+      const destroyed = await applyPlan(stored, none, { planned: none, private: first.making.private });
+      if (hasErrors(destroyed.diagnostics)) return { ...destroyed, decision };
+      return { ...(await applyPlan(undefined, config, await plan(undefined, config))), decision };
     },
     async read(stored) {
-      await upgraded(stored.state);
+      await checkUpgrade(stored.state);
       const response = await provider.readResource({ type, current: stored.state, private: stored.private });
-      checkStored(schema, response.state);
+      checkStoredState(schema, response.state);
       return response;
     },
   };
 }
 
-interface Planned {
+interface InitialPlans {
   readonly changing: PlanResponse;
   /** The plan for the new object if the change is a replacement. Otherwise, it is the same as `changing`. */
   readonly making: PlanResponse;

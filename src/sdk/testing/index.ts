@@ -9,14 +9,14 @@ import { createProvider } from "../../core/index.ts";
 import { addKind } from "../../resources/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import type { Stage } from "./fixture.ts";
-import { inProcess } from "./harness.ts";
-import type { LifeCase } from "./life-case.ts";
-import { lifecycleSuite as suite } from "./lifecycle.ts";
+import type { ContractHost } from "./fixture.ts";
+import { toContractProvider } from "./harness.ts";
+import type { LifecycleCase } from "./life-case.ts";
+import { defineContractTests as suite } from "./lifecycle.ts";
 
-export { type DemoStageOptions, demoStage } from "./demo-stage.ts";
-export type { Stage } from "./fixture.ts";
-export type { LifeCase } from "./life-case.ts";
+export { type DemoTestHostOptions, useDemoHost } from "./demo-stage.ts";
+export type { ContractHost } from "./fixture.ts";
+export type { LifecycleCase } from "./life-case.ts";
 
 /**
  * Defines vitest tests that take each test object through its lifecycle: create, no-op plan, drift, repair, update,
@@ -27,7 +27,11 @@ export type { LifeCase } from "./life-case.ts";
  * @param cases one or more test cases for each kind
  * @param customKinds the kinds to register and test
  */
-export function lifecycleSuite(stage: () => Stage, cases: readonly LifeCase[], own: readonly Kind[]): void {
-  for (const kind of own) addKind(kind);
-  suite(stage, cases, () => inProcess(createProvider({ sessions: createSessionPool() })));
+export function defineLifecycleTests(
+  getHost: () => ContractHost,
+  cases: readonly LifecycleCase[],
+  customKinds: readonly Kind[],
+): void {
+  for (const kind of customKinds) addKind(kind);
+  suite(getHost, cases, () => toContractProvider(createProvider({ sessions: createSessionPool() })));
 }

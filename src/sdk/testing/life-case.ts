@@ -6,7 +6,7 @@ import type { PlainObject } from "../../values/plain.ts";
  * runs directly on the host, bypassing the provider. Each function receives `root`, a directory on the host that is
  * reserved for the test case.
  */
-export interface LifeCase {
+export interface LifecycleCase {
   /** The resource type to test, such as `conn3x_file`. */
   readonly type: string;
   /** A label that distinguishes multiple test cases for the same kind. */

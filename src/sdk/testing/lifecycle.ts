@@ -5,12 +5,18 @@ import { createSessionPool } from "../../host/ssh/index.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
-import { createFixture, type Fixture, field, type Stage } from "./fixture.ts";
-import { type ContractProvider, inProcess, type Stored } from "./harness.ts";
-import type { LifeCase } from "./life-case.ts";
-import { configurationTests, failureTests, replacementTests, unknownValueTests } from "./protocol-tests.ts";
+import { type ContractHost, createFixture, type Fixture, getAttribute } from "./fixture.ts";
+import { type ContractProvider, type StoredInstance, toContractProvider } from "./harness.ts";
+import type { LifecycleCase } from "./life-case.ts";
+import {
+  defineConfigurationTests,
+  defineFailureTests,
+  defineReplacementTests,
+  defineUnknownValueTests,
+} from "./protocol-tests.ts";
 
-const openInProcess = (): ContractProvider => inProcess(createProvider({ sessions: createSessionPool() }));
+const openInProcess = (): ContractProvider =>
+  toContractProvider(createProvider({ sessions: createSessionPool() }));
 
 /**
  * Defines the contract tests for each test case.
@@ -20,11 +26,11 @@ const openInProcess = (): ContractProvider => inProcess(createProvider({ session
  * @param open creates the provider, which defaults to an in-process provider
  * @param defineExtraTests defines additional tests for a case, which run while its object exists on the host
  */
-export function lifecycleSuite(
-  stage: () => Stage,
-  cases: readonly LifeCase[],
+export function defineContractTests(
+  getHost: () => ContractHost,
+  cases: readonly LifecycleCase[],
   open: () => ContractProvider | Promise<ContractProvider> = openInProcess,
-  more?: (fixture: Fixture) => void,
+  defineExtraTests?: (fixture: Fixture) => void,
 ): void {
   let provider: ContractProvider;
   beforeAll(async () => {
@@ -35,37 +41,37 @@ export function lifecycleSuite(
   describe.each(cases.map((row) => [[row.type, row.title].join(" ").trim(), row] as const))(
     "%s",
     (_, row) => {
-      const fixture = createFixture(row, stage, () => provider);
-      wholeLifeTests(fixture);
-      outsideChangeTests(fixture);
-      unknownValueTests(fixture);
-      configurationTests(fixture);
-      replacementTests(fixture);
-      failureTests(fixture);
-      more?.(fixture);
+      const fixture = createFixture(row, getHost, () => provider);
+      defineFullLifecycleTest(fixture);
+      defineExternalChangeTests(fixture);
+      defineUnknownValueTests(fixture);
+      defineConfigurationTests(fixture);
+      defineReplacementTests(fixture);
+      defineFailureTests(fixture);
+      defineExtraTests?.(fixture);
     },
   );
 }
 
-function wholeLifeTests(fixture: Fixture): void {
+function defineFullLifecycleTest(fixture: Fixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created, expectReason } =
     fixture;
 
   test("creates the object, reverts drift, updates it and deletes it idempotently", async () => {
-    const made = await created();
-    expect(made.diagnostics).toEqual([]);
+    const initial = await created();
+    expect(initial.diagnostics).toEqual([]);
     expect(await isProven()).toBe(provable);
-    const revision = field(made.state, "revision");
+    const revision = getAttribute(initial.state, "revision");
     expect(revision).toMatch(/^[0-9a-f]{16}$/);
 
-    const quiet = await driver().read(made);
-    expect(valuesEqual(quiet.state, made.state)).toBe(true);
-    expect((await driver().apply(quiet, settings())).decision).toMatchObject({
+    const refreshed = await driver().read(initial);
+    expect(valuesEqual(refreshed.state, initial.state)).toBe(true);
+    expect((await driver().apply(refreshed, settings())).decision).toMatchObject({
       action: "none",
       drift: [],
     });
 
-    const repaired = row.drift === undefined ? quiet : await driftAndRepair(row.drift, quiet);
+    const repaired = row.drift === undefined ? refreshed : await driftAndRepair(row.drift, refreshed);
     const changed = row.edited === undefined ? repaired : await edit(repaired);
     expect(await isProven()).toBe(provable && row.edited === undefined);
 
@@ -75,7 +81,7 @@ function wholeLifeTests(fixture: Fixture): void {
     expect(await isProven()).toBe(false);
   });
 
-  async function edit(stored: Stored): Promise<Stored> {
+  async function edit(stored: StoredInstance): Promise<StoredInstance> {
     const changed = await driver().apply(stored, edited());
     expect(changed.diagnostics).toEqual([]);
     expect(changed.decision).toMatchObject({ action: "update", drift: [] });
@@ -83,7 +89,10 @@ function wholeLifeTests(fixture: Fixture): void {
     return changed;
   }
 
-  async function driftAndRepair(drift: NonNullable<LifeCase["drift"]>, stored: Stored): Promise<Stored> {
+  async function driftAndRepair(
+    drift: NonNullable<LifecycleCase["drift"]>,
+    stored: StoredInstance,
+  ): Promise<StoredInstance> {
     expect(await stage().shell(drift.script(root()))).toBe(0);
     const drifted = await driver().read(stored);
     const repaired = await driver().apply(drifted, settings());
@@ -93,21 +102,21 @@ function wholeLifeTests(fixture: Fixture): void {
     if (provider().givesReasons)
       expect(repaired.decision.drift.map(({ path }) => formatPath(path))).toEqual(drift.paths);
     expect(await isProven()).toBe(provable);
-    expect(field(repaired.state, "revision")).not.toBe(field(stored.state, "revision"));
+    expect(getAttribute(repaired.state, "revision")).not.toBe(getAttribute(stored.state, "revision"));
     expect((await driver().apply(await driver().read(repaired), settings())).decision.action).toBe("none");
     return repaired;
   }
 }
 
-function outsideChangeTests(fixture: Fixture): void {
+function defineExternalChangeTests(fixture: Fixture): void {
   const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
 
   const { drift, vanish } = row;
   test.skipIf(drift === undefined)("leaves no record of drift after it is reverted", async () => {
-    const made = await created();
+    const initial = await created();
     await stage().shell(drift!.script(root()));
-    const drifted = await driver().read(made);
-    await driver().apply(made, settings());
+    const drifted = await driver().read(initial);
+    await driver().apply(initial, settings());
     // The repair started from a state that did not record the drift. It works because an apply reads the host before
     // changing it.
     await stage().shell(drift!.script(root()));
@@ -116,13 +125,13 @@ function outsideChangeTests(fixture: Fixture): void {
     await driver().apply(again, settings());
     const back = await driver().read(again);
     expect((await driver().plan(back, settings())).decision.action).toBe("none");
-    expect(back.private).toEqual(made.private);
+    expect(back.private).toEqual(initial.private);
   });
 
   test.skipIf(vanish === undefined)("recreates an object that was deleted from the host", async () => {
-    const made = await created();
+    const initial = await created();
     expect(await stage().shell(vanish!(root()))).toBe(0);
-    expect(isNull((await driver().read(made)).state)).toBe(true);
+    expect(isNull((await driver().read(initial)).state)).toBe(true);
     await created();
     expect(await isProven()).toBe(provable);
   });
@@ -130,14 +139,14 @@ function outsideChangeTests(fixture: Fixture): void {
   test.skipIf(row.staysWhenRemoved)(
     "keeps an adopted object on removal unless on_remove is delete",
     async () => {
-      const made = await created();
+      const initial = await created();
       const adopted = await created();
       expect((await driver().apply(adopted, undefined)).diagnostics).toEqual([]);
       expect(await isProven()).toBe(provable);
       const deletable = await driver().apply(adopted, { ...settings(), on_remove: "delete" });
-      expect(field(deletable.state, "revision")).toBe(field(adopted.state, "revision"));
+      expect(getAttribute(deletable.state, "revision")).toBe(getAttribute(adopted.state, "revision"));
       await driver().apply(deletable, undefined);
-      expect(isNull((await driver().read(made)).state)).toBe(true);
+      expect(isNull((await driver().read(initial)).state)).toBe(true);
     },
   );
 }

@@ -8,16 +8,16 @@ import { formatPath } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain.ts";
 import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { isNull, Unknown } from "../../values/value.ts";
-import { type Fixture, field } from "./fixture.ts";
-import { asConfigured, type Stored } from "./harness.ts";
+import { type Fixture, getAttribute } from "./fixture.ts";
+import { normalizeSettings, type StoredInstance } from "./harness.ts";
 
-export function unknownValueTests(fixture: Fixture): void {
+export function defineUnknownValueTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, edited, isProven, provable, driver, created } = fixture;
 
   /**
    * Returns variants of a configuration in which each setting, all settings together, or the SSH address is unknown.
    */
-  const unknownOnes = (config: PlainObject): readonly PlainObject[] => {
+  const listUnknownVariants = (config: PlainObject): readonly PlainObject[] => {
     const { attributes } = provider().schema.resources.get(row.type)!;
     const names = Object.keys(attributes).filter(
       (name) => isConfigurable(attributes[name]!) && name !== row.known,
@@ -32,19 +32,20 @@ export function unknownValueTests(fixture: Fixture): void {
   };
 
   test("A1, A2: plans consistently when some values are unknown", async () => {
-    for (const before of unknownOnes(settings())) {
+    for (const before of listUnknownVariants(settings())) {
       expect(await driver().planTwice(undefined, before, settings())).toBe("create");
       if (row.known === undefined) continue;
       const { planned } = await driver().plan(undefined, before);
-      expect(field(planned, row.known)).toEqual(settings()[row.known]);
+      expect(getAttribute(planned, row.known)).toEqual(settings()[row.known]);
     }
-    const made = await created();
-    for (const before of unknownOnes(settings())) await driver().planTwice(made, before, settings());
-    for (const before of row.edited === undefined ? [] : unknownOnes(edited()))
-      await driver().planTwice(made, before, edited());
+    const initial = await created();
+    for (const before of listUnknownVariants(settings()))
+      await driver().planTwice(initial, before, settings());
+    for (const before of row.edited === undefined ? [] : listUnknownVariants(edited()))
+      await driver().planTwice(initial, before, edited());
     if (row.known === undefined) return;
     const renamed = { ...settings(), [row.known]: new Unknown() };
-    await driver().planTwice(made, renamed, settings());
+    await driver().planTwice(initial, renamed, settings());
   });
 
   test("A3: applies values that were unknown during the plan", async () => {
@@ -52,14 +53,14 @@ export function unknownValueTests(fixture: Fixture): void {
     const unknown = Object.fromEntries(
       Object.keys(row.settings(root())).map((name) => [name, new Unknown()]),
     );
-    const made = await driver().apply(undefined, settings(), { ...unknown, ...known, ssh: stage().ssh });
-    expect(made.diagnostics).toEqual([]);
+    const initial = await driver().apply(undefined, settings(), { ...unknown, ...known, ssh: stage().ssh });
+    expect(initial.diagnostics).toEqual([]);
     if (!row.staysWhenRemoved) expect(await isProven()).toBe(provable);
-    expect((await driver().plan(await driver().read(made), settings())).decision.action).toBe("none");
+    expect((await driver().plan(await driver().read(initial), settings())).decision.action).toBe("none");
   });
 }
 
-export function configurationTests(fixture: Fixture): void {
+export function defineConfigurationTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, driver, created } = fixture;
 
   test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
@@ -67,17 +68,17 @@ export function configurationTests(fixture: Fixture): void {
     const names = Object.keys(attributes).filter((name) => isConfigurable(attributes[name]!));
     const unknown = Object.fromEntries(names.map((name) => [name, new Unknown()]));
     const { ssh } = stage();
-    const through = { ...ssh, bastion: [{ address: new Unknown() }, { address: "b", user: "x" }] };
-    for (const login of [ssh, { ...ssh, address: new Unknown() }, through])
+    const bastionLogin = { ...ssh, bastion: [{ address: new Unknown() }, { address: "b", user: "x" }] };
+    for (const login of [ssh, { ...ssh, address: new Unknown() }, bastionLogin])
       await driver().plan(undefined, { ...unknown, ssh: login });
-    const made = await created();
-    await driver().plan(made, { ...settings(), ssh: through });
+    const initial = await created();
+    await driver().plan(initial, { ...settings(), ssh: bastionLogin });
     if (blocks.drift !== undefined) {
-      const watched = await driver().apply(made, { ...settings(), drift: { mode: "warn", ignore: [] } });
+      const watched = await driver().apply(initial, { ...settings(), drift: { mode: "warn", ignore: [] } });
       expect(watched.diagnostics).toEqual([]);
       await driver().plan(watched, settings());
     }
-    const enabled = await driver().apply(made, { ...settings(), when: true });
+    const enabled = await driver().apply(initial, { ...settings(), when: true });
     expect(enabled.diagnostics).toEqual([]);
     for (const name of [...Object.keys(row.settings(root())), "when"]) {
       const { [name]: _, ...rest }: PlainObject = { ...settings(), when: true };
@@ -89,12 +90,12 @@ export function configurationTests(fixture: Fixture): void {
     const schema = provider().schema.resources.get(row.type)!;
     if (Object.entries(schema.attributes).some(([name, { required }]) => required && !(name in plain)))
       return false;
-    const config = fromPlain(asConfigured(schema, plain), schemaType(schema));
+    const config = fromPlain(normalizeSettings(schema, plain), schemaType(schema));
     return !hasErrors(await provider().validate(row.type, config));
   };
 }
 
-export function replacementTests(fixture: Fixture): void {
+export function defineReplacementTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, isProven, provable, driver, created } = fixture;
 
   test.skipIf(row.another === undefined)(
@@ -102,23 +103,23 @@ export function replacementTests(fixture: Fixture): void {
     async () => {
       // Delete any object left by an earlier test, because it would be adopted instead of created.
       await stage().shell(row.vanish?.(root()) ?? "true");
-      const made = await created();
+      const initial = await created();
       const another = { ...row.another!(root()), ssh: stage().ssh };
       const reports = provider().givesReasons;
-      const before = (await driver().plan(made, another)).requiresReplace.map(formatPath);
+      const before = (await driver().plan(initial, another)).requiresReplace.map(formatPath);
       const by = row.anotherBy ?? row.known!;
       expect(before).toEqual([by]);
       for (const [name, value] of Object.entries(row.otherIdentities ?? {})) {
-        const { requiresReplace } = await driver().plan(made, { ...settings(), [name]: value });
+        const { requiresReplace } = await driver().plan(initial, { ...settings(), [name]: value });
         expect(requiresReplace.map(formatPath)).toEqual([name]);
       }
       const later = { ...another, [by]: new Unknown() };
       for (const known of [another, { ...another, [by]: settings()[by]! }])
-        expect(await driver().planTwice(made, later, known)).toBe("create");
-      const replaced = await driver().apply(made, another);
+        expect(await driver().planTwice(initial, later, known)).toBe("create");
+      const replaced = await driver().apply(initial, another);
       expect(replaced.diagnostics).toEqual([]);
       expect(replaced.decision.action).toBe("replace");
-      expect(field(replaced.state, "revision")).not.toBe(field(made.state, "revision"));
+      expect(getAttribute(replaced.state, "revision")).not.toBe(getAttribute(initial.state, "revision"));
       expect((await driver().plan(await driver().read(replaced), another)).decision.action).toBe("none");
       if (!row.staysWhenRemoved) expect(await isProven()).toBe(false);
       await driver().apply(replaced, undefined);
@@ -134,25 +135,25 @@ export function replacementTests(fixture: Fixture): void {
       });
       expect(await isProven()).toBe(provable);
       await driver().apply(instead, undefined);
-      await driver().apply(made, undefined);
+      await driver().apply(initial, undefined);
     },
   );
 }
 
-export function failureTests(fixture: Fixture): void {
+export function defineFailureTests(fixture: Fixture): void {
   const { row, stage, provider, root, settings, edited, driver, created } = fixture;
 
   test("R6: keeps the prior state when an apply fails", async () => {
-    const made = await driver().apply(undefined, settings());
+    const initial = await driver().apply(undefined, settings());
     const down = { ...stage().ssh, port: 1, connect_timeout: 2 };
     const schema = provider().schema.resources.get(row.type)!;
     const plain = {
-      ...(toPlain(made.state) as PlainObject),
-      ssh: asConfigured(schema.blocks.ssh!, down),
+      ...(toPlain(initial.state) as PlainObject),
+      ssh: normalizeSettings(schema.blocks.ssh!, down),
     };
     const removing = "on_remove" in schema.attributes ? { on_remove: "delete" } : {};
     const state = fromPlain({ ...plain, ...removing }, schemaType(schema));
-    const stored = { ...made, state };
+    const stored = { ...initial, state };
     const removed = await driver().apply(stored, undefined);
     if (removed.diagnostics.length > 0) expect(removed.state).toEqual(state);
     if (row.edited === undefined || row.editedRunsNothing) return;
@@ -163,32 +164,32 @@ export function failureTests(fixture: Fixture): void {
 
   test("does not change the host during a plan or refresh", async () => {
     const list = `ls -laiRc '${root()}'`;
-    const untouched = async (work: () => Promise<unknown>) => {
+    const expectHostUnchanged = async (work: () => Promise<unknown>) => {
       expect(await stage().shell(`${list} >'${root()}.before'`)).toBe(0);
       await work();
       expect(await stage().shell(`${list} | cmp - '${root()}.before'`)).toBe(0);
     };
-    await untouched(() => driver().plan(undefined, settings()));
-    const made = await created();
-    await untouched(async () => driver().plan(await driver().read(made), edited()));
+    await expectHostUnchanged(() => driver().plan(undefined, settings()));
+    const initial = await created();
+    await expectHostUnchanged(async () => driver().plan(await driver().read(initial), edited()));
   });
 
   test("keeps the prior state and warns when the host is unreachable", async () => {
-    const made = await created();
-    const elsewhere = { ...stage().ssh, port: 1, connect_timeout: 2 };
+    const initial = await created();
+    const unreachableLogin = { ...stage().ssh, port: 1, connect_timeout: 2 };
     const schema = provider().schema.resources.get(row.type)!;
-    const plain = toPlain(made.state) as PlainObject;
-    const ssh = asConfigured(schema.blocks.ssh!, elsewhere);
-    const moved: Stored = {
+    const plain = toPlain(initial.state) as PlainObject;
+    const ssh = normalizeSettings(schema.blocks.ssh!, unreachableLogin);
+    const moved: StoredInstance = {
       state: fromPlain({ ...plain, ssh }, schemaType(schema)),
-      private: made.private,
+      private: initial.private,
     };
     const read = await driver().read(moved);
     expect(read.state).toEqual(moved.state);
     const warning = { severity: "warning", summary: "Host is unreachable" };
     expect(read.diagnostics).toMatchObject(row.isNeverRead ? [] : [warning]);
     if (row.needsNoHost) return;
-    const failed = await driver().apply(undefined, { ...settings(), ssh: elsewhere });
+    const failed = await driver().apply(undefined, { ...settings(), ssh: unreachableLogin });
     expect(isNull(failed.state)).toBe(true);
     expect(failed.diagnostics).toMatchObject([{ severity: "error", summary: "Host is unreachable" }]);
   });

@@ -14,11 +14,16 @@ import { typeEquals } from "../../values/type.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
 
-export type Planned = Pick<PlanResponse, "planned" | "requiresReplace" | "decision">;
+export type PlannedResult = Pick<PlanResponse, "planned" | "requiresReplace" | "decision">;
 
 const fields = (value: Value) => value.data as ReadonlyMap<string, Value>;
 
-export function checkPlan(schema: ResourceSchema, config: Value, prior: Value, response: Planned): void {
+export function checkPlan(
+  schema: ResourceSchema,
+  config: Value,
+  prior: Value,
+  response: PlannedResult,
+): void {
   const { planned, requiresReplace, decision } = response;
   expect(isNull(planned), "E6, E9: the plan must be null if and only if the configuration is null").toBe(
     isNull(config),
@@ -29,7 +34,7 @@ export function checkPlan(schema: ResourceSchema, config: Value, prior: Value, r
     expect(differs, `E10: ${formatPath(path)} must exist and change to force replacement`).toBe(true);
   }
   expect(decision.action, "E11: the action must match the prior and planned values").toBe(
-    actionOf(prior, planned, requiresReplace),
+    deriveAction(prior, planned, requiresReplace),
   );
   if (isNull(planned)) return;
   checkType(schema, planned, "E8: the plan must conform to the schema");
@@ -37,7 +42,7 @@ export function checkPlan(schema: ResourceSchema, config: Value, prior: Value, r
 }
 
 /** Returns the action that OpenTofu Core derives from the prior and planned values (E11). */
-export function actionOf(prior: Value, planned: Value, requiresReplace: readonly Path[]): Action {
+export function deriveAction(prior: Value, planned: Value, requiresReplace: readonly Path[]): Action {
   if (isNull(planned)) return isNull(prior) ? "none" : "delete";
   if (isNull(prior)) return "create";
   if (valuesEqual(prior, planned)) return "none";
@@ -84,7 +89,7 @@ function checkBlock(schema: BlockSchema, config: Value, prior: Value, planned: V
  * Asserts that the final plan, which is created during apply when all values are known, is consistent with the initial
  * plan.
  */
-export function checkSecondPlan(first: Planned, second: Planned): void {
+export function checkSecondPlan(first: PlannedResult, second: PlannedResult): void {
   const was = first.decision.action;
   const stays = was === "update" ? ["update", "none"] : [was];
   expect(stays, "A1: the final plan must keep the action, or turn an update into a no-op").toContain(
@@ -94,7 +99,7 @@ export function checkSecondPlan(first: Planned, second: Planned): void {
     isNull(second.planned),
     "A1: the final plan must be null if and only if the first plan is null",
   ).toBe(isNull(first.planned));
-  checkKept(
+  checkKnownValuesUnchanged(
     first.planned,
     second.planned,
     "A2: known values must match the first plan",
@@ -106,12 +111,17 @@ export function checkResult(schema: ResourceSchema, planned: Value, state: Value
   expect(isNull(state), "R3: the state must be null after a delete and an object otherwise").toBe(
     isNull(planned),
   );
-  checkStored(schema, state);
-  checkKept(planned, state, "R1: known values must match the plan", "R4: elements must match the plan");
+  checkStoredState(schema, state);
+  checkKnownValuesUnchanged(
+    planned,
+    state,
+    "R1: known values must match the plan",
+    "R4: elements must match the plan",
+  );
 }
 
 /** Asserts that an object returned by an apply or a refresh is valid for storing in the state. */
-export function checkStored(schema: ResourceSchema, state: Value): void {
+export function checkStoredState(schema: ResourceSchema, state: Value): void {
   if (isNull(state)) return;
   expect(isWhollyKnown(state), "R2: the state must not contain unknown values").toBe(true);
   checkType(schema, state, "R: the state must conform to the schema");
@@ -122,7 +132,13 @@ export function checkStored(schema: ResourceSchema, state: Value): void {
 }
 
 /** Asserts recursively that known values are unchanged. Values that were unknown may become any value (A3). */
-function checkKept(before: Value, after: Value, equal: string, elements: string, path: Path = []): void {
+function checkKnownValuesUnchanged(
+  before: Value,
+  after: Value,
+  equal: string,
+  elements: string,
+  path: Path = [],
+): void {
   if (isUnknown(before) || isNull(before)) {
     if (!isUnknown(before) || path.length === 0)
       expect(isNull(after), `${equal}: ${formatPath(path)}`).toBe(isNull(before));
@@ -133,12 +149,12 @@ function checkKept(before: Value, after: Value, equal: string, elements: string,
     const now = isElements(after.data) ? after.data : [];
     expect(now.length, `${elements}: ${here}`).toBe(before.data.length);
     for (const [index, element] of before.data.entries())
-      checkKept(element, now[index]!, equal, elements, [...path, { index }]);
+      checkKnownValuesUnchanged(element, now[index]!, equal, elements, [...path, { index }]);
   } else if (isEntries(before.data)) {
     const now: ReadonlyMap<string, Value> = isEntries(after.data) ? after.data : new Map();
     expect([...now.keys()].sort(), `${elements}: ${here}`).toEqual([...before.data.keys()].sort());
     for (const [name, entry] of before.data)
-      checkKept(entry, now.get(name)!, equal, elements, [...path, { attribute: name }]);
+      checkKnownValuesUnchanged(entry, now.get(name)!, equal, elements, [...path, { attribute: name }]);
   } else expect(valuesEqual(after, before), `${equal}: ${here}`).toBe(true);
 }
 

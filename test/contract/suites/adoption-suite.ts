@@ -5,14 +5,18 @@ import { expect, onTestFinished, test } from "vitest";
 import { createProvider, plansAdoption } from "../../../src/core/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { Stage } from "../../../src/sdk/testing/fixture.ts";
-import { asConfigured, createDriver } from "../../../src/sdk/testing/harness.ts";
-import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
+import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
+import { createDriver, normalizeSettings } from "../../../src/sdk/testing/harness.ts";
+import type { LifecycleCase } from "../../../src/sdk/testing/life-case.ts";
 import { fromPlain } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 
-export function adoptionSuite(stage: () => Stage, cases: readonly LifeCase[], tags: string[] = []): void {
+export function adoptionSuite(
+  stage: () => ContractHost,
+  cases: readonly LifecycleCase[],
+  tags: string[] = [],
+): void {
   const rows = cases.filter(
     ({ type, vanish }) => vanish && "on_remove" in kinds.get(type)!.schema.attributes,
   );
@@ -39,7 +43,7 @@ export function adoptionSuite(stage: () => Stage, cases: readonly LifeCase[], ta
       const { state, diagnostics } = await provider.applyResource({
         type,
         prior: nullValue(schemaType(schema)),
-        config: fromPlain(asConfigured(schema, wanted), schemaType(schema)),
+        config: fromPlain(normalizeSettings(schema, wanted), schemaType(schema)),
         planned: plan.planned,
         plannedPrivate: plan.private,
         adopts: plansAdoption(plan.decision),

@@ -4,18 +4,22 @@
 import { afterAll, test } from "vitest";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import type { Stage } from "../../../src/sdk/testing/fixture.ts";
-import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
-import { lifecycleSuite } from "../../../src/sdk/testing/lifecycle.ts";
+import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
+import type { LifecycleCase } from "../../../src/sdk/testing/life-case.ts";
+import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import { checkImport } from "./imported.ts";
 import { checkKills } from "./killed.ts";
 import { subjectOf } from "./subject.ts";
 
 /** @param tags of the tests with imports and kills */
-export function fullSuite(stage: () => Stage, cases: readonly LifeCase[], tags: string[] = []): void {
+export function fullSuite(
+  stage: () => ContractHost,
+  cases: readonly LifecycleCase[],
+  tags: string[] = [],
+): void {
   const sessions = createSessionPool();
   afterAll(() => sessions.close());
-  lifecycleSuite(stage, cases, undefined, ({ row, root }) => {
+  defineContractTests(stage, cases, undefined, ({ row, root }) => {
     const kind = kinds.get(row.type)!;
     const subject = () => subjectOf(stage(), sessions, row, root());
     if (kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type))

@@ -2,7 +2,7 @@
  * @module An object that is on its host as wanted is imported, and then applied with its configuration.
  */
 import { expect } from "vitest";
-import { createDriver, inProcess } from "../../../src/sdk/testing/harness.ts";
+import { createDriver, toContractProvider } from "../../../src/sdk/testing/harness.ts";
 import { at } from "../../../src/values/path.ts";
 import { getPath } from "../../../src/values/walk.ts";
 import { contracts } from "../kinds.ts";
@@ -23,7 +23,7 @@ export async function checkImport({
   expect(diagnostics).toEqual([]);
 
   // This one also takes the object through the state's JSON.
-  const driver = createDriver(inProcess(provider), row.type);
+  const driver = createDriver(toContractProvider(provider), row.type);
   const applied = await succeeded(driver.apply(await driver.read(imported[0]!), settings));
   expect(applied.decision.action).toMatch(/^(none|update)$/);
   expect(writes() > 0, "the host was written to").toBe(rewrittenAfterImport !== undefined);

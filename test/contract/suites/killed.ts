@@ -5,7 +5,7 @@
 import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";
 import { rollBackAbandonedChange } from "../../../src/host/shell/unconfirmed-change.ts";
-import { createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
+import { createDriver, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 import { isWhollyKnown, rebuild } from "../../../src/values/walk.ts";
@@ -36,7 +36,10 @@ const inventory = ({ root }: Subject): string =>
 async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
   const { row, root, stage, settings, edited } = subject;
   let most = 0;
-  const kill = async (stored: Stored | undefined, wanted: PlainObject | undefined): Promise<Stored> => {
+  const kill = async (
+    stored: StoredInstance | undefined,
+    wanted: PlainObject | undefined,
+  ): Promise<StoredInstance> => {
     const { begun, writes } = await killed(subject, limit, stored, wanted);
     most = Math.max(most, writes);
     return begun;
@@ -82,11 +85,11 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
 async function killed(
   { row, run }: Subject,
   limit: number,
-  stored: Stored | undefined,
+  stored: StoredInstance | undefined,
   wanted: PlainObject | undefined,
 ) {
   const { provider, writes } = run(limit);
-  let begun: Stored | undefined;
+  let begun: StoredInstance | undefined;
   const applyResource: Provider["applyResource"] = (request) => {
     const state =
       stored?.state ?? rebuild(request.planned, (one) => (isWhollyKnown(one) ? one : nullValue(one.type)));
@@ -103,9 +106,9 @@ async function killed(
 /** A whole run: refresh, plan and apply, after which nothing is left to do. */
 async function next(
   { run, expectSettled }: Subject,
-  stored: Stored | undefined,
+  stored: StoredInstance | undefined,
   wanted: PlainObject | undefined,
-): Promise<Stored> {
+): Promise<StoredInstance> {
   const { driver } = run();
   const current = stored === undefined || isNull(stored.state) ? stored : await driver.read(stored);
   if (wanted === undefined && isNull(current!.state)) return current!;

@@ -4,14 +4,14 @@
 import { expect } from "vitest";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { HostError, type Session, type SessionPool } from "../../../src/host/ssh/index.ts";
-import type { Stage } from "../../../src/sdk/testing/fixture.ts";
-import { type Applied, createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
-import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
+import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
+import { type AppliedInstance, createDriver, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
+import type { LifecycleCase } from "../../../src/sdk/testing/life-case.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 
 export type Subject = ReturnType<typeof subjectOf>;
 
-export function subjectOf(stage: Stage, sessions: SessionPool, row: LifeCase, root: string) {
+export function subjectOf(stage: ContractHost, sessions: SessionPool, row: LifecycleCase, root: string) {
   /** @param limit how many writes reach the host */
   const run = (limit = Infinity) => {
     let writes = 0;
@@ -26,7 +26,7 @@ export function subjectOf(stage: Stage, sessions: SessionPool, row: LifeCase, ro
     settings: { ...row.settings(root), ssh: stage.ssh } as PlainObject,
     edited: row.edited && { ...row.edited(root), ssh: stage.ssh },
     /** Expects a refresh and a plan to find nothing to do. */
-    async expectSettled(stored: Stored, settings: PlainObject): Promise<void> {
+    async expectSettled(stored: StoredInstance, settings: PlainObject): Promise<void> {
       const { driver } = run();
       expect((await driver.plan(await driver.read(stored), settings)).decision.action).toBe("none");
     },
@@ -36,7 +36,7 @@ export function subjectOf(stage: Stage, sessions: SessionPool, row: LifeCase, ro
   };
 }
 
-export async function succeeded(applying: Promise<Applied>): Promise<Applied> {
+export async function succeeded(applying: Promise<AppliedInstance>): Promise<AppliedInstance> {
   const applied = await applying;
   const errors = applied.diagnostics.filter(({ severity }) => severity === "error");
   expect(errors, errors[0]?.detail).toEqual([]);

@@ -1,6 +1,6 @@
 /** The contracts of the kinds that write files, on a host whose shell and tools are busybox's. */
 import { beforeAll, describe, expect } from "vitest";
-import { lifecycleSuite } from "../../../src/sdk/testing/lifecycle.ts";
+import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "../../contract/kinds.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -16,7 +16,7 @@ describeLab("files with busybox", () => {
   });
   const stage = labContractSuite(lab, import.meta.filename);
   describe("of the kinds that other suites run with dash", () =>
-    lifecycleSuite(
+    defineContractTests(
       stage,
       lifeCases.filter(({ type }) => /^conn3x_(file|directory|link|line)$/.test(type)),
     ));

@@ -1,6 +1,6 @@
 /** `acl` and `capabilities` with the real tools. */
 import { beforeAll, describe, expect, test } from "vitest";
-import type { Stored } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -57,7 +57,7 @@ setpriv --reuid $user --regid $user --clear-groups test -$right ${path} && print
       );
       return directory;
     };
-    const destroy = async (stored: Stored) =>
+    const destroy = async (stored: StoredInstance) =>
       expect((await driver("acl").apply(stored, undefined)).diagnostics).toEqual([]);
 
     test.each([

@@ -3,7 +3,7 @@
  */
 import { expect } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
-import type { Stored } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { jsonText, toJson } from "../../../src/values/json/json.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
@@ -11,13 +11,13 @@ import { kindStage } from "../kind-stage.ts";
 
 export function softwareStage() {
   const stage = kindStage();
-  const refreshed = async (kind: string, stored: Stored) => {
+  const refreshed = async (kind: string, stored: StoredInstance) => {
     const read = await stage.driver(kind).read(stored);
     expect(read.diagnostics).toEqual([]);
     return read;
   };
   /** Applies, and expects the next plan to be empty. */
-  const settled = async (kind: string, settings: PlainObject, stored?: Stored) => {
+  const settled = async (kind: string, settings: PlainObject, stored?: StoredInstance) => {
     const applied = await stage.made(kind, settings, stored);
     const next = await stage
       .driver(kind)
@@ -31,9 +31,9 @@ export function softwareStage() {
     /** Runs as root, stops at the first failure, and returns the trimmed output. */
     sh: async (script: string) => (await stage.host().must(`set -e\n${script}`)).trim(),
     /** As `settled`, after a refresh. */
-    converge: async (kind: string, settings: PlainObject, stored: Stored) =>
+    converge: async (kind: string, settings: PlainObject, stored: StoredInstance) =>
       settled(kind, settings, await refreshed(kind, stored)),
-    imported: async (kind: string, identity: string): Promise<Stored> => {
+    imported: async (kind: string, identity: string): Promise<StoredInstance> => {
       const login = fromPlain({ ...stage.ssh(), bastion: [] }, schemaType(sshBlock));
       const { imported, diagnostics } = await stage
         .provider()
@@ -45,11 +45,11 @@ export function softwareStage() {
       return imported[0]!;
     },
     /** The object as a refresh finds it. */
-    drifted: async (kind: string, stored: Stored) => stage.object(await refreshed(kind, stored)),
+    drifted: async (kind: string, stored: StoredInstance) => stage.object(await refreshed(kind, stored)),
     /** The text of an apply's diagnostics; so with the next two. */
-    fails: async (kind: string, settings: PlainObject, stored?: Stored) =>
+    fails: async (kind: string, settings: PlainObject, stored?: StoredInstance) =>
       stage.problem(await stage.apply(kind, settings, stored && (await refreshed(kind, stored)))),
-    remove: async (kind: string, stored: Stored) =>
+    remove: async (kind: string, stored: StoredInstance) =>
       stage.problem(await stage.driver(kind).apply(await refreshed(kind, stored), undefined)),
     planned: async (kind: string, settings: PlainObject) =>
       (await stage.planProblems(kind, settings))

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { Stored } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
@@ -117,7 +117,10 @@ describeLab("device identity", () => {
       await prepare(kind);
       const stored = await settled(kind, settings);
       const attributes = Object.entries(object(stored)).filter(([name]) => !name.includes("uuid"));
-      const old: Stored = { ...stored, state: fromPlain(Object.fromEntries(attributes), stored.state.type) };
+      const old: StoredInstance = {
+        ...stored,
+        state: fromPlain(Object.fromEntries(attributes), stored.state.type),
+      };
       const refreshed = await driver(kind).read(old);
       expect(await refreshedPlanErrors(kind, settings, refreshed)).toBe("");
       await must(change);
@@ -140,7 +143,8 @@ describeLab("device identity", () => {
       await must(`mv ${a} /dev/detached`);
       return action().finally(() => must(`mv /dev/detached ${a}`));
     }
-    const refreshDetached = (kind: string, stored: Stored) => whileDetached(() => driver(kind).read(stored));
+    const refreshDetached = (kind: string, stored: StoredInstance) =>
+      whileDetached(() => driver(kind).read(stored));
     // The label of a physical volume is in its second sector. Without it, LVM and blkid find nothing on the disk.
     const hideContents = `dd if=${a} of=/run/head bs=64k count=1 && dd if=/dev/zero of=${a} bs=64k count=1 conv=fsync`;
     const restoreContents = `dd if=/run/head of=${a} conv=fsync`;

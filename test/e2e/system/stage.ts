@@ -3,7 +3,7 @@
  */
 import { expect } from "vitest";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
-import type { Stored } from "../../../src/sdk/testing/harness.ts";
+import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { kindStage } from "../kind-stage.ts";
@@ -12,13 +12,13 @@ export function systemStage() {
   const stage = kindStage();
   const must = (script: string) => stage.host().must(script);
   /** Applied without a word, and with nothing to do afterwards. */
-  const settled = async (kind: string, settings: PlainObject, stored?: Stored) => {
+  const settled = async (kind: string, settings: PlainObject, stored?: StoredInstance) => {
     const applied = await stage.made(kind, settings, stored && (await stage.driver(kind).read(stored)));
     expect(await stage.again(kind, settings, applied)).toBe("none");
     return applied;
   };
   /** Plans without the driver, which fails the test on errors. Undefined settings plan a removal. */
-  const plan = async (kind: string, settings: PlainObject | undefined, stored?: Stored) => {
+  const plan = async (kind: string, settings: PlainObject | undefined, stored?: StoredInstance) => {
     const type = `conn3x_${kind}`;
     const objectType = schemaType(stage.provider().schema.resources.get(type)!);
     const config = fromPlain(settings === undefined ? null : { ssh: stage.ssh(), ...settings }, objectType);
@@ -33,7 +33,7 @@ export function systemStage() {
   return {
     ...stage,
     /** Returns the errors of a plan that follows a refresh. */
-    refreshedPlanErrors: async (kind: string, settings: PlainObject | undefined, stored: Stored) =>
+    refreshedPlanErrors: async (kind: string, settings: PlainObject | undefined, stored: StoredInstance) =>
       errorText((await plan(kind, settings, await stage.driver(kind).read(stored))).response.diagnostics),
     /**
      * Returns the errors of an apply that ignores those of its plan, as in a run where an earlier step changes the host.
@@ -43,7 +43,7 @@ export function systemStage() {
     async forcedApplyErrors(
       kind: string,
       settings: PlainObject | undefined,
-      stored?: Stored,
+      stored?: StoredInstance,
       change?: string,
     ) {
       const { request, response } = await plan(kind, settings, stored);
@@ -60,9 +60,9 @@ export function systemStage() {
       (await stage.planProblems(kind, settings))
         .map(({ severity, detail }) => `${severity}: ${detail}`)
         .join("\n"),
-    applyText: async (kind: string, settings: PlainObject, stored?: Stored) =>
+    applyText: async (kind: string, settings: PlainObject, stored?: StoredInstance) =>
       stage.problem(await stage.apply(kind, settings, stored)),
-    async removed(kind: string, stored: Stored) {
+    async removed(kind: string, stored: StoredInstance) {
       expect((await stage.driver(kind).apply(stored, undefined)).diagnostics).toEqual([]);
     },
     async imported(kind: string, identity: string) {

@@ -3,24 +3,24 @@ import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { createProvider } from "../../../src/core/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
-import { programKind } from "../../../src/plugins/resource/program-kind.ts";
-import { wireChanging } from "../../../src/plugins/resource/requests.ts";
+import { createProgramKind } from "../../../src/plugins/resource/program-kind.ts";
+import { encodeChanges } from "../../../src/plugins/resource/requests.ts";
 import {
-  type Answers,
   fakeSchema,
   fakeSend,
+  type MethodHandlers,
   type Request,
 } from "../../../src/plugins/resource/testing/fake-kind.ts";
-import { demoStage } from "../../../src/sdk/testing/demo-stage.ts";
-import { field } from "../../../src/sdk/testing/fixture.ts";
-import { asConfigured, createDriver, type Stored } from "../../../src/sdk/testing/harness.ts";
+import { useDemoHost } from "../../../src/sdk/testing/demo-stage.ts";
+import { getAttribute } from "../../../src/sdk/testing/fixture.ts";
+import { createDriver, normalizeSettings, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { at } from "../../../src/values/path.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { Unknown } from "../../../src/values/value.ts";
 
 const name = "conn3x-resource-word";
-const stage = demoStage();
+const stage = useDemoHost();
 const sessions = createSessionPool();
 afterAll(() => sessions.close());
 let path: string;
@@ -32,9 +32,9 @@ const settings = (more: PlainObject = {}) => ({ path, word: "one", ssh: stage().
 const create = (more?: PlainObject) => run().apply(undefined, settings(more));
 
 /** A run with a plug-in that is honest but for these answers. */
-function run(answers?: Answers) {
+function run(answers?: MethodHandlers) {
   const requests: Record<string, Request> = {};
-  const kind = programKind(
+  const kind = createProgramKind(
     name,
     fakeSend(answers, (method, request) => Object.assign(requests, { [method]: request })),
   );
@@ -42,8 +42,8 @@ function run(answers?: Answers) {
   const provider = createProvider({ sessions, kinds: new Map([[type, kind]]) });
   const dependencies = [{ address: "conn3x_file.a", action: "replace" }] as const;
   /** Unlike the driver's, it may fail. */
-  const tryPlan = (stored: Stored, more: PlainObject) => {
-    const config = fromPlain(asConfigured(schema, settings(more)), schemaType(schema));
+  const tryPlan = (stored: StoredInstance, more: PlainObject) => {
+    const config = fromPlain(normalizeSettings(schema, settings(more)), schemaType(schema));
     return provider.planResource({
       type,
       config,
@@ -88,7 +88,7 @@ describe("a schema is refused", () => {
   });
 
   test.each(["file", "template", "service_action", "lifecycle"])("for the name %s", (taken) => {
-    expect(() => programKind(`conn3x-resource-${taken}`, fakeSend())).toThrow("has a conflicting name");
+    expect(() => createProgramKind(`conn3x-resource-${taken}`, fakeSend())).toThrow("has a conflicting name");
   });
 });
 
@@ -126,7 +126,7 @@ test("no change of a login has its secrets, nor those of a jump host", () => {
     { path: at("ssh", "bastion", 0, "password"), after: "s" },
     { path: at("password"), after: "its own" },
   ].map((change) => ({ ...change, before: null, unknown: false, sensitive: true }));
-  expect(wireChanging({ changes }).changes).toMatchObject([
+  expect(encodeChanges({ changes }).changes).toMatchObject([
     { path: "/ssh", after: { json: '{"bastion":[{"address":"jump"}]}' } },
     { path: "/password", after: { json: '"its own"' } },
   ]);
@@ -145,7 +145,7 @@ test("a write-only value is not stored, and its edit, its drift and a failure to
   timeout: 60_000,
 }, async () => {
   const word = { name: "word", type: "string", optional: true, observed: true, writeOnly: true };
-  const answers: Answers = {
+  const answers: MethodHandlers = {
     GetSchema: () => ({ ...fakeSchema, attributes: [fakeSchema.attributes[0], word] }),
     Parse: ({ stdout }) => ({
       found: [
@@ -157,9 +157,9 @@ test("a write-only value is not stored, and its edit, its drift and a failure to
     Observe: () => ({}),
   };
   const made = await run(answers).apply(undefined, settings());
-  expect([readFileSync(path, "utf8"), field(made.state, "word")]).toEqual(["one", null]);
+  expect([readFileSync(path, "utf8"), getAttribute(made.state, "word")]).toEqual(["one", null]);
   const older = run(answers).provider.upgradeState("conn3x_word", 0, JSON.stringify({ path, word: "one" }));
-  expect(field(older.value!, "word")).toBeNull();
+  expect(getAttribute(older.value!, "word")).toBeNull();
   const actionFor = async (word: string) => {
     const { read, plan } = run(answers);
     return (await plan(await read(made), settings({ word }))).decision.action;
@@ -184,7 +184,7 @@ test("operations are carried out in order, and numbers stay exact", async () => 
   const { diagnostics, state } = await apply(undefined, settings());
   expect(diagnostics).toEqual([]);
   expect([readFileSync(path, "utf8"), statSync(path).mode & 0o777]).toEqual(["one", 0o640]);
-  expect(field(state, "size")).toBe(9007199254740993n);
+  expect(getAttribute(state, "size")).toBe(9007199254740993n);
   expect(requests.Operate!.want.json).toContain("9007199254740993");
 });
 
@@ -294,5 +294,5 @@ test("a script that fails halfway names the plug-in, and what it has made is rec
   expect(diagnostics).toMatchObject([
     { detail: expect.stringContaining(`plug-in ${name} may have changed the host`) },
   ]);
-  expect(field(state, "path")).toBe(path);
+  expect(getAttribute(state, "path")).toBe(path);
 });

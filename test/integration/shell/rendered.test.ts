@@ -30,9 +30,9 @@ import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 import { isResponseError } from "../../../src/resources/framework/fact-query.ts";
 import type { Kind } from "../../../src/resources/framework/kind.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import { demoStage } from "../../../src/sdk/testing/demo-stage.ts";
-import { asConfigured, createDriver } from "../../../src/sdk/testing/harness.ts";
-import type { LifeCase } from "../../../src/sdk/testing/life-case.ts";
+import { useDemoHost } from "../../../src/sdk/testing/demo-stage.ts";
+import { createDriver, normalizeSettings } from "../../../src/sdk/testing/harness.ts";
+import type { LifecycleCase } from "../../../src/sdk/testing/life-case.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { nullValue, Unknown } from "../../../src/values/value.ts";
@@ -79,7 +79,7 @@ function findProblems(texts: Iterable<string>): readonly string[] {
   return [...new Set(findings)];
 }
 
-const stage = demoStage({ units: ["web.service", "worker.service"] });
+const stage = useDemoHost({ units: ["web.service", "worker.service"] });
 const queryHost = demoSession();
 const pool = createSessionPool();
 afterAll(() => pool.close());
@@ -106,7 +106,11 @@ function createRecordingProvider(texts: Set<string>) {
   });
 }
 
-async function runLifeCycle(type: string, row: Omit<LifeCase, "type">, texts: Set<string>): Promise<void> {
+async function runLifeCycle(
+  type: string,
+  row: Omit<LifecycleCase, "type">,
+  texts: Set<string>,
+): Promise<void> {
   const { ssh, shell, makeRoot } = stage();
   const root = await makeRoot();
   const driver = createDriver(createRecordingProvider(texts), type);
@@ -124,7 +128,7 @@ async function planObject(kind: Kind, settings: PlainObject, texts: Set<string>)
   const { planned } = await createRecordingProvider(texts).planResource({
     type: kind.type,
     prior: nullValue(type),
-    config: fromPlain(asConfigured(kind.schema, { ...settings, ssh: stage().ssh }), type),
+    config: fromPlain(normalizeSettings(kind.schema, { ...settings, ssh: stage().ssh }), type),
     priorPrivate: new Uint8Array(),
   });
   const entries = Object.entries(plainObject(planned));

@@ -14,7 +14,7 @@ export type Request = ReturnType<protobuf.Type["toObject"]>;
 /**
  * The handlers of the fake plug-in, keyed by method name. If a handler returns a Buffer, it is sent without encoding.
  */
-export type Answers = Readonly<Record<string, (request: Request) => object>>;
+export type MethodHandlers = Readonly<Record<string, (request: Request) => object>>;
 
 export const fakeSchema = {
   id: "{path}",
@@ -27,21 +27,21 @@ export const fakeSchema = {
   ],
 };
 
-const objectOf = ({ json }: { json: string }) => JSON.parse(json);
+const parseObject = ({ json }: { json: string }) => JSON.parse(json);
 
-const honest: Answers = {
+const defaultHandlers: MethodHandlers = {
   GetSchema: () => fakeSchema,
-  Query: ({ subjects }) => ({ script: `cat ${objectOf(subjects[0]).path} 2>/dev/null || :` }),
+  Query: ({ subjects }) => ({ script: `cat ${parseObject(subjects[0]).path} 2>/dev/null || :` }),
   Parse: ({ stdout }) => ({
     found: [stdout === undefined ? { absent: true } : { factsJson: `"${stdout}"` }],
   }),
   Observe: ({ factsJson }) => ({ observedJson: `{"word":${factsJson}}` }),
   Changed: ({ proposed }) => ({ action: proposed }),
   Operate: ({ want }) => ({
-    operations: [{ put: { path: objectOf(want).path, content: Buffer.from(objectOf(want).word) } }],
+    operations: [{ put: { path: parseObject(want).path, content: Buffer.from(parseObject(want).word) } }],
   }),
   Remove: ({ prior }) => ({
-    operations: [{ run: { script: `rm ${objectOf(prior).path}`, purpose: "remove it" } }],
+    operations: [{ run: { script: `rm ${parseObject(prior).path}`, purpose: "remove it" } }],
   }),
 };
 
@@ -51,7 +51,7 @@ const honest: Answers = {
  * @param onRequest a callback that receives each decoded request
  */
 export const fakeSend =
-  (answers: Answers = {}, onRequest?: (method: string, request: Request) => void): Send =>
+  (handlers: MethodHandlers = {}, onRequest?: (method: string, request: Request) => void): Send =>
   (path, bytes) => {
     const name = methodName(path);
     const [requestType, responseType] = [
@@ -60,6 +60,8 @@ export const fakeSend =
     ];
     const request = requestType.toObject(requestType.decode(bytes), { enums: String });
     onRequest?.(name, request);
-    const answer = (answers[name] ?? honest[name])?.(request) ?? {};
-    return Buffer.isBuffer(answer) ? answer : responseType.encode(responseType.fromObject(answer)).finish();
+    const response = (handlers[name] ?? defaultHandlers[name])?.(request) ?? {};
+    return Buffer.isBuffer(response)
+      ? response
+      : responseType.encode(responseType.fromObject(response)).finish();
   };
