@@ -1,12 +1,12 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Plan, PlanPart } from "../engine/index.ts";
-import { type AnalyzerSelection, chooseAnalyzers, loadAnalyzer } from "./choose.ts";
 import { type Analysis, mergeFindings } from "./finding.ts";
-import { waitWithTimeout } from "./in-time.ts";
 import { AnalyzerInput, isQuotable, type PlanSource } from "./input/deployment.ts";
-import { AnalyzerError } from "./open-analyzer.ts";
+import { AnalyzerError } from "./loaded-analyzer.ts";
+import { type AnalyzerSelection, chooseAnalyzers, loadAnalyzer } from "./selection.ts";
 import { type ActiveAnalyzer, type AnalysisSession, startSession, toFailureDiagnostic } from "./session.ts";
 import { defaultTimeout } from "./settings.ts";
+import { waitWithTimeout } from "./timeouts.ts";
 
 /** The loaded analyzers of one run. */
 export interface Analyzers {

@@ -3,7 +3,7 @@
  * when the plan is complete.
  */
 import type { ResourceChange, Snapshot } from "./analyzer.ts";
-import type { AnalysisRequest, RuleViolation } from "./open-analyzer.ts";
+import type { AnalysisRequest, RuleViolation } from "./loaded-analyzer.ts";
 
 export interface RequestQueue {
   /** Queues instances for analysis and returns immediately. If the analysis fails, {@link finish} throws the error. */

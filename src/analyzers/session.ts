@@ -4,15 +4,15 @@ import { withoutModuleKeys } from "../values/address.ts";
 import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { ResourceChange, RuleDescription } from "./analyzer.ts";
-import type { SelectedAnalyzer } from "./choose.ts";
 import { removeWeakeningSettings, warnAboutIgnoredOverrides, withDefaultSettingsRun } from "./enforcement.ts";
 import { type ActiveRule, type Analysis, createFailedAnalysis, type Finding } from "./finding.ts";
-import { checkViolations } from "./forms/answers.ts";
-import { waitUnlessAborted, waitWithTimeout } from "./in-time.ts";
+import { checkViolations } from "./forms/validation.ts";
 import type { AnalyzerInput, Deployment } from "./input/deployment.ts";
-import { AnalyzerError, type LoadedAnalyzer, type RuleViolation } from "./open-analyzer.ts";
+import { AnalyzerError, type LoadedAnalyzer, type RuleViolation } from "./loaded-analyzer.ts";
 import { createRequestQueue } from "./request-queue.ts";
+import type { SelectedAnalyzer } from "./selection.ts";
 import { type AnalyzerSettings, parseAnalyzerSettings } from "./settings.ts";
+import { waitUnlessAborted, waitWithTimeout } from "./timeouts.ts";
 
 export type ActiveAnalyzer = SelectedAnalyzer & { readonly analyzer: LoadedAnalyzer };
 

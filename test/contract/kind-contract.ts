@@ -1,7 +1,7 @@
 /**
  * @module What the contract suite has to know of a kind. Each file in `kinds/` exports one `contract`.
  */
-import type { LifecycleCase } from "../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { PlainObject } from "../../src/values/plain.ts";
 
 export interface KindContract {

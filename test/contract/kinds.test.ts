@@ -9,7 +9,7 @@ import { describe, expect, test } from "vitest";
 import { getKeepReason } from "../../src/core/objects/removes-object.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
 import { kinds } from "../../src/resources/index.ts";
-import type { LifecycleCase } from "../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { LifePart } from "./kind-contract.ts";
 import { contracts, labCases, lifeCases } from "./kinds.ts";
 

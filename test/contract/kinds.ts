@@ -3,7 +3,7 @@
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { LifecycleCase } from "../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { KindContract, OwnedCase } from "./kind-contract.ts";
 
 const folder = join(import.meta.dirname, "kinds");

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { providerSchema } from "../../src/core/create-provider.ts";
-import { useDemoHost } from "../../src/sdk/testing/demo-stage.ts";
+import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { ownableSettings } from "../../src/values/schema/attribute-flags.ts";
 import { ownedCases } from "./kinds.ts";
 import { ownershipSuite } from "./ownership-suite.ts";

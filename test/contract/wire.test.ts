@@ -4,7 +4,7 @@
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { useDemoHost } from "../../src/sdk/testing/demo-stage.ts";
+import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "./kinds.ts";
 import { openWireProvider } from "./wire-provider.ts";

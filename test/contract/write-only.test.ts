@@ -8,7 +8,7 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { findContradiction } from "../../src/revision/plan-consistency.ts";
-import { useDemoHost } from "../../src/sdk/testing/demo-stage.ts";
+import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { createDriver, normalizeSettings, type StoredInstance } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";

@@ -11,7 +11,6 @@ import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { kinds } from "../../resources/index.ts";
 import { asArray, asObject } from "../../values/json/json-tree.ts";
 import type { RuleDescription, Violation } from "../analyzer.ts";
-import { runWithTimeout } from "../in-time.ts";
 import {
   type AnalysisRequest,
   AnalyzerError,
@@ -19,10 +18,11 @@ import {
   listRuleCalls,
   type RuleReturning,
   type RuleViolation,
-} from "../open-analyzer.ts";
-import { type FieldValidators, nonEmptyString, oneOf, optional, validateRules } from "./answers.ts";
+} from "../loaded-analyzer.ts";
+import { runWithTimeout } from "../timeouts.ts";
 import { toCelInstance, toCelObject, toCelValue } from "./cel-input.ts";
 import type { CelInput, CelProgram } from "./cel-library.ts";
+import { type FieldValidators, nonEmptyString, oneOf, optional, validateRules } from "./validation.ts";
 
 interface Policy extends RuleDescription {
   readonly scope?: "resource" | "removal" | "deployment";

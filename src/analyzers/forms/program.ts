@@ -6,7 +6,7 @@
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import type { PluginContext } from "../../plugins/permission.ts";
 import { findProgram } from "../../plugins/program/discovery.ts";
-import { resolvePinnedProgram } from "../../plugins/program/pinned.ts";
+import { resolvePinnedProgram } from "../../plugins/program/pinning.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { type PluginProcess, startPlugin } from "../../plugins/program/plugin-process.ts";
 import {
@@ -15,10 +15,10 @@ import {
   type LoadedAnalyzer,
   type LoadedRule,
   type RuleViolation,
-} from "../open-analyzer.ts";
+} from "../loaded-analyzer.ts";
 import { Analyzer } from "./analyzer.generated.ts";
-import { booleanField, validateRules } from "./answers.ts";
-import { builtInAnalyzers } from "./shipped.ts";
+import { builtInAnalyzers } from "./built-in.ts";
+import { booleanField, validateRules } from "./validation.ts";
 
 const analyzerMethods = {
   getRules: createMethod(Analyzer.method.getRules, "refuse"),

@@ -6,8 +6,8 @@ import { register } from "node:module";
 import { join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Rule } from "../analyzer.ts";
-import { type AnalysisRequest, AnalyzerError, runRules } from "../open-analyzer.ts";
-import { optional, validateRules } from "./answers.ts";
+import { type AnalysisRequest, AnalyzerError, runRules } from "../loaded-analyzer.ts";
+import { optional, validateRules } from "./validation.ts";
 
 export type ScriptResponse<T> = { readonly result: T } | { readonly failure: string };
 

@@ -8,7 +8,12 @@ import { join, resolve } from "node:path";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { startProgram } from "../../platform/process/start.ts";
 import { watchGroup } from "../../platform/process/watchdog.ts";
-import { AnalyzerError, type LoadedAnalyzer, type LoadedRule, type RuleViolation } from "../open-analyzer.ts";
+import {
+  AnalyzerError,
+  type LoadedAnalyzer,
+  type LoadedRule,
+  type RuleViolation,
+} from "../loaded-analyzer.ts";
 import type { ScriptResponse } from "./script-host.ts";
 
 /** The maximum number of trailing output characters to show when an analyzer fails. */

@@ -2,9 +2,9 @@
  * @module Analyzes a configuration without a state and without hosts.
  */
 import { openAnalyzers } from "../../analyzers/analyze.ts";
-import type { AnalyzerSelection } from "../../analyzers/choose.ts";
 import { type Analysis, createFailedAnalysis } from "../../analyzers/finding.ts";
-import { builtInAnalyzers } from "../../analyzers/forms/shipped.ts";
+import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
+import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";

@@ -3,10 +3,10 @@
  */
 
 import { type Analyzers, openAnalyzers } from "../../analyzers/analyze.ts";
-import type { AnalyzerSelection } from "../../analyzers/choose.ts";
 import { type Analysis, createFailedAnalysis, getUnallowedFindings } from "../../analyzers/finding.ts";
 import type { PlanSource } from "../../analyzers/input/deployment.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
+import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Plan } from "../../engine/index.ts";
 import type { ExitCode } from "../command.ts";

@@ -1,7 +1,7 @@
 /**
  * @module The options of commands that run analyzers.
  */
-import type { AnalyzerSelection } from "../../analyzers/choose.ts";
+import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import type { Plan } from "../../engine/index.ts";
 import type { OptionSpec, Options } from "./option.ts";

@@ -1,7 +1,7 @@
 /**
  * @module `conn3x explain`
  */
-import { builtInAnalyzers } from "../../analyzers/forms/shipped.ts";
+import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";

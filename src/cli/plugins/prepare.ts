@@ -6,7 +6,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { loadPlugins } from "../../plugins/load-plugins.ts";
 import { lockFile } from "../../plugins/program/lock-file.ts";
-import { pinPrograms } from "../../plugins/program/pinned.ts";
+import { pinPrograms } from "../../plugins/program/pinning.ts";
 import { readSettings, settingsFile } from "../../plugins/settings-file.ts";
 import type { Context } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";

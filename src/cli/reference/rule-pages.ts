@@ -1,7 +1,7 @@
 /**
  * @module A page for each rule of the shipped analyzers, and their list.
  */
-import { builtInAnalyzers } from "../../analyzers/forms/shipped.ts";
+import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
 import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
 import { code, fenced, page, table } from "./markdown.ts";
 

@@ -10,7 +10,7 @@ import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_thread
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PemCertificate } from "../../platform/grpc/certificate.ts";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
-import type { LaunchOptions } from "./launch.ts";
+import type { LaunchOptions } from "./launch-options.ts";
 import type { Send } from "./method.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 

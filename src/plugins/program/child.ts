@@ -12,7 +12,7 @@ import { createSocketDirectory } from "../../platform/grpc/socket.ts";
 import { startPermittedPlugin } from "../../platform/process/start.ts";
 import { watchGroup } from "../../platform/process/watchdog.ts";
 import type { Environment } from "../permission.ts";
-import type { LaunchOptions } from "./launch.ts";
+import type { LaunchOptions } from "./launch-options.ts";
 import { pluginError } from "./plugin-error.ts";
 
 export interface PluginChildProcess {

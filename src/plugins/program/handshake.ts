@@ -5,7 +5,7 @@
  */
 import { dirname, resolve } from "node:path";
 import { quoted } from "../../diagnostics/quoted.ts";
-import type { LaunchOptions } from "./launch.ts";
+import type { LaunchOptions } from "./launch-options.ts";
 import { pluginError, protocolError } from "./plugin-error.ts";
 
 export const protocolVersion = "1";

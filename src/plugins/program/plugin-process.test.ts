@@ -5,7 +5,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { selfSignedCertificate } from "../../platform/grpc/certificate.ts";
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import { Test } from "../../platform/grpc/testing/examples.generated.ts";
-import { createLaunchOptions, type LaunchOptions } from "./launch.ts";
+import { createLaunchOptions, type LaunchOptions } from "./launch-options.ts";
 import { startPlugin } from "./plugin-process.ts";
 import { fakeProgram, isRunning, writeProgram } from "./testing/fake-program.ts";
 

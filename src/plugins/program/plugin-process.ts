@@ -10,7 +10,7 @@ import type { Method } from "../../platform/grpc/protobuf.ts";
 import { type PluginChildProcess, startChild } from "./child.ts";
 import { connectToPlugin } from "./connection.ts";
 import { type Handshake, parseHandshake, protocolVersion } from "./handshake.ts";
-import { type LaunchOptions, restrictEnvironment } from "./launch.ts";
+import { type LaunchOptions, restrictEnvironment } from "./launch-options.ts";
 import { decodeResponse, methodName } from "./method.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 import { Supervisor } from "./supervisor.ts";

@@ -4,7 +4,7 @@
  */
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { PluginChildProcess } from "./child.ts";
-import type { LaunchOptions } from "./launch.ts";
+import type { LaunchOptions } from "./launch-options.ts";
 import { type PluginError, pluginError, protocolError } from "./plugin-error.ts";
 
 export class Supervisor {

@@ -17,9 +17,9 @@ import { fillPath, settingsOfPath } from "../../values/schema/attribute-flags.ts
 import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../plugin-kinds.ts";
-import { type DeclaredAttributes, decodeAttributeValue, requireAttribute } from "./answers.ts";
 import { InvalidResponseError } from "./client.ts";
 import type { GetSchemaResponse, Attribute as WireAttribute } from "./resource.generated.ts";
+import { type DeclaredAttributes, decodeAttributeValue, requireAttribute } from "./responses.ts";
 import { type OptionalMethod, optionalMethods } from "./service.ts";
 import { intactAttributes, intactName } from "./write-only.ts";
 

@@ -6,7 +6,7 @@ import type { PluginContext } from "../permission.ts";
 import type { PluginSet } from "../plugin-set.ts";
 import { startBlockingPlugin } from "../program/blocking-plugin.ts";
 import type { Send } from "../program/method.ts";
-import { resolvePinnedProgram } from "../program/pinned.ts";
+import { resolvePinnedProgram } from "../program/pinning.ts";
 import { createProgramKind } from "./program-kind.ts";
 
 /**

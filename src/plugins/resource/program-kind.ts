@@ -3,12 +3,12 @@
  */
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { Send } from "../program/method.ts";
-import { createOperationHooks } from "./acting.ts";
 import { createCaller } from "./client.ts";
-import { createPlanningHooks } from "./deciding.ts";
 import { parseDeclaration } from "./declaration.ts";
 import { getPluginKindName } from "./kind-name.ts";
-import { createReadHooks, type ProgramKind } from "./reading.ts";
+import { createOperationHooks } from "./operation-hooks.ts";
+import { createPlanningHooks } from "./planning-hooks.ts";
+import { createReadHooks, type ProgramKind } from "./read-hooks.ts";
 import { service } from "./service.ts";
 
 /**

@@ -6,7 +6,7 @@ import { readJsonFile } from "../../plugins/json-file.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import type { LifecycleCase } from "../testing/life-case.ts";
+import type { LifecycleCase } from "../testing/lifecycle-case.ts";
 
 export interface CasesFile {
   readonly cases: readonly ConformanceCase[];

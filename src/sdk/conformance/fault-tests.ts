@@ -5,15 +5,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
-import type { LaunchOptions } from "../../plugins/program/launch.ts";
+import type { LaunchOptions } from "../../plugins/program/launch-options.ts";
 import { methodName } from "../../plugins/program/method.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { service } from "../../plugins/resource/service.ts";
 import { isNull } from "../../values/value.ts";
 import type { Fixture } from "../testing/fixture.ts";
 import type { StoredInstance } from "../testing/harness.ts";
+import type { PluginUnderTest, RecordedCall } from "./plugin-under-test.ts";
 import { expect, test } from "./runner.ts";
-import type { PluginUnderTest, RecordedCall } from "./subject.ts";
 
 const garbage = Buffer.from("ffffffff0a000d0affffffffffffff", "hex");
 const empty = Buffer.alloc(0);

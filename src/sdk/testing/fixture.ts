@@ -4,7 +4,7 @@ import type { Decision, ReasonKind } from "../../revision/decision.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
 import type { Value } from "../../values/value.ts";
 import { type ContractProvider, createDriver } from "./harness.ts";
-import type { LifecycleCase } from "./life-case.ts";
+import type { LifecycleCase } from "./lifecycle-case.ts";
 
 /**
  * A host for the contract suite, with shell access that lets tests inspect and modify it independently of the provider.

@@ -11,12 +11,12 @@ import type { Kind } from "../../resources/framework/kind.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ContractHost } from "./fixture.ts";
 import { toContractProvider } from "./harness.ts";
-import type { LifecycleCase } from "./life-case.ts";
+import type { LifecycleCase } from "./lifecycle-case.ts";
 import { defineContractTests as suite } from "./lifecycle.ts";
 
-export { type DemoTestHostOptions, useDemoHost } from "./demo-stage.ts";
+export { type DemoTestHostOptions, useDemoHost } from "./demo-test-host.ts";
 export type { ContractHost } from "./fixture.ts";
-export type { LifecycleCase } from "./life-case.ts";
+export type { LifecycleCase } from "./lifecycle-case.ts";
 
 /**
  * Defines vitest tests that take each test object through its lifecycle: create, no-op plan, drift, repair, update,

@@ -7,7 +7,7 @@ import { formatPath } from "../../values/path.ts";
 import { isNull } from "../../values/value.ts";
 import { type ContractHost, createFixture, type Fixture, getAttribute } from "./fixture.ts";
 import { type ContractProvider, type StoredInstance, toContractProvider } from "./harness.ts";
-import type { LifecycleCase } from "./life-case.ts";
+import type { LifecycleCase } from "./lifecycle-case.ts";
 import {
   defineConfigurationTests,
   defineFailureTests,

@@ -6,7 +6,7 @@ import { createProvider } from "../../../src/core/create-provider.ts";
 import { HostError, type Session, type SessionPool } from "../../../src/host/ssh/index.ts";
 import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
 import { type AppliedInstance, createDriver, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
-import type { LifecycleCase } from "../../../src/sdk/testing/life-case.ts";
+import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 
 export type Subject = ReturnType<typeof subjectOf>;

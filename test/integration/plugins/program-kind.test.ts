@@ -11,7 +11,7 @@ import {
   type MethodHandlers,
   type Request,
 } from "../../../src/plugins/resource/testing/fake-kind.ts";
-import { useDemoHost } from "../../../src/sdk/testing/demo-stage.ts";
+import { useDemoHost } from "../../../src/sdk/testing/demo-test-host.ts";
 import { getAttribute } from "../../../src/sdk/testing/fixture.ts";
 import { createDriver, normalizeSettings, type StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { at } from "../../../src/values/path.ts";

@@ -1,6 +1,6 @@
 /** @module Wraps the plug-in under test, so that tests can record its calls, kill it and restart it. */
 import { type BlockingPlugin, startBlockingPlugin } from "../../plugins/program/blocking-plugin.ts";
-import type { LaunchOptions } from "../../plugins/program/launch.ts";
+import type { LaunchOptions } from "../../plugins/program/launch-options.ts";
 import type { Send } from "../../plugins/program/method.ts";
 
 export interface RecordedCall {

@@ -1,6 +1,6 @@
 /** @module Applies timeouts and cancellation to analyzer calls. */
 import { createContext, runInContext } from "node:vm";
-import { AnalyzerError } from "./open-analyzer.ts";
+import { AnalyzerError } from "./loaded-analyzer.ts";
 
 const timeoutError = (seconds: number) =>
   new AnalyzerError(`The analyzer did not respond within ${seconds} s.`);

@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from "node:util";
 import { checkPluginsAllowed, type PluginContext } from "../permission.ts";
 import { readSettings, settingsFile } from "../settings-file.ts";
 import { findProgram, type ProgramFile } from "./discovery.ts";
-import { createLaunchOptions, type LaunchOptions, restrictEnvironment } from "./launch.ts";
+import { createLaunchOptions, type LaunchOptions, restrictEnvironment } from "./launch-options.ts";
 import { lockFile, matchesPin, type Pin, type Pins, platform, readPins, writePins } from "./lock-file.ts";
 import { PluginError, pluginError } from "./plugin-error.ts";
 

@@ -10,11 +10,11 @@ import { script } from "../../host/shell/script.ts";
 import { type FactQuery, type ReadResult, ResponseError } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { type DeclaredAttributes, parseAttributes, requireShellSafe } from "./answers.ts";
 import { InvalidResponseError, type PluginCaller } from "./client.ts";
 import type { KindDeclaration } from "./declaration.ts";
 import { encodeObject } from "./requests.ts";
 import type { Found as WireFound } from "./resource.generated.ts";
+import { type DeclaredAttributes, parseAttributes, requireShellSafe } from "./responses.ts";
 import { service, type WireValue } from "./service.ts";
 import { findMissingSecrets, fingerprint } from "./write-only.ts";
 

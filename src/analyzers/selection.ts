@@ -5,10 +5,10 @@ import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { readRegular } from "../platform/files/read-regular.ts";
 import { mayStartPrograms } from "../platform/process/start.ts";
 import { checkPluginsAllowed } from "../plugins/permission.ts";
+import { builtInAnalyzers, loadBuiltInAnalyzer } from "./forms/built-in.ts";
 import { loadCelAnalyzer } from "./forms/cel.ts";
 import { loadScriptAnalyzer } from "./forms/script.ts";
-import { builtInAnalyzers, loadBuiltInAnalyzer } from "./forms/shipped.ts";
-import { AnalyzerError, type LoadedAnalyzer } from "./open-analyzer.ts";
+import { AnalyzerError, type LoadedAnalyzer } from "./loaded-analyzer.ts";
 
 /** An analyzer that is selected for a run but not yet loaded. */
 export interface SelectedAnalyzer {

@@ -3,7 +3,7 @@
  * treated as a pass.
  */
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
-import { AnalyzerError, type LoadedRule, type RuleViolation } from "../open-analyzer.ts";
+import { AnalyzerError, type LoadedRule, type RuleViolation } from "../loaded-analyzer.ts";
 
 /** Maps each field name to a validation function and a description of the expected value. */
 export type FieldValidators = Readonly<

@@ -15,7 +15,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { PluginContext } from "../permission.ts";
 import { findProgram } from "./discovery.ts";
 import { platform, writePins } from "./lock-file.ts";
-import { pinPrograms, resolvePinnedProgram } from "./pinned.ts";
+import { pinPrograms, resolvePinnedProgram } from "./pinning.ts";
 import { isPrivateGroup } from "./private-group.ts";
 import { fakeProgram, writeProgram } from "./testing/fake-program.ts";
 

@@ -10,16 +10,16 @@ import type { ChangeAction } from "../../revision/decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { at } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
-import { type DeclaredAttributes, parseAttributes, requireAttribute } from "./answers.ts";
 import { InvalidResponseError, type PluginCaller } from "./client.ts";
 import type { KindDeclaration } from "./declaration.ts";
-import type { ProgramKind } from "./reading.ts";
+import type { ProgramKind } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodePlanContext, encodeReadResult } from "./requests.ts";
 import type {
   DiagnosticsResponse,
   PlanResponse,
   Diagnostic as WireDiagnostic,
 } from "./resource.generated.ts";
+import { type DeclaredAttributes, parseAttributes, requireAttribute } from "./responses.ts";
 import { actions, service } from "./service.ts";
 
 export function createPlanningHooks(

@@ -1,6 +1,6 @@
 /** @module Defines the built-in analyzers and their rules. */
 import { describeErrorLocation } from "../../diagnostics/internal-error.ts";
-import { type LoadedAnalyzer, runRules } from "../open-analyzer.ts";
+import { type LoadedAnalyzer, runRules } from "../loaded-analyzer.ts";
 import { cronWithoutMailto } from "../rules/cron-without-mailto.ts";
 import { databaseRestart } from "../rules/database-restart.ts";
 import { firewallShutsSsh } from "../rules/firewall-shuts-ssh.ts";
@@ -16,7 +16,7 @@ import type { BuiltInRule } from "../rules/rule.ts";
 import { unguardedCommand } from "../rules/unguarded-command.ts";
 import { unpinnedPackage } from "../rules/unpinned-package.ts";
 import { worldWritable } from "../rules/world-writable.ts";
-import { checkFields } from "./answers.ts";
+import { checkFields } from "./validation.ts";
 
 export const builtInAnalyzers: ReadonlyMap<string, readonly BuiltInRule[]> = new Map([
   ["security", [plainSecret, worldWritable, openSudoers, pipeToShell, hostKeyCheckingOff, keyOptionsPrefix]],

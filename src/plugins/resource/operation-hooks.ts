@@ -4,16 +4,16 @@ import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { Operation, PutOperation, Refusal } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { requireShellSafe } from "./answers.ts";
 import { InvalidResponseError, type PluginCaller, ReportedError } from "./client.ts";
 import type { KindDeclaration } from "./declaration.ts";
-import type { ProgramKind } from "./reading.ts";
+import type { ProgramKind } from "./read-hooks.ts";
 import { encodeChanges, encodeObject, encodeReadResult } from "./requests.ts";
 import type {
   Operation as WireOperation,
   Put as WirePut,
   Script as WireScript,
 } from "./resource.generated.ts";
+import { requireShellSafe } from "./responses.ts";
 import { service } from "./service.ts";
 
 export function createOperationHooks(
