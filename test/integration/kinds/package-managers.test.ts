@@ -415,7 +415,7 @@ esac`,
         { name: "MTA" },
         { name: "redis:noarch" },
       ];
-      const change = { verb: "install", packages: wanted, overHold: false } as const;
+      const change = { verb: "install", packages: wanted, overridesHold: false } as const;
       run(
         buildTransactionScript(manager, change, { removable: [], listsAge: undefined }, { lockTimeout: 0 }),
       );
@@ -442,7 +442,7 @@ esac`,
     const doing = (name: string, verb: "install" | "remove") =>
       buildTransactionScript(
         of(name),
-        { verb, packages: [{ name: "p" }], overHold: false },
+        { verb, packages: [{ name: "p" }], overridesHold: false },
         { removable: [], listsAge: undefined },
         patience,
       );

@@ -110,7 +110,7 @@ export interface Inspection {
    */
   readonly byName: ReadonlyMap<string, object>;
   /** The objects from all later `c3x_inspect` calls, such as the images of the containers. */
-  readonly further: readonly object[];
+  readonly relatedObjects: readonly object[];
 }
 
 /**
@@ -163,7 +163,7 @@ export function defineInspectQuery<S extends EngineSubject>(inspect: (subjects: 
             .all("inspected")
             .map((text) => parseInspectOutput(text, length === 1));
           const byName = new Map(first.map((one) => [String(one.Name ?? one.name).replace(/^\//, ""), one]));
-          return [key, { engine, byName, further: others.flat() }];
+          return [key, { engine, byName, relatedObjects: others.flat() }];
         }),
       );
       return subjects.map(({ engine }) => found.get(engine)!);

@@ -130,13 +130,13 @@ export const containerFacts = defineTextQuery<
   files: ({ name, isQuadlet }) =>
     isQuadlet ? Object.values(quadletPaths(name)).map((path) => [path, true]) : [],
   extraQuery: defineInspectQuery(inspectContainers),
-  combine: ([unit, secrets], { engine, byName, further }, { name }) => ({
+  combine: ([unit, secrets], { engine, byName, relatedObjects }, { name }) => ({
     state: "present",
     facts: {
       engine,
       container: byName.get(name) as Container | undefined,
       previous: byName.has(name) ? undefined : (byName.get(previousName(name)) as Container | undefined),
-      images: further as readonly Image[],
+      images: relatedObjects as readonly Image[],
       ...(unit && secrets && { quadlet: { unit, secrets } }),
     },
   }),

@@ -97,7 +97,7 @@ interface RecreatableKind<S, I> {
 export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: RecreatableKind<S, I>) {
   type Facts = RecreatableFacts<S>;
   type AnyPhase = (Planned<S> | Desired<S>) & Planned<CommonSettings>;
-  const { noun, settings: declarations, listRemovalBlockers: objections } = kind;
+  const { noun, settings: declarations, listRemovalBlockers } = kind;
   const findUnmet = (settings: AnyPhase, facts: Facts) =>
     findUnmetSettings<S>(declarations, settings, selectComparedValues(settings, facts));
   const remove = (name: string, { engine, settings }: Facts): readonly Operation[] =>
@@ -116,7 +116,10 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: R
     const { engine } = facts;
     const { name }: Planned<CommonSettings> = settings;
     const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format 'the container {{.Names}} uses it' || exit`;
-    return { type: "script", script: lines([users, ...(objections ? [objections(engine, name)] : [])]) };
+    return {
+      type: "script",
+      script: lines([users, ...(listRemovalBlockers ? [listRemovalBlockers(engine, name)] : [])]),
+    };
   }
 
   function checkRemovable({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {

@@ -119,10 +119,8 @@ ${all}
 fi`;
 }
 
-const needsDetailsForAll = (
-  purpose: ReadPurpose,
-  { needsDetailsForAutomatic: asksReasons }: PackageManager,
-): boolean => isPlanRead(purpose) || (purpose === "act" && asksReasons === true);
+const needsDetailsForAll = (purpose: ReadPurpose, { needsDetailsForAutomatic }: PackageManager): boolean =>
+  isPlanRead(purpose) || (purpose === "act" && needsDetailsForAutomatic === true);
 
 /**
  * Queries providers and available versions, and simulates the pending change. It does not run if all packages are up to

@@ -54,7 +54,7 @@ export interface PackageChange {
   /** The affected packages. The list is never empty, and has no versions for a removal. */
   readonly packages: readonly PackageSpec[];
   /** Whether the change may override holds on the listed packages. Holds on other packages are never overridden. */
-  readonly overHold: boolean;
+  readonly overridesHold: boolean;
 }
 
 /** Options for waiting for the package manager's lock. */

@@ -26,7 +26,7 @@ export function findRequiredChange(
   return {
     verb: !removes ? "install" : planned.state === "purged" ? "purge" : "remove",
     packages: names.map((name) => ({ name, ...version })),
-    overHold: names.some((name) => facts.packages.get(name)!.held),
+    overridesHold: names.some((name) => facts.packages.get(name)!.held),
   };
 }
 

@@ -113,7 +113,7 @@ const tools: Readonly<Record<string, () => void>> = {
 const change = (verb: PackageChange["verb"], ...names: readonly string[]): PackageChange => ({
   verb,
   packages: names.map((name) => ({ name })),
-  overHold: false,
+  overridesHold: false,
 });
 
 const four = ["removes x-use1 1.0", "removes x-use2 1.0", "removes x-use3 1.0", "removes x-use4 1.0"];

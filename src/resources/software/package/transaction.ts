@@ -148,7 +148,7 @@ export function buildTransactionScript(
   { removable, listsAge }: TransactionOptions,
   lockOptions: LockWaitOptions,
 ): Script {
-  const { checkNames: known, apply: act, guarded } = manager.transaction(change);
+  const { checkNames, apply, guarded } = manager.transaction(change);
   const fetches = change.verb === "install" && listsAge !== undefined;
   const removablePattern = raw(["''", ...removable.map(toCasePattern)].join(" | "));
   return lines([
@@ -160,11 +160,11 @@ export function buildTransactionScript(
 ${raw(sideEffectsLibrary)}
 c3x_attempt() {
   ${guarded === undefined ? raw("") : tryGuarded(guarded)}
-  ${known === undefined ? raw(":") : script`{ ${known}; } || return`}
+  ${checkNames === undefined ? raw(":") : script`{ ${checkNames}; } || return`}
   c3x_list=$(c3x_simulate) || return
   c3x_list=$(printf '%s\n' "$c3x_list" | c3x_others)
   c3x_check_side_effects || return
-  ${act}
+  ${apply}
 }`,
     fetches ? withListUpdate(manager, listsAge) : raw("c3x_attempt"),
   ]);
@@ -176,9 +176,9 @@ c3x_attempt() {
  * allowed.
  */
 const tryGuarded = ({
-  apply: act,
+  apply,
   refused,
-}: GuardedCommand): Script => script`c3x_first=$({ ${act}; } 2>&1) && return
+}: GuardedCommand): Script => script`c3x_first=$({ ${apply}; } 2>&1) && return
   c3x_status=$?
   case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 

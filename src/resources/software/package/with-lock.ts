@@ -16,10 +16,10 @@ export const requireRootScript: Script = raw(
  */
 export const tryWithLock = (
   { lockTimeout }: LockWaitOptions,
-  { locked, succeeded: fine = raw("'0 '*"), errorFilter: reporting }: ResultPatterns,
+  { locked, succeeded = raw("'0 '*"), errorFilter }: ResultPatterns,
 ): Script => script`c3x_deadline=$(($(date +%s) + ${lockTimeout}))
 c3x_print_output() {
-  ${reporting === undefined ? raw("") : script`printf '%s\n' "$1" | ${reporting} >&2 ||`}
+  ${errorFilter === undefined ? raw("") : script`printf '%s\n' "$1" | ${errorFilter} >&2 ||`}
     printf '%s\n' "$1" >&2
 }
 c3x_try() {
@@ -27,7 +27,7 @@ c3x_try() {
     c3x_out=$("$@" </dev/null 2>&1)
     c3x_status=$?
     case "$c3x_status $c3x_out" in
-      ${fine}) return 0 ;;
+      ${succeeded}) return 0 ;;
       ${locked})
         if [ "$(date +%s)" -lt "$c3x_deadline" ]; then sleep 1; continue; fi
         echo 'another process holds the package manager lock' >&2 ;;

@@ -51,15 +51,15 @@ const lists: PackageLists = {
   ),
 };
 
-function buildTransaction({ verb, packages, overHold }: PackageChange): Transaction {
+function buildTransaction({ verb, packages, overridesHold }: PackageChange): Transaction {
   const words = packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
-  const flags = raw(`${downgrades}${overHold ? " --allow-change-held-packages" : ""}`);
+  const flags = raw(`${downgrades}${overridesHold ? " --allow-change-held-packages" : ""}`);
   const names = packages.map(({ name }) => name);
   return {
     ...(verb === "install" ? { checkNames: checkPackageNames(names) } : {}),
     ...(verb === "install" &&
-      !overHold &&
+      !overridesHold &&
       packages.every(isLiteralName) && {
         guarded: {
           apply: script`c3x_apt --no-remove install -- ${names}`,
@@ -67,7 +67,7 @@ function buildTransaction({ verb, packages, overHold }: PackageChange): Transact
         },
       }),
     // Held packages are queried only if apt is allowed to change them.
-    simulate: script`c3x_holds=${overHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
+    simulate: script`c3x_holds=${overridesHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
 c3x_try c3x_read_only apt-get -s -q -y${flags} ${verb} -- ${words} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
     apply: script`if [ -n "$c3x_removes" ]; then set --; else set -- ${verb === "install" ? raw("--no-remove") : raw("")}; fi

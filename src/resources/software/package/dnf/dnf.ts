@@ -151,9 +151,12 @@ const fallbackQueries: Readonly<Record<"dnf" | "yum", Script>> = {
  * Builds the scripts for a package change. A removal also removes dependent packages, but keeps dependencies that are
  * no longer needed. `dnf install` can downgrade a package, whereas yum needs the `downgrade` command.
  */
-function buildTransaction(tool: "dnf" | "yum", { verb, packages, overHold }: PackageChange): Transaction {
+function buildTransaction(
+  tool: "dnf" | "yum",
+  { verb, packages, overridesHold }: PackageChange,
+): Transaction {
   const specs = packages.map(formatPackageSpec);
-  const holdOption = overHold ? " --disableplugin=versionlock" : "";
+  const holdOption = overridesHold ? " --disableplugin=versionlock" : "";
   if (verb !== "install") {
     const words = script`--setopt=clean_requirements_on_remove=0${raw(holdOption)} remove ${packages.map(({ name }) => toRpmName(name))}`;
     return {

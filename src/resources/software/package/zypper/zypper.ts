@@ -82,7 +82,7 @@ const autoInstalledPath = "/var/lib/zypp/AutoInstalled";
  * Builds the scripts for a package change. A zypper lock blocks even an explicit request, so it is removed for the
  * duration of the change. `--force-resolution` is applied only if the simulation found removals that are allowed.
  */
-function buildTransaction({ verb, packages, overHold }: PackageChange): Transaction {
+function buildTransaction({ verb, packages, overridesHold }: PackageChange): Transaction {
   const names = packages.map(({ name }) => stripArchitecture(name));
   const versions = (name: string) =>
     script`${search} -s --match-exact -- ${stripArchitecture(name)} | cut -s -d '|' -f 4`;
@@ -95,9 +95,9 @@ function buildTransaction({ verb, packages, overHold }: PackageChange): Transact
       : script`-- ${packages.map(({ name }) => toRpmName(name))}`;
   const word = raw(verb === "install" ? "install" : "remove");
   const resolving = verb === "install" ? raw(" --force-resolution") : raw("");
-  const act = script`if [ -n "$c3x_removes" ]; then set --${resolving}; else set --; fi
+  const apply = script`if [ -n "$c3x_removes" ]; then set --${resolving}; else set --; fi
 c3x_zypper ${word} "$@" ${words}`;
-  if (!overHold) return { simulate: script`c3x_dry_run ${word} --dry-run${resolving} ${words}`, apply: act };
+  if (!overridesHold) return { simulate: script`c3x_dry_run ${word} --dry-run${resolving} ${words}`, apply };
   return {
     simulate: script`[ -z "$c3x_plans" ] || return 0
 c3x_zypper removelock -- ${names} || return
@@ -106,7 +106,7 @@ c3x_done=$?
 c3x_zypper addlock -- ${names}
 return "$c3x_done"`,
     apply: script`c3x_zypper removelock -- ${names} || return
-${act}
+${apply}
 c3x_done=$?
 ${verb === "install" ? script`c3x_zypper addlock -- ${names}` : script`[ "$c3x_done" = 0 ] || c3x_zypper addlock -- ${names}`}
 return "$c3x_done"`,
