@@ -4,19 +4,19 @@
 import type { Socket } from "node:net";
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../src/core/index.ts";
-import { createFaults, type Faults } from "./faults.ts";
+import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./faults.ts";
 import type { Log } from "./log.ts";
-import { loggingDefects } from "./logged-defects.ts";
-import { addPluginServices, method } from "./plugin-services.ts";
+import { withInternalErrorLogging } from "./logged-defects.ts";
+import { addPluginServices, defineRawMethod } from "./plugin-services.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
-import { type AnyRpc, answer, type Context } from "./rpc/rpc.ts";
+import { type AnyRpc, handleRpc, type RpcContext } from "./rpc/rpc.ts";
 
 export interface ConnectionOptions {
   /** Creates the connection's provider on the first call that needs one. It is closed when the connection ends. */
   readonly openProvider: () => Provider | Promise<Provider>;
   readonly log: Log;
-  readonly faults?: Faults;
+  readonly faults?: UncaughtErrorGuard;
   /** Called when the client requests the end of the process. An attached client never does. */
   readonly onShutdown?: () => void;
 }
@@ -28,22 +28,22 @@ export interface Connection {
 }
 
 /** The time in milliseconds that a closing connection has to send its remaining responses. */
-const closingTime = 500;
+const closeTimeoutMs = 500;
 
 /** Starts to serve the plugin protocol on a socket. The caller has already authenticated the client. */
 export function openConnection(socket: Socket, options: ConnectionOptions): Connection {
-  const { log, faults = createFaults(), onShutdown = () => undefined } = options;
-  let context: Promise<Context> | undefined;
-  const open = (): Promise<Context> => {
+  const { log, faults = createUncaughtErrorGuard(), onShutdown = () => undefined } = options;
+  let context: Promise<RpcContext> | undefined;
+  const open = (): Promise<RpcContext> => {
     context ??= Promise.resolve(options.openProvider()).then((provider) => ({
-      provider: loggingDefects(provider, log),
+      provider: withInternalErrorLogging(provider, log),
       log,
     }));
     return context;
   };
   // No limits: the other side is the program that runs us, and a plan of large files is large.
   const server = new Server({ "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 });
-  addProviderService(server, (call, request) => answer(call, request, open, { log, faults }));
+  addProviderService(server, (call, request) => handleRpc(call, request, open, { log, faults }));
   const services = addPluginServices(server, onShutdown);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   injector.injectConnection(socket);
@@ -73,7 +73,7 @@ function addProviderService(
   const calls: readonly AnyRpc[] = Object.values({ ...providerCalls, ...resourceCalls });
   for (const call of calls) {
     server.addService(
-      { [call.name]: method("tfplugin6.Provider", call.name) },
+      { [call.name]: defineRawMethod("tfplugin6.Provider", call.name) },
       {
         [call.name]: ({ request }: { request: Buffer }, reply: sendUnaryData<Buffer>) => {
           void respond(call, request).then((response) => reply(null, response));
@@ -88,7 +88,7 @@ function shutDown(server: Server): Promise<void> {
     const timer = setTimeout(() => {
       server.forceShutdown();
       resolve();
-    }, closingTime);
+    }, closeTimeoutMs);
     server.tryShutdown(() => {
       clearTimeout(timer);
       resolve();

@@ -21,29 +21,30 @@ import { isNull, type Value } from "../src/values/value.ts";
 import { getPath } from "../src/values/walk.ts";
 
 /**
- * @param held shared by all providers of a run
+ * @param conflicts shared by all providers of a run
  * @param isActive whether it compares and remembers now: where a whole plan is compared afterwards, that is needless
  */
-export function refusingContradictions(
+export function withConflictChecks(
   provider: Provider,
-  held: ConflictIndex,
+  conflicts: ConflictIndex,
   isActive: () => boolean = () => true,
 ): Provider {
   /** Other names that hosts have for objects, as reads found them. */
-  const read = new Map<string, RealNames>();
+  const namesFromReads = new Map<string, RealNames>();
   return {
     ...provider,
     async readResource(request) {
       const response = await provider.readResource(request);
-      const key = keyOf(request.type, response.state);
-      if (response.realNames !== undefined) read.set(key, response.realNames);
+      const key = hostObjectKey(request.type, response.state);
+      if (response.realNames !== undefined) namesFromReads.set(key, response.realNames);
       return response;
     },
     async planResource(request) {
       const response = await provider.planResource(request);
       if (!isActive() || isNull(request.config) || hasErrors(response.diagnostics)) return response;
-      const realNames = response.realNames ?? read.get(keyOf(request.type, response.planned));
-      const found = held.add(holderOf(provider, request, response, realNames), request.config);
+      const realNames =
+        response.realNames ?? namesFromReads.get(hostObjectKey(request.type, response.planned));
+      const found = conflicts.add(toConflictEntry(provider, request, response, realNames), request.config);
       return found.length === 0
         ? response
         : { ...response, diagnostics: [...response.diagnostics, ...found] };
@@ -55,12 +56,12 @@ export function refusingContradictions(
  * The same for a process of the provider: a walk of an engine through its graph begins with configuring it, and what an
  * earlier walk planned is nothing that the next one contradicts.
  */
-export function refusingInEachWalk(provider: Provider): Provider {
-  let walk = refusingContradictions(provider, createConflictIndex());
+export function withConflictChecksPerWalk(provider: Provider): Provider {
+  let walk = withConflictChecks(provider, createConflictIndex());
   return {
     ...provider,
     configure(config) {
-      walk = refusingContradictions(provider, createConflictIndex());
+      walk = withConflictChecks(provider, createConflictIndex());
       return provider.configure(config);
     },
     readResource: (request) => walk.readResource(request),
@@ -68,7 +69,7 @@ export function refusingInEachWalk(provider: Provider): Provider {
   };
 }
 
-function holderOf(
+function toConflictEntry(
   { schema }: Provider,
   { type, config }: PlanRequest,
   { planned }: PlanResponse,
@@ -94,7 +95,7 @@ function holderOf(
 }
 
 /** One object of one host, however its settings are. */
-export function keyOf(type: string, object: Value): string {
+export function hostObjectKey(type: string, object: Value): string {
   const [id, address, port] = [at("id"), at("ssh", "address"), at("ssh", "port")].map((path) =>
     isNull(object) ? null : (getPath(object, path)?.data ?? null),
   );

@@ -6,15 +6,15 @@
  * Reports errors that were thrown outside any call, such as in a socket event or a timer. The calls in progress might wait
  * forever after such an error, so each of them fails with a diagnostic.
  */
-export interface Faults {
+export interface UncaughtErrorGuard {
   /** Settles as `work` does, or rejects with what is raised before. */
   guard<T>(work: Promise<T>): Promise<T>;
   /** Rejects all that is being guarded now. */
   raise(error: unknown): void;
 }
 
-/** Creates the {@link Faults} that all connections of a process share. */
-export function createFaults(): Faults {
+/** Creates the {@link UncaughtErrorGuard} that all connections of a process share. */
+export function createUncaughtErrorGuard(): UncaughtErrorGuard {
   // Not a race with one long-lived promise: that would keep every answer in memory.
   const waiting = new Set<(error: unknown) => void>();
   return {

@@ -5,7 +5,7 @@ import { getFields } from "../src/revision/proposed-object.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
 import { schemaType } from "../src/values/schema/schema.ts";
 import { isUnknown } from "../src/values/value.ts";
-import { deferringChangeableFacts } from "./first-facts.ts";
+import { withDeferredFacts } from "./first-facts.ts";
 
 test.each<[string, boolean, string, PlainObject | null, PlainObject]>([
   ["a new resource", false, "create", null, {}],
@@ -15,7 +15,7 @@ test.each<[string, boolean, string, PlainObject | null, PlainObject]>([
 ])("the plan of %s has a known hostname: %s", async (_, isKnown, action, prior, settings) => {
   const [type, objectType] = ["conn3x_facts", schemaType(factsKind.schema)];
   const planned = fromPlain({ ...settings, hostname: "web1" }, objectType);
-  const provider = deferringChangeableFacts({
+  const provider = withDeferredFacts({
     schema: { resources: new Map([[type, factsKind.schema]]) },
     planResource: async () => ({ planned, decision: { action } }) as PlanResponse,
   } as unknown as Provider);

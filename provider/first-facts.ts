@@ -8,7 +8,7 @@ import { getFields } from "../src/revision/proposed-object.ts";
 import { wasSkipped } from "../src/revision/skip.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 
-export const deferringChangeableFacts = (provider: Provider): Provider => ({
+export const withDeferredFacts = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {
     const response = await provider.planResource(request);
@@ -21,12 +21,12 @@ export const deferringChangeableFacts = (provider: Provider): Provider => ({
     for (const [name, { observed }] of Object.entries(
       provider.schema.resources.get(request.type)!.attributes,
     ))
-      if (observed && !lasting.has(name)) planned.set(name, unknownValue(planned.get(name)!.type));
+      if (observed && !stableFacts.has(name)) planned.set(name, unknownValue(planned.get(name)!.type));
     return { ...response, planned: objectValue(planned) };
   },
 });
 
-const lasting = new Set([
+const stableFacts = new Set([
   "os",
   "architecture",
   "cpus",

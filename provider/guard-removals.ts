@@ -27,7 +27,7 @@ import { at } from "../src/values/path.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { valueKey } from "../src/values/value-key.ts";
 import { getPath } from "../src/values/walk.ts";
-import { keyOf } from "./contradictions.ts";
+import { hostObjectKey } from "./contradictions.ts";
 import { createMemberCheck } from "./member-check.ts";
 
 /** Returns a provider whose plans include these diagnostics. */
@@ -37,7 +37,7 @@ export function guardRemovals(provider: Provider): Provider {
   const namesFromReads = new Map<string, RealNames>();
   const managedObject = (request: PlanRequest, object: Value, reported?: RealNames): ManagedObject => {
     const { type, config } = request;
-    const realNames = reported ?? namesFromReads.get(keyOf(type, object));
+    const realNames = reported ?? namesFromReads.get(hostObjectKey(type, object));
     return {
       type: { name: type, schema: provider.schema.resources.get(type)! },
       planned: object,
@@ -48,7 +48,7 @@ export function guardRemovals(provider: Provider): Provider {
   };
   /** Terraform may plan a destroy before it reads the object, and no engine reads it with `-refresh=false`. */
   const namesOfDestroyed = async ({ type, prior, config, priorPrivate }: PlanRequest) => {
-    if (!isNull(config) || namesFromReads.has(keyOf(type, prior)) || !removalDeletesData(type, prior))
+    if (!isNull(config) || namesFromReads.has(hostObjectKey(type, prior)) || !removalDeletesData(type, prior))
       return undefined;
     return (await provider.readResource({ type, current: prior, private: priorPrivate })).realNames;
   };
@@ -61,15 +61,15 @@ export function guardRemovals(provider: Provider): Provider {
     if (loss !== undefined) diagnostics.push(dataLossWarning(type, removes ? prior : planned, loss));
     if (removes) {
       const removed = managedObject(request, prior, await namesOfDestroyed(request));
-      diagnostics.push(...stillDeclared([removed], claims.remove(removed)));
+      diagnostics.push(...diagnoseRemovalConflicts([removed], claims.remove(removed)));
     }
     if (!isNull(planned)) {
       const declared = managedObject(request, planned, realNames);
-      diagnostics.push(...stillDeclared(claims.declare(declared), [declared]));
+      diagnostics.push(...diagnoseRemovalConflicts(claims.declare(declared), [declared]));
     }
-    const aboutMembers = checkMembers(change);
+    const memberDiagnostics = checkMembers(change);
     // A diagnostic about the whole object covers its members.
-    return diagnostics.length > 0 ? diagnostics : aboutMembers;
+    return diagnostics.length > 0 ? diagnostics : memberDiagnostics;
   };
   return {
     ...provider,
@@ -82,7 +82,7 @@ export function guardRemovals(provider: Provider): Provider {
     async readResource(request) {
       const response = await provider.readResource(request);
       if (response.realNames !== undefined)
-        namesFromReads.set(keyOf(request.type, response.state), response.realNames);
+        namesFromReads.set(hostObjectKey(request.type, response.state), response.realNames);
       return response;
     },
     async planResource(request) {
@@ -108,7 +108,7 @@ const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic 
   );
 
 /** Returns an error for each removal that would delete the data of a declared object, and a warning for the other removals. */
-const stillDeclared = (removals: readonly ManagedObject[], declared: readonly ManagedObject[]) =>
+const diagnoseRemovalConflicts = (removals: readonly ManagedObject[], declared: readonly ManagedObject[]) =>
   removals.flatMap((removed): readonly Diagnostic[] => {
     const holder = declared.find((one) => one.address !== removed.address || isAliasOnlyChange(removed, one));
     if (holder === undefined) return [];

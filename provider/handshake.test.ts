@@ -2,23 +2,23 @@ import { describe, expect, it } from "vitest";
 import { selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { handshakeLine, magicCookie, readHandshake } from "./handshake.ts";
 
-const started = { [magicCookie.name]: magicCookie.value, PLUGIN_PROTOCOL_VERSIONS: "5,6" };
+const pluginEnvironment = { [magicCookie.name]: magicCookie.value, PLUGIN_PROTOCOL_VERSIONS: "5,6" };
 
 describe("the handshake", () => {
   it("knows being started by hand", () => {
     expect(readHandshake({})).toBeUndefined();
-    expect(readHandshake({ ...started, [magicCookie.name]: "x" })).toBeUndefined();
+    expect(readHandshake({ ...pluginEnvironment, [magicCookie.name]: "x" })).toBeUndefined();
   });
 
   it("reads what the client wants", () => {
     expect(
-      readHandshake({ ...started, PLUGIN_CLIENT_CERT: "PEM", PLUGIN_UNIX_SOCKET_DIR: "/run/x" }),
+      readHandshake({ ...pluginEnvironment, PLUGIN_CLIENT_CERT: "PEM", PLUGIN_UNIX_SOCKET_DIR: "/run/x" }),
     ).toEqual({
       clientCertificatePem: "PEM",
       socketDirectory: "/run/x",
       compatible: true,
     });
-    expect(readHandshake({ ...started, PLUGIN_CLIENT_CERT: "" })).toEqual({
+    expect(readHandshake({ ...pluginEnvironment, PLUGIN_CLIENT_CERT: "" })).toEqual({
       clientCertificatePem: undefined,
       socketDirectory: undefined,
       compatible: true,
@@ -26,7 +26,9 @@ describe("the handshake", () => {
   });
 
   it.each(["5", "", "16", "4,5"])("sees that versions %j are not ours", (versions) => {
-    expect(readHandshake({ ...started, PLUGIN_PROTOCOL_VERSIONS: versions })?.compatible).toBe(false);
+    expect(readHandshake({ ...pluginEnvironment, PLUGIN_PROTOCOL_VERSIONS: versions })?.compatible).toBe(
+      false,
+    );
   });
 
   it("answers in one line of six fields, the certificate without padding", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createLog, type LogLevel } from "./log.ts";
 
-function lines(environment: NodeJS.ProcessEnv): string[] {
+function logAtEveryLevel(environment: NodeJS.ProcessEnv): string[] {
   const written: string[] = [];
   const log = createLog(environment, (line) => written.push(line));
   for (const level of ["trace", "debug", "info", "warn", "error"] satisfies LogLevel[]) log(level, level);
@@ -34,6 +34,6 @@ describe("the provider's log", () => {
     [{ TF_LOG: "info" }, 3],
     [{ TF_LOG: "trace", TF_LOG_PROVIDER: "ERROR" }, 1],
   ])("with %j writes %i of five levels", (environment, count) => {
-    expect(lines(environment)).toHaveLength(count);
+    expect(logAtEveryLevel(environment)).toHaveLength(count);
   });
 });

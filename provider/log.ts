@@ -18,9 +18,9 @@ const levels: readonly LogLevel[] = ["trace", "debug", "info", "warn", "error"];
  * warnings and errors are written.
  */
 export function createLog(environment: NodeJS.ProcessEnv, write: (line: string) => void): Log {
-  const least = levels.indexOf(wantedLevel(environment));
+  const minLevel = levels.indexOf(readLogLevel(environment));
   return (level, message, fields = {}) => {
-    if (levels.indexOf(level) < least) return;
+    if (levels.indexOf(level) < minLevel) return;
     const line = {
       "@level": level,
       "@message": message,
@@ -33,7 +33,7 @@ export function createLog(environment: NodeJS.ProcessEnv, write: (line: string) 
   };
 }
 
-function wantedLevel(environment: NodeJS.ProcessEnv): LogLevel {
+function readLogLevel(environment: NodeJS.ProcessEnv): LogLevel {
   const text = (environment.TF_LOG_PROVIDER || environment.TF_LOG || "").toLowerCase();
   // `json` means the lowest level in another format.
   if (text === "json") return "trace";

@@ -3,7 +3,7 @@ import { createProvider } from "../src/core/create-provider.ts";
 import { createSessionPool } from "../src/host/ssh/session-pool.ts";
 import type { Kind } from "../src/resources/framework/kind.ts";
 import { kinds as shippedKinds } from "../src/resources/index.ts";
-import { loggingDefects } from "./logged-defects.ts";
+import { withInternalErrorLogging } from "./logged-defects.ts";
 
 it("a defect that became a diagnostic is in the log with its trace, and an expected failure is not", async () => {
   const logged: string[] = [];
@@ -13,15 +13,15 @@ it("a defect that became a diagnostic is in the log with its trace, and an expec
       throw new TypeError("asked to");
     },
   } as Kind;
-  const provider = loggingDefects(
+  const provider = withInternalErrorLogging(
     createProvider({ sessions: createSessionPool(), kinds: new Map([["conn3x_file", faulty]]) }),
     (_, message, fields) => logged.push(`${message}: ${fields?.error}`),
   );
   const { diagnostics } = await provider.importResource("conn3x_file", "nonsense");
   expect(diagnostics).toMatchObject([{ summary: "Invalid import ID" }]);
   expect(logged).toEqual([]);
-  const met = await provider.importResource("conn3x_file", "ssh://deploy@192.0.2.1/etc/motd");
-  expect(met.diagnostics).toMatchObject([{ summary: "Internal error in Conn3x" }]);
+  const failedImport = await provider.importResource("conn3x_file", "ssh://deploy@192.0.2.1/etc/motd");
+  expect(failedImport.diagnostics).toMatchObject([{ summary: "Internal error in Conn3x" }]);
   expect(logged).toEqual([
     expect.stringMatching(/^internal error while importing a resource: TypeError\n +at /),
   ]);

@@ -10,7 +10,7 @@ interface WithDiagnostics {
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export function loggingDefects(provider: Provider, log: Log): Provider {
+export function withInternalErrorLogging(provider: Provider, log: Log): Provider {
   const logging =
     <Arguments extends readonly unknown[], Response extends WithDiagnostics>(
       name: string,

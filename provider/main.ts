@@ -10,11 +10,11 @@ void runProviderProcess({
     const [
       { createProvider },
       { createSessionPool },
-      { refusingInEachWalk },
-      { reportingBesides },
-      { warningOfTakeovers },
+      { withConflictChecksPerWalk },
+      { withSideEffectWarnings },
+      { withAdoptionWarnings },
       { guardRemovals },
-      { deferringChangeableFacts },
+      { withDeferredFacts },
       { loadPlugins },
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
@@ -31,8 +31,8 @@ void runProviderProcess({
     // An engine starts its providers in the directory of the root module.
     const { problems } = await loadPlugins(process.cwd(), process.env);
     const provider = createProvider({ sessions: createSessionPool(), problems });
-    const checked = guardRemovals(refusingInEachWalk(deferringChangeableFacts(provider)));
-    return warningOfTakeovers(reportingBesides(checked));
+    const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));
+    return withAdoptionWarnings(withSideEffectWarnings(checked));
   },
   // A static import would have to use the index of the core, which loads every kind.
   loadVersion: async () => (await import("../src/core/version.ts")).version,

@@ -13,10 +13,10 @@ export function createMemberCheck(): (change: ObjectChange) => readonly Diagnost
   const [kept, dropped] = [new Set<string>(), new Set<string>()];
   return ({ type, decision, before, after }) => {
     const declared = membersOnHost(type, after);
-    if (decision.action === "none") return match(declared, kept, dropped);
+    if (decision.action === "none") return recordAndFindConflicts(declared, kept, dropped);
     // Members are unknown if the settings that name them are, and may then be dropped.
     const former = decision.keeps === undefined ? membersOnHost(type, before) : [];
-    return match(
+    return recordAndFindConflicts(
       former.filter((member) => !declared.includes(member)),
       dropped,
       kept,
@@ -31,7 +31,11 @@ function membersOnHost(type: string, object: Value): readonly string[] {
   });
 }
 
-function match(members: readonly string[], own: Set<string>, opposite: ReadonlySet<string>): Diagnostic[] {
+function recordAndFindConflicts(
+  members: readonly string[],
+  own: Set<string>,
+  opposite: ReadonlySet<string>,
+): Diagnostic[] {
   for (const member of members) own.add(member);
   return members
     .filter((member) => opposite.has(member))

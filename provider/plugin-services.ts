@@ -26,14 +26,14 @@ const serving = () => healthResponse.encode({ status: ServingStatus.SERVING });
 /** Names that the client may ask the health of: the whole server, and the name that go-plugin uses. */
 const healthyServices = new Set(["", "plugin"]);
 
-const unchanged = (bytes: Buffer): Buffer => bytes;
+const passThrough = (bytes: Buffer): Buffer => bytes;
 
 /**
  * Defines a gRPC method whose messages stay bytes. Its handler decodes them, so that it can respond to invalid ones.
  *
  * @param streams The sides that send any number of messages instead of one.
  */
-export function method(
+export function defineRawMethod(
   service: string,
   name: string,
   streams: { readonly request?: boolean; readonly response?: boolean } = {},
@@ -42,10 +42,10 @@ export function method(
     path: `/${service}/${name}`,
     requestStream: streams.request ?? false,
     responseStream: streams.response ?? false,
-    requestSerialize: unchanged,
-    requestDeserialize: unchanged,
-    responseSerialize: unchanged,
-    responseDeserialize: unchanged,
+    requestSerialize: passThrough,
+    requestDeserialize: passThrough,
+    responseSerialize: passThrough,
+    responseDeserialize: passThrough,
   };
 }
 
@@ -56,15 +56,17 @@ export interface PluginServices {
 
 /** @param shutdown called after the client asked for it and was answered */
 export function addPluginServices(server: Server, shutdown: () => void): PluginServices {
-  const held = new Set<{ end(): void }>();
-  const hold = (stream: ServerDuplexStream<Buffer, Buffer> | ServerWritableStream<Buffer, Buffer>): void => {
-    held.add(stream);
-    stream.on("cancelled", () => held.delete(stream));
-    stream.on("error", () => held.delete(stream));
+  const openStreams = new Set<{ end(): void }>();
+  const keepOpen = (
+    stream: ServerDuplexStream<Buffer, Buffer> | ServerWritableStream<Buffer, Buffer>,
+  ): void => {
+    openStreams.add(stream);
+    stream.on("cancelled", () => openStreams.delete(stream));
+    stream.on("error", () => openStreams.delete(stream));
   };
 
   server.addService(
-    { Shutdown: method("plugin.GRPCController", "Shutdown") },
+    { Shutdown: defineRawMethod("plugin.GRPCController", "Shutdown") },
     {
       Shutdown: (_: unknown, reply: sendUnaryData<Buffer>) => {
         reply(null, empty);
@@ -73,23 +75,23 @@ export function addPluginServices(server: Server, shutdown: () => void): PluginS
     },
   );
   server.addService(
-    { StartStream: method("plugin.GRPCBroker", "StartStream", { request: true, response: true }) },
+    { StartStream: defineRawMethod("plugin.GRPCBroker", "StartStream", { request: true, response: true }) },
     {
       StartStream: (stream: ServerDuplexStream<Buffer, Buffer>) => {
-        hold(stream);
+        keepOpen(stream);
         stream.resume();
         stream.on("end", () => stream.end());
       },
     },
   );
   server.addService(
-    { StreamStdio: method("plugin.GRPCStdio", "StreamStdio", { response: true }) },
-    { StreamStdio: hold },
+    { StreamStdio: defineRawMethod("plugin.GRPCStdio", "StreamStdio", { response: true }) },
+    { StreamStdio: keepOpen },
   );
   server.addService(
     {
-      Check: method("grpc.health.v1.Health", "Check"),
-      Watch: method("grpc.health.v1.Health", "Watch", { response: true }),
+      Check: defineRawMethod("grpc.health.v1.Health", "Check"),
+      Watch: defineRawMethod("grpc.health.v1.Health", "Watch", { response: true }),
     },
     {
       Check: ({ request }: { request: Buffer }, reply: sendUnaryData<Buffer>) => {
@@ -99,13 +101,13 @@ export function addPluginServices(server: Server, shutdown: () => void): PluginS
       },
       Watch: (stream: ServerWritableStream<Buffer, Buffer>) => {
         stream.write(serving());
-        hold(stream);
+        keepOpen(stream);
       },
     },
   );
   return {
     endStreams: () => {
-      for (const stream of held) stream.end();
+      for (const stream of openStreams) stream.end();
     },
   };
 }

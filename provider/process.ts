@@ -7,12 +7,12 @@ import { formatStackTrace } from "../src/diagnostics/internal-error.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
-import { createFaults } from "./faults.ts";
+import { createUncaughtErrorGuard } from "./faults.ts";
 import { type Handshake, handshakeLine, protocolVersion, readHandshake } from "./handshake.ts";
 import { createLog } from "./log.ts";
-import { type Serving, serve } from "./serve.ts";
+import { type ProviderServer, serve } from "./serve.ts";
 
-export interface ProviderProcess {
+export interface ProviderProcessOptions {
   /** Makes the provider; called after the handshake, which need not wait for it. */
   readonly openProvider: () => Provider | Promise<Provider>;
   /** Returns the version for the message that a user sees after starting the program by hand. */
@@ -20,15 +20,18 @@ export interface ProviderProcess {
 }
 
 /** go-plugin kills a process that has not ended two seconds after it was asked to. */
-const longestEnd = 1500;
+const shutdownTimeoutMs = 1500;
 /** How often it is looked whether OpenTofu is still there, in milliseconds. */
-const parentInterval = 2000;
+const parentCheckIntervalMs = 2000;
 
 /** Runs until OpenTofu asks the process to end; then the process exits. */
-export async function runProviderProcess({ openProvider, loadVersion }: ProviderProcess): Promise<void> {
+export async function runProviderProcess({
+  openProvider,
+  loadVersion,
+}: ProviderProcessOptions): Promise<void> {
   const handshake = readHandshake(process.env);
   if (handshake === undefined) {
-    process.stderr.write(startedByHand(await loadVersion()));
+    process.stderr.write(directRunMessage(await loadVersion()));
     process.exitCode = 1;
     return;
   }
@@ -43,13 +46,13 @@ export async function runProviderProcess({ openProvider, loadVersion }: Provider
     );
   }
   let socketDirectory: SocketDirectory | undefined;
-  let serving: Serving | undefined;
-  const end = endOnce(
+  let serving: ProviderServer | undefined;
+  const end = createShutdown(
     () => socketDirectory,
     () => serving,
   );
-  endWithParent(end);
-  const faults = createFaults();
+  exitOnSignalOrParentExit(end);
+  const faults = createUncaughtErrorGuard();
   const onFault = (error: unknown): void => {
     log("error", "uncaught error", { error: formatStackTrace(error) });
     faults.raise(error);
@@ -83,21 +86,21 @@ function tlsOptions(handshake: Handshake, certificate: Certificate | undefined) 
 }
 
 /** Ends the process in order: connections first, then the socket. What takes too long is left. */
-function endOnce(
+function createShutdown(
   socketDirectory: () => SocketDirectory | undefined,
-  serving: () => Serving | undefined,
+  serving: () => ProviderServer | undefined,
 ): (status: number) => void {
   let ending = false;
   process.on("exit", () => socketDirectory()?.remove());
   return (status) => {
     if (ending) return;
     ending = true;
-    setTimeout(() => process.exit(status), longestEnd);
+    setTimeout(() => process.exit(status), shutdownTimeoutMs);
     void Promise.resolve(serving()?.close()).finally(() => process.exit(status));
   };
 }
 
-function endWithParent(end: (status: number) => void): void {
+function exitOnSignalOrParentExit(end: (status: number) => void): void {
   // ^C goes to the whole process group. OpenTofu then asks us to stop, and what is in flight must be able to end.
   process.on("SIGINT", () => undefined);
   // Statuses as a shell gives them: 128 and the signal's number.
@@ -106,11 +109,11 @@ function endWithParent(end: (status: number) => void): void {
   const parent = process.ppid;
   const timer = setInterval(() => {
     if (process.ppid !== parent) end(1);
-  }, parentInterval);
+  }, parentCheckIntervalMs);
   timer.unref();
 }
 
-const startedByHand = (version: string): string => `\
+const directRunMessage = (version: string): string => `\
 This is the Conn3x provider for OpenTofu and Terraform, version ${version}. It is not meant to be
 run directly. OpenTofu and Terraform start it when a configuration uses a conn3x resource.
 To plan and apply circuits, use the conn3x command. Run "conn3x help" for details.

@@ -1,22 +1,22 @@
 import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
-import { reportingBesides } from "./reported-besides.ts";
+import { withSideEffectWarnings } from "./reported-besides.ts";
 
-const planned = async (besides: readonly string[] | undefined) => {
+const planDiagnostics = async (besides: readonly string[] | undefined) => {
   const decision = { action: "update", ...(besides && { besides }) };
   const planResource = async () => ({ diagnostics: [], decision }) as unknown as PlanResponse;
-  const provider = reportingBesides({ planResource } as unknown as Provider);
+  const provider = withSideEffectWarnings({ planResource } as unknown as Provider);
   return (await provider.planResource({} as PlanRequest)).diagnostics;
 };
 
 test("what else changes is a warning, where there is anything", async () => {
-  expect(await planned(undefined)).toEqual([]);
-  expect(await planned(["removes exim4 4.96"])).toMatchObject([
+  expect(await planDiagnostics(undefined)).toEqual([]);
+  expect(await planDiagnostics(["removes exim4 4.96"])).toMatchObject([
     {
       severity: "warning",
       detail: "In addition to the planned changes, applying this resource:\n  removes exim4 4.96",
     },
   ]);
   const many = Array.from({ length: 42 }, (_, i) => `installs p${i} 1`);
-  expect((await planned(many))[0]!.detail).toMatch(/installs p39 1\n {2}\(and 2 more\)$/);
+  expect((await planDiagnostics(many))[0]!.detail).toMatch(/installs p39 1\n {2}\(and 2 more\)$/);
 });

@@ -6,16 +6,16 @@ import type { Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 
 /** More lines than these are counted. */
-const mostLines = 40;
+const maxLines = 40;
 
-export const reportingBesides = (provider: Provider): Provider => ({
+export const withSideEffectWarnings = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {
     const response = await provider.planResource(request);
     const { besides = [] } = response.decision;
     if (besides.length === 0) return response;
-    const shown = besides.slice(0, mostLines).map((line) => `  ${line}`);
-    const more = besides.length > mostLines ? [`  (and ${besides.length - mostLines} more)`] : [];
+    const shown = besides.slice(0, maxLines).map((line) => `  ${line}`);
+    const more = besides.length > maxLines ? [`  (and ${besides.length - maxLines} more)`] : [];
     const text = ["In addition to the planned changes, applying this resource:", ...shown, ...more].join(
       "\n",
     );

@@ -20,13 +20,13 @@ export interface ServeOptions extends ConnectionOptions {
   readonly tls?: { readonly certificate: Certificate; readonly clientCertificatePem: string };
 }
 
-export interface Serving {
+export interface ProviderServer {
   /** Ends what is in flight, then all connections and their providers, and stops listening. */
   close(): Promise<void>;
 }
 
 /** @throws Error when the socket cannot be made or TLS does not take the certificates */
-export async function serve(options: ServeOptions): Promise<Serving> {
+export async function serve(options: ServeOptions): Promise<ProviderServer> {
   const { tls, log } = options;
   const connections = new Set<Promise<Connection>>();
   const accept = (socket: Socket): void => {

@@ -13,14 +13,18 @@ import { isNull, type Value } from "../src/values/value.ts";
 import { isWhollyKnown } from "../src/values/walk.ts";
 
 /** Only names of settings are in the warning: a provider is not told which values are sensitive. The engine adds the address. */
-export const warningOfTakeovers = (provider: Provider): Provider => ({
+export const withAdoptionWarnings = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {
     const response = await provider.planResource(request);
     const { found, action } = response.decision;
     // A replacement is planned a second time, as a create.
     if (found !== "different" || action === "replace") return response;
-    const names = overwritten(provider.schema.resources.get(request.type)!, request.config, response);
+    const names = findOverwrittenSettings(
+      provider.schema.resources.get(request.type)!,
+      request.config,
+      response,
+    );
     const warning = warningDiagnostic(
       // Engines show one of all warnings with the same summary.
       "object-will-be-adopted",
@@ -32,16 +36,16 @@ export const warningOfTakeovers = (provider: Provider): Provider => ({
 });
 
 /** Configured settings that differ on the host, by themselves or by what is computed of them. */
-function overwritten(
+function findOverwrittenSettings(
   { attributes }: ResourceSchema,
   config: Value,
   { planned, decision }: PlanResponse,
 ): readonly string[] {
-  const [set, wanted, there] = [config, planned, decision.existing ?? planned].map(
+  const [set, wanted, existing] = [config, planned, decision.existing ?? planned].map(
     (object) => getFields(unmarkDeep(object).value)!,
   );
   const differing = Object.keys(attributes).filter(
-    (name) => isWhollyKnown(wanted!.get(name)!) && !valuesEqual(wanted!.get(name)!, there!.get(name)!),
+    (name) => isWhollyKnown(wanted!.get(name)!) && !valuesEqual(wanted!.get(name)!, existing!.get(name)!),
   );
   const followed = differing.flatMap((name) => attributes[name]!.follows ?? []);
   return Object.entries(attributes)

@@ -12,7 +12,7 @@ import { toWireValue } from "./wire/values.ts";
 const typeName = "conn3x_file";
 
 /** What is wrong with a file, for an engine that can or cannot, or that does not say. */
-async function said(content: PlainObject, can: boolean | undefined) {
+async function validateFile(content: PlainObject, supportsWriteOnly: boolean | undefined) {
   const provider = createProvider({ sessions: createSessionPool() });
   const schema = provider.schema.resources.get(typeName)!;
   const nothing = Object.fromEntries(Object.keys(schema.attributes).map((name) => [name, null]));
@@ -22,7 +22,8 @@ async function said(content: PlainObject, can: boolean | undefined) {
     create(ValidateResourceConfigRequestSchema, {
       typeName,
       config: toWireValue(fromPlain(config, schemaType(schema)), schemaType(schema)),
-      clientCapabilities: can === undefined ? undefined : { writeOnlyAttributesAllowed: can },
+      clientCapabilities:
+        supportsWriteOnly === undefined ? undefined : { writeOnlyAttributesAllowed: supportsWriteOnly },
     }),
     { provider, log: () => undefined },
   );
@@ -34,8 +35,8 @@ const error = 1;
 
 test.each([false, undefined])(
   "secret_content is refused where an engine would store it (%s)",
-  async (can) => {
-    const [problem, ...others] = await said({ secret_content: "hidden-4711" }, can);
+  async (supportsWriteOnly) => {
+    const [problem, ...others] = await validateFile({ secret_content: "hidden-4711" }, supportsWriteOnly);
     expect(problem).toEqual([
       error,
       "Write-only setting would be stored in the state",
@@ -47,6 +48,6 @@ test.each([false, undefined])(
 );
 
 test("it is taken where the engine does not store it, and other content by any", async () => {
-  expect(await said({ secret_content: "hidden-4711" }, true)).toEqual([]);
-  expect(await said({ content: "open" }, undefined)).toEqual([]);
+  expect(await validateFile({ secret_content: "hidden-4711" }, true)).toEqual([]);
+  expect(await validateFile({ content: "open" }, undefined)).toEqual([]);
 });

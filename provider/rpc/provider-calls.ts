@@ -9,7 +9,7 @@ import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { toWireSchema, wireSignatures } from "../wire/schemas.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
-import { onlyDiagnostics, providerType, rpc } from "./rpc.ts";
+import { diagnosticsResponse, providerType, rpc } from "./rpc.ts";
 
 const capabilities = {
   /** The provider plans destroys too, so that it can refuse them or warn about them. */
@@ -28,7 +28,7 @@ export const getMetadata = rpc(Provider.method.getMetadata, {
     resources: [...provider.schema.resources.keys()].map((typeName) => ({ typeName })),
     functions: providerFunctions.map(({ name }) => ({ name })),
   }),
-  failed: (problems) => ({ capabilities, ...onlyDiagnostics(problems) }),
+  failed: (problems) => ({ capabilities, ...diagnosticsResponse(problems) }),
 });
 
 const toWireSchemas = (schemas: ReadonlyMap<string, ResourceSchema>) =>
@@ -44,23 +44,25 @@ export const getProviderSchema = rpc(Provider.method.getProviderSchema, {
     functions: wireSignatures(),
     capabilities,
   }),
-  failed: (problems) => ({ capabilities, ...onlyDiagnostics(problems) }),
+  failed: (problems) => ({ capabilities, ...diagnosticsResponse(problems) }),
 });
 
 /** Validates the provider's configuration, which may contain unknown values. */
 export const validateProviderConfig = rpc(Provider.method.validateProviderConfig, {
   handle: ({ config }, context) =>
-    onlyDiagnostics(context.provider.validateProviderConfig(fromWireValue(config, providerType(context)))),
-  failed: onlyDiagnostics,
+    diagnosticsResponse(
+      context.provider.validateProviderConfig(fromWireValue(config, providerType(context))),
+    ),
+  failed: diagnosticsResponse,
 });
 
 /** Configures the provider. The engine calls it before any call that connects to a host. */
 export const configureProvider = rpc(Provider.method.configureProvider, {
   handle: ({ config, engineVersion }, context) => {
     context.log("info", "configuring the provider", { engineVersion });
-    return onlyDiagnostics(context.provider.configure(fromWireValue(config, providerType(context))));
+    return diagnosticsResponse(context.provider.configure(fromWireValue(config, providerType(context))));
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Formats diagnostics for the two calls whose responses have only an error string. */
@@ -80,7 +82,7 @@ export const stopProvider = rpc(Provider.method.stopProvider, {
 /** Returns the signatures of the `provider::conn3x::…` functions. */
 export const getFunctions = rpc(Provider.method.getFunctions, {
   handle: () => ({ functions: wireSignatures() }),
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Evaluates a `provider::conn3x::…` function. */

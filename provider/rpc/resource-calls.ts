@@ -10,7 +10,7 @@ import { getPath } from "../../src/values/walk.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
-import { dataType, onlyDiagnostics, resourceType, rpc } from "./rpc.ts";
+import { dataSourceType, diagnosticsResponse, resourceType, rpc } from "./rpc.ts";
 
 /** Validates a resource's configuration, which may contain unknown values. */
 export const validateResourceConfig = rpc(Provider.method.validateResourceConfig, {
@@ -19,14 +19,14 @@ export const validateResourceConfig = rpc(Provider.method.validateResourceConfig
     const object = fromWireValue(config, type);
     const refused = clientCapabilities?.writeOnlyAttributesAllowed
       ? []
-      : writeOnlySet(context.provider.schema.resources.get(typeName)!, object);
-    return onlyDiagnostics([...refused, ...context.provider.validateResourceConfig(typeName, object)]);
+      : rejectWriteOnlySettings(context.provider.schema.resources.get(typeName)!, object);
+    return diagnosticsResponse([...refused, ...context.provider.validateResourceConfig(typeName, object)]);
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** An engine that does not support write-only settings would store their values. */
-function writeOnlySet(schema: BlockSchema, object: Value): readonly Diagnostic[] {
+function rejectWriteOnlySettings(schema: BlockSchema, object: Value): readonly Diagnostic[] {
   return writeOnlySettings(schema)
     .filter(({ name }) => {
       const set = getPath(object, at(name));
@@ -46,7 +46,8 @@ function writeOnlySet(schema: BlockSchema, object: Value): readonly Diagnostic[]
 export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
   handle: ({ typeName, version, rawState }, context) => {
     const type = resourceType(typeName, context);
-    if (rawState === undefined || rawState.json.length === 0) return onlyDiagnostics([tooOld(typeName)]);
+    if (rawState === undefined || rawState.json.length === 0)
+      return diagnosticsResponse([legacyStateError(typeName)]);
     const json = Buffer.from(rawState.json).toString("utf8");
     const upgraded = context.provider.upgradeState(typeName, Number(version), json);
     return {
@@ -54,10 +55,10 @@ export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
       diagnostics: toWireDiagnostics(upgraded.diagnostics),
     };
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
-const tooOld = (typeName: string) =>
+const legacyStateError = (typeName: string) =>
   errorDiagnostic(
     "invalid-stored-object",
     "Invalid object in state",
@@ -79,7 +80,7 @@ export const readResource = rpc(Provider.method.readResource, {
       private: read.private,
     };
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Plans an instance from its prior state and its configuration. */
@@ -101,7 +102,7 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
       diagnostics: toWireDiagnostics(plan.diagnostics),
     };
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Applies a planned change to the host. */
@@ -122,7 +123,7 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     };
   },
   // The engine keeps the prior state when a response has errors and no state.
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Imports an existing object by its ID. */
@@ -138,40 +139,40 @@ export const importResourceState = rpc(Provider.method.importResourceState, {
       diagnostics: toWireDiagnostics(diagnostics),
     };
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Refuses a `moved` block between resource types, because no two types represent the same object on a host. */
 export const moveResourceState = rpc(Provider.method.moveResourceState, {
   handle: ({ sourceTypeName, targetTypeName }) =>
-    onlyDiagnostics([
+    diagnosticsResponse([
       errorDiagnostic(
         "resource-type-change",
         "Cannot move to a different resource type",
         `An instance of ${sourceTypeName} cannot be moved to ${targetTypeName}, because the two types manage different kinds of objects. Remove the "moved" block. To keep the object on the host, remove the old instance from the state with a "removed" block and import the object at the new address.`,
       ),
     ]),
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Validates a data source's configuration, which may contain unknown values. */
 export const validateDataResourceConfig = rpc(Provider.method.validateDataResourceConfig, {
   handle: ({ typeName, config }, context) => {
-    const object = fromWireValue(config, dataType(typeName, context));
-    return onlyDiagnostics(context.provider.validateDataConfig(typeName, object));
+    const object = fromWireValue(config, dataSourceType(typeName, context));
+    return diagnosticsResponse(context.provider.validateDataConfig(typeName, object));
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });
 
 /** Reads a data source from its host. */
 export const readDataSource = rpc(Provider.method.readDataSource, {
   handle: async ({ typeName, config }, context) => {
-    const type = dataType(typeName, context);
+    const type = dataSourceType(typeName, context);
     const read = await context.provider.readData({
       type: typeName,
       config: fromKnownWireValue(config, type),
     });
     return { state: toWireValue(read.state, type), diagnostics: toWireDiagnostics(read.diagnostics) };
   },
-  failed: onlyDiagnostics,
+  failed: diagnosticsResponse,
 });

@@ -13,22 +13,22 @@ import {
 import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
-import type { Faults } from "../faults.ts";
+import type { UncaughtErrorGuard } from "../faults.ts";
 import type { Log } from "../log.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { WireValueError } from "../wire/values.ts";
 
 /** What calls of one connection share. */
-export interface Context {
+export interface RpcContext {
   readonly provider: Provider;
   readonly log: Log;
 }
 
 /** The implementation of one method of the service `tfplugin6.Provider`. */
-export interface Handler<Request extends DescMessage, Response extends DescMessage> {
+export interface RpcHandler<Request extends DescMessage, Response extends DescMessage> {
   handle(
     request: MessageShape<Request>,
-    context: Context,
+    context: RpcContext,
   ): MessageInitShape<Response> | Promise<MessageInitShape<Response>>;
   /** Builds the response when the call has failed and only diagnostics can be reported. */
   failed(diagnostics: readonly Diagnostic[]): MessageInitShape<Response>;
@@ -37,14 +37,14 @@ export interface Handler<Request extends DescMessage, Response extends DescMessa
 /** Declares a call. Its types follow from the generated method. */
 export const rpc = <Request extends DescMessage, Response extends DescMessage>(
   method: MethodSchema<Request, Response>,
-  handler: NoInfer<Handler<Request, Response>>,
-): Method<Request, Response> & Handler<Request, Response> => ({ ...createMethod(method), ...handler });
+  handler: NoInfer<RpcHandler<Request, Response>>,
+): Method<Request, Response> & RpcHandler<Request, Response> => ({ ...createMethod(method), ...handler });
 
 /** A call with any request and response type, as the server sees it. */
-export type AnyRpc = Method<DescMessage, DescMessage> & Handler<DescMessage, DescMessage>;
+export type AnyRpc = Method<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
 
 /** Builds a response that has no other field than its diagnostics. */
-export const onlyDiagnostics = (diagnostics: readonly Diagnostic[]) => ({
+export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
   diagnostics: toWireDiagnostics(diagnostics),
 });
 
@@ -52,11 +52,11 @@ export const onlyDiagnostics = (diagnostics: readonly Diagnostic[]) => ({
  * Bytes of a request to bytes of the response. Never rejects: whatever goes wrong inside becomes a diagnostic, because
  * a broken call would leave OpenTofu with "the plugin did not respond" and nothing to go by.
  */
-export async function answer(
+export async function handleRpc(
   call: AnyRpc,
   request: Uint8Array,
-  open: () => Promise<Context>,
-  { log, faults }: { readonly log: Log; readonly faults: Faults },
+  open: () => Promise<RpcContext>,
+  { log, faults }: { readonly log: Log; readonly faults: UncaughtErrorGuard },
 ): Promise<Buffer> {
   const start = performance.now();
   const handle = async (): Promise<Buffer> =>
@@ -69,14 +69,14 @@ export async function answer(
     log("error", `${call.name} failed`, { error: formatStackTrace(error) });
     const problem =
       error instanceof WireValueError
-        ? unusable(call.name, error)
+        ? invalidValueError(call.name, error)
         : internalErrorDiagnostic(error, `handling ${call.name}`);
     return call.response.encode(call.failed([problem]));
   }
 }
 
 /** The other side is at fault, or a state that it read. */
-const unusable = (name: string, { message, path }: WireValueError): Diagnostic =>
+const invalidValueError = (name: string, { message, path }: WireValueError): Diagnostic =>
   errorDiagnostic(
     "invalid-value",
     "Invalid value",
@@ -88,7 +88,7 @@ const unusable = (name: string, { message, path }: WireValueError): Diagnostic =
 
 const typesBySchema = new WeakMap<BlockSchema, Type>();
 
-function typeOf(schema: BlockSchema): Type {
+function cachedSchemaType(schema: BlockSchema): Type {
   let type = typesBySchema.get(schema);
   if (type === undefined) {
     type = schemaType(schema);
@@ -98,17 +98,17 @@ function typeOf(schema: BlockSchema): Type {
 }
 
 /** The type of the provider's configuration. */
-export const providerType = ({ provider }: Context): Type => typeOf(provider.schema.provider);
+export const providerType = ({ provider }: RpcContext): Type => cachedSchemaType(provider.schema.provider);
 
 /**
  * The type of a resource's objects.
  *
  * @throws Error when there is no such resource, which core checks before
  */
-export function resourceType(name: string, { provider }: Context): Type {
+export function resourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.resources.get(name);
   if (schema === undefined) throw new PlainError(`unknown resource type "${name}"`);
-  return typeOf(schema);
+  return cachedSchemaType(schema);
 }
 
 /**
@@ -116,8 +116,8 @@ export function resourceType(name: string, { provider }: Context): Type {
  *
  * @throws Error when there is no such data source, which core checks before
  */
-export function dataType(name: string, { provider }: Context): Type {
+export function dataSourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.dataSources.get(name);
   if (schema === undefined) throw new PlainError(`unknown data source "${name}"`);
-  return typeOf(schema);
+  return cachedSchemaType(schema);
 }

@@ -109,10 +109,17 @@ export function connectProvider(
   });
   const raw = (path: string, request: Buffer = Buffer.alloc(0)): Promise<Buffer> =>
     new Promise((resolve, reject) => {
-      const asItIs = (bytes: Buffer) => bytes;
-      const answered = (error: ServiceError | null, response?: Buffer) =>
+      const passThrough = (bytes: Buffer) => bytes;
+      const onResponse = (error: ServiceError | null, response?: Buffer) =>
         response === undefined ? reject(error) : resolve(response);
-      grpc.makeUnaryRequest(path, asItIs, asItIs, request, { deadline: Date.now() + 20_000 }, answered);
+      grpc.makeUnaryRequest(
+        path,
+        passThrough,
+        passThrough,
+        request,
+        { deadline: Date.now() + 20_000 },
+        onResponse,
+      );
     });
   return {
     call: async (rpc, request) => rpc.response.decode(await raw(rpc.path, rpc.request.encode(request))),

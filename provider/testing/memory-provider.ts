@@ -67,7 +67,7 @@ const attribute = (object: Value, name: string): Value => {
 };
 const withAttributes = (object: Value, changes: Readonly<Record<string, Value>>): Value =>
   objectValue(new Map([...(object.data as ReadonlyMap<string, Value>), ...Object.entries(changes)]));
-const textOf = (object: Value, name: string): string | undefined => {
+const getString = (object: Value, name: string): string | undefined => {
   const { data } = attribute(object, name);
   return typeof data === "string" ? data : undefined;
 };
@@ -108,11 +108,11 @@ export function createMemoryProvider(hostFile: string): Provider {
       resources: new Map([[typeName, note]]),
     },
     validateProviderConfig: (config) =>
-      textOf(config, "prefix") === "bad"
+      getString(config, "prefix") === "bad"
         ? [errorDiagnostic("invalid-prefix", "Bad prefix", "It is bad.", { attribute: at("prefix") })]
         : [],
     configure: (config) => {
-      prefix = textOf(config, "prefix") ?? "";
+      prefix = getString(config, "prefix") ?? "";
       return [];
     },
     validateResourceConfig: (_, config) => validateNote(config),
@@ -127,7 +127,7 @@ export function createMemoryProvider(hostFile: string): Provider {
       return { value: read.value, diagnostics };
     },
     readResource: async ({ current, private: kept }: ReadRequest) => {
-      const found = stored(textOf(current, "name") ?? "");
+      const found = stored(getString(current, "name") ?? "");
       // The plan of the same run sees what a read keeps.
       const reads = Number(Buffer.from(kept).toString() || "0") + 1;
       return { state: found ?? nullValue(noteType), private: bytes(String(reads)), diagnostics: [] };
@@ -136,11 +136,11 @@ export function createMemoryProvider(hostFile: string): Provider {
     findExistingObject: async () => ({}),
     applyResource: async ({ prior, planned }) => {
       if (isNull(planned)) {
-        if (textOf(prior, "text") === "stays whatever happens") throw new RangeError("asked to");
-        store(textOf(prior, "name") ?? "", undefined);
+        if (getString(prior, "text") === "stays whatever happens") throw new RangeError("asked to");
+        store(getString(prior, "name") ?? "", undefined);
         return { state: nullValue(noteType), private: bytes(""), diagnostics: [] };
       }
-      const text = textOf(planned, "text") ?? "";
+      const text = getString(planned, "text") ?? "";
       if (text === "throw in apply") throw new RangeError("asked to");
       if (text === "throw outside of a call") {
         setTimeout(() => {
@@ -151,17 +151,18 @@ export function createMemoryProvider(hostFile: string): Provider {
       if (text === "wait for the stop") {
         writeFileSync(`${hostFile}.waiting`, "");
         while (!stopped) await new Promise((resolve) => setTimeout(resolve, 20));
-        return failed("interrupted", "Stopped", "The user asked to stop.", nullValue(noteType));
+        return failedApply("interrupted", "Stopped", "The user asked to stop.", nullValue(noteType));
       }
-      const made = withAttributes(planned, {
+      const applied = withAttributes(planned, {
         length: numberValue(text.length + prefix.length),
         revision: isUnknown(attribute(planned, "revision"))
           ? stringValue(randomBytes(8).toString("hex"))
           : attribute(planned, "revision"),
       });
-      store(textOf(made, "name") ?? "", made);
-      if (text === "fail half-way") return failed("partial-failure", "Half of it", "The rest failed.", made);
-      return { state: made, private: bytes("applied"), diagnostics: [] };
+      store(getString(applied, "name") ?? "", applied);
+      if (text === "fail half-way")
+        return failedApply("partial-failure", "Half of it", "The rest failed.", applied);
+      return { state: applied, private: bytes("applied"), diagnostics: [] };
     },
     importResource: async (type, id) => {
       const found = stored(id);
@@ -179,12 +180,12 @@ export function createMemoryProvider(hostFile: string): Provider {
   };
 }
 
-function failed(code: string, summary: string, detail: string, state: Value) {
+function failedApply(code: string, summary: string, detail: string, state: Value) {
   return { state, private: bytes("partial"), diagnostics: [errorDiagnostic(code, summary, detail)] };
 }
 
 function validateNote(config: Value): readonly Diagnostic[] {
-  const text = textOf(config, "text");
+  const text = getString(config, "text");
   if (text === "throw in validate") throw new TypeError("asked to");
   if (text === "invalid")
     return [errorDiagnostic("invalid-text", "Invalid text", "It says so.", { attribute: at("text") })];
@@ -203,7 +204,7 @@ async function planNote({ prior, config, priorPrivate }: PlanRequest): Promise<P
       decision: decision("delete"),
     };
   }
-  if (textOf(config, "text") === "throw in plan") throw new RangeError("asked to");
+  if (getString(config, "text") === "throw in plan") throw new RangeError("asked to");
   const computed = (name: string, type: Type): Value =>
     same ? attribute(prior, name) : unknownValue(type, { notNull: true });
   const same =
@@ -222,7 +223,9 @@ async function planNote({ prior, config, priorPrivate }: PlanRequest): Promise<P
     requiresReplace: renamed ? [at("name")] : [],
     private: priorPrivate,
     diagnostics:
-      textOf(config, "text") === "odd" ? [warningDiagnostic("unusual-plan", "Odd plan", "It is odd.")] : [],
+      getString(config, "text") === "odd"
+        ? [warningDiagnostic("unusual-plan", "Odd plan", "It is odd.")]
+        : [],
     decision: decision(same ? "none" : renamed ? "replace" : isNull(prior) ? "create" : "update"),
   };
 }

@@ -21,7 +21,7 @@ export interface ProviderProcesses {
  *
  * @param entry the program's source, from the repository's root: the memory provider's by default
  */
-export function providerProcesses(entry = "provider/testing/memory-process.ts"): ProviderProcesses {
+export function useProviderProcesses(entry = "provider/testing/memory-process.ts"): ProviderProcesses {
   // The machine may be busy with other tests, and each test starts processes.
   vi.setConfig({ testTimeout: 60_000 });
   let bundled: { readonly directory: string; readonly program: string };

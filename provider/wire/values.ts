@@ -63,25 +63,25 @@ function fromMsgpack(bytes: Uint8Array, type: Type): Value {
  */
 export function fromKnownWireValue(wire: DynamicValue | undefined, type: Type): Value {
   const value = fromWireValue(wire, type);
-  const path = unknownPath(value, []);
+  const path = findUnknownPath(value, []);
   if (path === undefined) return value;
   throw new WireValueError(`${path.length === 0 ? "the value" : formatPath(path)} is unknown`, path);
 }
 
 /** Where the first unknown part is; undefined when there is none. */
-function unknownPath(value: Value, path: Path): Path | undefined {
+function findUnknownPath(value: Value, path: Path): Path | undefined {
   const { data } = value;
   if (isWhollyKnown(value)) return undefined;
   if (isElements(data)) {
     for (const [index, element] of data.entries()) {
-      const found = unknownPath(element, [...path, { index }]);
+      const found = findUnknownPath(element, [...path, { index }]);
       if (found !== undefined) return found;
     }
   }
   if (isEntries(data)) {
     for (const [name, inner] of data) {
       const step = value.type.kind === "map" ? { key: name } : { attribute: name };
-      const found = unknownPath(inner, [...path, step]);
+      const found = findUnknownPath(inner, [...path, step]);
       if (found !== undefined) return found;
     }
   }

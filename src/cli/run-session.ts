@@ -7,7 +7,7 @@ import type { Configuration } from "../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { Plan, PlanFile, PlanPart, Project, Run } from "../engine/index.ts";
-import { urnsIn } from "../values/urn.ts";
+import { createUrnResolver } from "../values/urn.ts";
 import type { Context, ExitCode } from "./command.ts";
 import { analyzingOptions } from "./command-line/analyzer-options.ts";
 import type { FlagSpec } from "./command-line/option.ts";
@@ -83,7 +83,7 @@ async function inView(
   const { withAnalyzers } = await import("./analysis/with-analyzers.ts");
   return withAnalyzers(
     analyzing,
-    { ...read, urnOf: urnsIn(engine.workspace()) },
+    { ...read, urnOf: createUrnResolver(engine.workspace()) },
     view,
     (accepts, onPlanned) =>
       run({ ...planning, onPlanned }, async (planned) => ((await accepts(planned)) ? act(planned) : 1)),

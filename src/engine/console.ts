@@ -10,7 +10,7 @@ import type { InstanceKey } from "../values/address.ts";
 import { isConversionError } from "../values/convert.ts";
 import { fromJson, parseJson } from "../values/json/json.ts";
 import { markPaths } from "../values/marks.ts";
-import { sensitiveIn, withFollowing } from "../values/schema/sensitive-parts.ts";
+import { findSensitivePaths, withDerivedMarks } from "../values/schema/sensitive-parts.ts";
 import { showType } from "../values/show.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { unwrapTypeCalls } from "./console-type.ts";
@@ -86,8 +86,8 @@ function loadStateValues({ resources }: StateFile, types: ReadonlyMap<string, Lo
     for (const { key, attributes, sensitivePaths } of resource.instances.values()) {
       const read = fromJson(parseJson(attributes), type.objectType);
       if (isConversionError(read)) continue;
-      const marks = [...readSensitivePaths(sensitivePaths), ...sensitiveIn(type, read.value)];
-      values.set(address, key, markPaths(read.value, withFollowing(type.schema, marks)));
+      const marks = [...readSensitivePaths(sensitivePaths), ...findSensitivePaths(type, read.value)];
+      values.set(address, key, markPaths(read.value, withDerivedMarks(type.schema, marks)));
     }
   }
   return values;

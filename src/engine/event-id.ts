@@ -1,8 +1,8 @@
 /** @module Determines the object ID to show in an event. */
 
 import type { MarkedPath } from "../values/marks.ts";
-import { at, within } from "../values/path.ts";
-import { withFollowing } from "../values/schema/sensitive-parts.ts";
+import { at, isWithinPath } from "../values/path.ts";
+import { withDerivedMarks } from "../values/schema/sensitive-parts.ts";
 import type { Value } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
 import type { LoadedType } from "./evaluate/load.ts";
@@ -18,5 +18,5 @@ export function getEventId(
 ): string | undefined {
   const id = object !== undefined && isEntries(object.data) ? object.data.get("id")?.data : undefined;
   if (typeof id !== "string") return undefined;
-  return withFollowing(schema, marks).some(({ path }) => within(at("id"), path)) ? undefined : id;
+  return withDerivedMarks(schema, marks).some(({ path }) => isWithinPath(at("id"), path)) ? undefined : id;
 }

@@ -5,7 +5,7 @@
 import type { Configuration } from "../compiler/index.ts";
 import type { Provider } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { formatAddress, instanceAddress, parseAddress, resourceNameOf } from "../values/address.ts";
+import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } from "../values/address.ts";
 import { type LoadedConfiguration, loadForEvaluation } from "./evaluate/load.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
@@ -61,7 +61,7 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
       problems.report(addressInUseError(instanceAddress(resource, key)));
     const instance = problems.failed ? undefined : await readImported(target, loaded, options, problems);
     if (problems.failed || instance === undefined) return problems.all;
-    const { module, type, name } = resourceNameOf(resource);
+    const { module, type, name } = splitResourceAddress(resource);
     store.put(type, name, instance, module);
     return problems.all;
   });
@@ -115,7 +115,7 @@ async function readImported(
   const logins = createLoginLookup(loaded);
   const instance = await importObject(target, loaded, logins, provider, problems);
   if (instance === undefined) return undefined;
-  const stored = { ...resourceNameOf(resource), instances: new Map([[key, instance]]) };
+  const stored = { ...splitResourceAddress(resource), instances: new Map([[key, instance]]) };
   const found = await refresh(
     {
       loaded,

@@ -8,8 +8,8 @@ import type { Decision } from "../revision/decision.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { markPaths } from "../values/marks.ts";
 import { at } from "../values/path.ts";
-import { sensitiveIn } from "../values/schema/sensitive-parts.ts";
-import { textsOf } from "../values/secrets/secret-registry.ts";
+import { findSensitivePaths } from "../values/schema/sensitive-parts.ts";
+import { collectStrings } from "../values/secrets/secret-registry.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
@@ -48,7 +48,7 @@ export function buildStaticPlan(options: ValidateOptions): {
     options,
     ({ resource, type }, subject, key, { config, marks }) => {
       if (resource.mode === "data" || getPath(config, at("when"))?.data === false) return;
-      const after = markPaths(config, [...marks, ...sensitiveIn(type, config)]);
+      const after = markPaths(config, [...marks, ...findSensitivePaths(type, config)]);
       changes.push({
         ...subject,
         type: type.name,
@@ -115,5 +115,5 @@ export function listSecretVariableStrings(
   const values = loadVariables(declared, inputs, { functions, constraints, unset: "unknown" }, problems);
   return [...declared.values()]
     .filter(({ sensitive, ephemeral }) => sensitive || ephemeral)
-    .flatMap(({ name }) => [...textsOf(values.get(name)!)]);
+    .flatMap(({ name }) => [...collectStrings(values.get(name)!)]);
 }

@@ -11,8 +11,8 @@ import { findClosestName, suggestName } from "../diagnostics/suggestions.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain.ts";
-import { ownableSettings, whyNotOwnable, writeOnlySettings } from "../values/schema/attribute-flags.ts";
-import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
+import { ignorableSettings, whyNotOwnable, writeOnlySettings } from "../values/schema/attribute-flags.ts";
+import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import { isContentPlaceholder } from "./content-placeholder.ts";
@@ -119,7 +119,7 @@ export function findExternallyManagedSettings(
     const value = planned.get(name)!;
     return !isNull(value) && isWhollyKnown(value) && !valuesEqual(value, prior.get(name)!);
   };
-  const theirs = attributesOf(schema).flatMap(([name, { follows, writeOnly }]) => {
+  const theirs = attributeEntries(schema).flatMap(([name, { follows, writeOnly }]) => {
     // An unset setting cannot be ignored. For example, the hash of a file without `content` is derived from `source`
     // instead.
     const isIgnored = ignore.has(name) && (writeOnly !== undefined || !isNull(planned.get(name)!));
@@ -129,7 +129,7 @@ export function findExternallyManagedSettings(
       ? [name, ...follows]
       : [];
   });
-  const following = attributesOf(schema).filter(([, { follows }]) =>
+  const following = attributeEntries(schema).filter(([, { follows }]) =>
     follows?.some((name) => theirs.includes(name)),
   );
   return new Set([...theirs, ...following.map(([name]) => name)]);
@@ -156,7 +156,7 @@ function findUneditedDrift(
     const last = applied.get(name)!;
     return !valuesEqual(configured, last) && !isEquivalentValue(schema.attributes[name]!, configured, last);
   };
-  const drifted = attributesOf(schema)
+  const drifted = attributeEntries(schema)
     .filter(([name, { observed }]) => observed && !valuesEqual(applied.get(name)!, prior.get(name)!))
     .flatMap(([name, { follows }]) => [name, ...(follows ?? [])]);
   return [...new Set(drifted)].filter(
@@ -194,7 +194,7 @@ export function validateIgnoreList(schema: BlockSchema, drift: Value | undefined
 function explainNotIgnorable(schema: BlockSchema, name: string): string | undefined {
   const reason = whyNotOwnable(schema, name);
   if (reason === undefined) return undefined;
-  const ignorable = ownableSettings(schema);
+  const ignorable = ignorableSettings(schema);
   const near = Object.hasOwn(schema.attributes, name) ? undefined : findClosestName(name, ignorable);
   const choice =
     ignorable.length === 0

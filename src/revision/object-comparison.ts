@@ -5,7 +5,7 @@
 
 import { valuesEqual } from "../values/equal.ts";
 import { at, type Path } from "../values/path.ts";
-import { attributesOf, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
+import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import type { PropertyChange } from "./decision.ts";
 import { isEquivalentOnHost, isEquivalentValue, type ObjectFields } from "./proposed-object.ts";
@@ -106,7 +106,7 @@ function findEquivalentEdits(
   schema: BlockSchema,
   { prior, applied, planned, exact, sameSecrets = new Set() }: ComparisonInput,
 ): ReadonlySet<string> {
-  const names = attributesOf(schema).flatMap(([name, attribute]) => {
+  const names = attributeEntries(schema).flatMap(([name, attribute]) => {
     const [before, after] = [applied.get(name)!, planned.get(name)!];
     const isOther = isConfigurable(attribute) && !valuesEqual(before, after);
     return isOther &&
@@ -143,7 +143,7 @@ const hasDerivedAttributeChanged = (
   applied: ObjectFields,
   planned: ObjectFields,
 ): boolean =>
-  attributesOf(schema).some(
+  attributeEntries(schema).some(
     ([name, attribute]) =>
       attribute.observed === true &&
       attribute.follows !== undefined &&
@@ -156,7 +156,7 @@ const hasDerivedAttributeChanged = (
  * are unset computed settings, for which any observed value is acceptable.
  */
 function listComparableSettings(schema: BlockSchema, { config, theirs }: ComparisonInput): readonly string[] {
-  const attributes = attributesOf(schema)
+  const attributes = attributeEntries(schema)
     .filter(
       ([name, attribute]) =>
         isConfigurable(attribute) && !theirs.has(name) && !(attribute.computed && isNull(config.get(name)!)),
@@ -172,7 +172,7 @@ function findIndirectEdits(
   edits: readonly PropertyChange[],
 ): readonly Path[] {
   const edited = new Set(edits.map(({ path }) => getRootName(path)));
-  return attributesOf(schema).flatMap(([name, attribute]) => {
+  return attributeEntries(schema).flatMap(([name, attribute]) => {
     const { follows = [] } = attribute;
     if (attribute.observed !== true || isConfigurable(attribute)) return [];
     const after = planned.get(name)!;

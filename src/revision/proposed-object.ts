@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { toPlain } from "../values/plain.ts";
-import { type AttributeSchema, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
+import { type AttributeSchema, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 
@@ -34,7 +34,7 @@ export function proposeFields(
   isOnAnotherHost = false,
 ): Map<string, Value> {
   const proposed = new Map<string, Value>();
-  for (const [name, attribute] of attributesOf(schema)) {
+  for (const [name, attribute] of attributeEntries(schema)) {
     proposed.set(name, proposeAttribute(attribute, config.get(name)!, prior?.get(name), isOnAnotherHost));
   }
   for (const name of Object.keys(schema.blocks)) proposed.set(name, config.get(name)!);

@@ -1,7 +1,7 @@
 /** @module Generates revisions and determines whether a change requires a new one (C1–C5). */
 import { customAlphabet } from "nanoid";
 import { valuesEqual } from "../values/equal.ts";
-import { absentBlock, attributesOf, type BlockSchema } from "../values/schema/schema.ts";
+import { absentBlock, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { isElements } from "../values/walk.ts";
 import { getFields, type ObjectFields } from "./proposed-object.ts";
@@ -17,7 +17,7 @@ export const generateRevision: () => string = customAlphabet("0123456789abcdef",
  * Settings with `hostEffect: false` are ignored. An absent block is treated as a block whose settings are all unset.
  */
 export function touchesHost(schema: BlockSchema, before: ObjectFields, after: ObjectFields): boolean {
-  for (const [name, attribute] of attributesOf(schema)) {
+  for (const [name, attribute] of attributeEntries(schema)) {
     if (name === "revision" || attribute.hostEffect === false) continue;
     if (!valuesEqual(before.get(name)!, after.get(name)!)) return true;
   }
@@ -34,7 +34,7 @@ function blockTouchesHost(schema: BlockSchema, before: Value, after: Value): boo
   if (old !== undefined && now !== undefined) return touchesHost(schema, old, now);
   const present = old ?? now;
   if (present === undefined) return false;
-  return attributesOf(schema).some(
+  return attributeEntries(schema).some(
     ([name, attribute]) => attribute.hostEffect !== false && present.get(name)!.data !== null,
   );
 }

@@ -3,7 +3,7 @@
  * but they are hidden when a change is printed, logged or serialised.
  */
 import { inspect } from "node:util";
-import { formatPath, type Path, within } from "../values/path.ts";
+import { formatPath, isWithinPath, type Path } from "../values/path.ts";
 import { type Plain, toPlain } from "../values/plain.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import { isWhollyKnown } from "../values/walk.ts";
@@ -44,7 +44,8 @@ export function toSettingChanges(
       after: after && toPlain(after),
       unknown: after !== undefined && !isWhollyKnown(after),
       sensitive:
-        isSensitive(schema, path) || sensitive.some((marked) => within(path, marked) || within(marked, path)),
+        isSensitive(schema, path) ||
+        sensitive.some((marked) => isWithinPath(path, marked) || isWithinPath(marked, path)),
     };
     return change.sensitive ? concealValues(change) : change;
   });

@@ -5,7 +5,7 @@
 
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
-import { attributesOf, type BlockSchema } from "../values/schema/schema.ts";
+import { attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import type { ObjectFields } from "./proposed-object.ts";
@@ -36,7 +36,7 @@ export function planSkippedFields(
   prior: ObjectFields | undefined,
 ): Map<string, Value> {
   const planned = new Map<string, Value>();
-  for (const [name, attribute] of attributesOf(schema)) {
+  for (const [name, attribute] of attributeEntries(schema)) {
     const configured = config.get(name)!;
     const isLeftOut = attribute.writeOnly !== undefined || (attribute.computed && isNull(configured));
     planned.set(name, isLeftOut ? nullValue(attribute.type) : configured);
@@ -74,7 +74,7 @@ export function planSkipAttributes(
     planned.set("applied", hasCondition ? boolValue(!skip) : nullValue(boolType));
     return;
   }
-  for (const [name, attribute] of attributesOf(schema)) {
+  for (const [name, attribute] of attributeEntries(schema)) {
     if (attribute.computed && name !== "id" && isNull(config.get(name)!))
       planned.set(name, unknownValue(attribute.type));
   }

@@ -1,19 +1,19 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
-  callPathText,
   formatAddress,
+  formatCallPath,
   parseAddress,
   resourceAddress,
-  resourceNameOf,
+  splitResourceAddress,
   withoutDeposedKey,
   withoutModuleKeys,
 } from "./address.ts";
-import { anyAddress, file } from "./testing/addresses.ts";
+import { anyAddress, fileAddress } from "./testing/addresses.ts";
 
 describe("an address", () => {
   test("in text", () => {
-    const address = file('a"${b}\\', [
+    const address = fileAddress('a"${b}\\', [
       { name: "site", key: "a.b[0]" },
       { name: "inner", key: 2 },
     ]);
@@ -23,7 +23,7 @@ describe("an address", () => {
   });
 
   test("shows what nobody would see in a key, as OpenTofu does", () => {
-    expect(formatAddress(file("a \u009b2J\u202e\u00a0\u001b👍", []))).toBe(
+    expect(formatAddress(fileAddress("a \u009b2J\u202e\u00a0\u001b👍", []))).toBe(
       'conn3x_file.web__config["a \\u009b2J\\u202e\\u00a0\\u001b👍"]',
     );
   });
@@ -61,7 +61,7 @@ test.each([
     { module: 'module.a["b.c\\"] d"].module.e[0]', type: "conn3x_file", name: "x" },
   ],
 ])("%s is taken apart and put together again", (address, name) => {
-  expect(resourceNameOf(address)).toEqual(name);
+  expect(splitResourceAddress(address)).toEqual(name);
   expect(resourceAddress(name)).toBe(address);
 });
 
@@ -73,8 +73,8 @@ test.each([
 });
 
 test("a way of calls is the address of a module without keys", () => {
-  expect(callPathText([])).toBe("");
-  expect(callPathText(["a", "b"])).toBe("module.a.module.b");
+  expect(formatCallPath([])).toBe("");
+  expect(formatCallPath(["a", "b"])).toBe("module.a.module.b");
 });
 
 test.each([

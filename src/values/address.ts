@@ -31,18 +31,18 @@ export function withKey(name: string, key: InstanceKey): string {
 function quoteKey(key: string): string {
   return JSON.stringify(key)
     .replace(/([$%])\{/g, "$1$1{")
-    .replace(unseen, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+    .replace(nonPrintable, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
 /** What Go's `unicode.IsPrint` is false for, in the basic plane. */
-const unseen = /(?! )(?![\u{10000}-\u{10ffff}])[\p{Cc}\p{Cf}\p{Co}\p{Z}]/gu;
+const nonPrintable = /(?! )(?![\u{10000}-\u{10ffff}])[\p{Cc}\p{Cf}\p{Co}\p{Z}]/gu;
 
 /** `module.a["x"].module.b`; empty for the root module. */
-export const moduleText = ({ modules }: Pick<InstanceAddress, "modules">): string =>
+export const formatModulePath = ({ modules }: Pick<InstanceAddress, "modules">): string =>
   modules.map((step) => `module.${withKey(step.name, step.key)}`).join(".");
 
 export function formatAddress({ modules, type, name, key }: InstanceAddress): string {
-  const module = moduleText({ modules });
+  const module = formatModulePath({ modules });
   return `${module === "" ? "" : `${module}.`}${type}.${withKey(name, key)}`;
 }
 
@@ -67,7 +67,7 @@ export const inModule = (module: string, address: string): string =>
   module === "" ? address : `${module}.${address}`;
 
 /** @param address of a resource, without an instance's key: neither a type nor a name has a dot in it */
-export function resourceNameOf(address: string): ResourceName {
+export function splitResourceAddress(address: string): ResourceName {
   const name = address.lastIndexOf(".");
   const type = address.lastIndexOf(".", name - 1);
   return {
@@ -82,8 +82,8 @@ export const withoutModuleKeys = (address: string): string =>
   address.startsWith("module.") ? address.replace(/\[(?:\d+|"(?:[^"\\]|\\.)*")\]/g, "") : address;
 
 /** The name of a module that is called by this path, without keys: `module.a.module.b`; empty for the root module. */
-export const callPathText = (path: readonly string[]): string =>
-  moduleText({ modules: path.map((name) => ({ name, key: undefined })) });
+export const formatCallPath = (path: readonly string[]): string =>
+  formatModulePath({ modules: path.map((name) => ({ name, key: undefined })) });
 
 /** The address in a text that engines write of an instance: an old object has its key behind that. */
 export const withoutDeposedKey = (text: string): string => text.replace(/ \(deposed (?:object )?\w+\)$/, "");
@@ -93,7 +93,7 @@ const step = new RegExp(String.raw`(?<name>${identifierPattern})(?<index>${index
 
 /** @returns undefined for a text that is no address of a resource or an instance */
 export function parseAddress(text: string): InstanceAddress | undefined {
-  const steps = stepsOf(text);
+  const steps = parseSegments(text);
   if (steps === undefined) return undefined;
   const modules: ModuleStep[] = [];
   let at = 0;
@@ -116,13 +116,13 @@ export function parseModule(text: string): readonly ModuleStep[] | undefined {
     : inside.modules;
 }
 
-function stepsOf(text: string): readonly ModuleStep[] | undefined {
+function parseSegments(text: string): readonly ModuleStep[] | undefined {
   const steps: ModuleStep[] = [];
   step.lastIndex = 0;
   while (step.lastIndex < text.length) {
     const groups = step.exec(text)?.groups;
     if (groups === undefined) return undefined;
-    const key = groups.index === undefined ? undefined : keyOf(groups.index.slice(1, -1));
+    const key = groups.index === undefined ? undefined : parseKey(groups.index.slice(1, -1));
     if (key === null) return undefined;
     steps.push({ name: groups.name ?? "", key });
   }
@@ -130,7 +130,7 @@ function stepsOf(text: string): readonly ModuleStep[] | undefined {
 }
 
 /** What stands between the brackets; null for what is no key. */
-function keyOf(text: string): string | number | null {
+function parseKey(text: string): string | number | null {
   try {
     const key: unknown = JSON.parse(text);
     if (typeof key === "number") return Number.isSafeInteger(key) ? key : null;
@@ -153,7 +153,8 @@ export interface HostKey {
 }
 
 /** `web1`, or `web1/curl`. */
-export const hostKeyText = ({ host, own }: HostKey): string => (own === undefined ? host : `${host}/${own}`);
+export const formatHostKey = ({ host, own }: HostKey): string =>
+  own === undefined ? host : `${host}/${own}`;
 
 /**
  * What the text of a key says. Only for what nothing else is left of: instances in a state that are not configured, and

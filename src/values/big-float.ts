@@ -4,19 +4,19 @@
  * Go's `big.Float` is what OpenTofu calculates with, and its results are visible: `0.7 - 0.6 == 0.1` is false,
  * 2^53 + 1 survives. Results are rounded to the nearest value, ties to even.
  */
-import { bitLength, magnitudeText, withPoint } from "./binary-decimal.ts";
+import { bitLength, formatMagnitude, insertDecimalPoint } from "./binary-decimal.ts";
 
 /** Bits of mantissa of a number that was written or parsed. */
-const writtenPrecision = 512;
+const defaultPrecision = 512;
 /** A decimal exponent beyond this is refused: the digits alone would fill memory. */
 const largestExponent = 100_000;
 const decimal = /^([+-]?)(?:(\d+)(?:\.(\d*))?|\.(\d+))(?:[eE]([+-]?\d+))?$/;
 
 /** An immutable number. Its value is `mantissa * 2^exponent`, the mantissa odd or zero; infinities have an infinite exponent. */
 export class BigFloat {
-  static readonly zero = new BigFloat(0n, 0, writtenPrecision);
-  static readonly infinity = new BigFloat(1n, Number.POSITIVE_INFINITY, writtenPrecision);
-  static readonly negativeInfinity = new BigFloat(-1n, Number.POSITIVE_INFINITY, writtenPrecision);
+  static readonly zero = new BigFloat(0n, 0, defaultPrecision);
+  static readonly infinity = new BigFloat(1n, Number.POSITIVE_INFINITY, defaultPrecision);
+  static readonly negativeInfinity = new BigFloat(-1n, Number.POSITIVE_INFINITY, defaultPrecision);
   /** The integers that configurations are full of, made once. */
   static readonly #small = new Map<number, BigFloat>();
 
@@ -38,24 +38,24 @@ export class BigFloat {
    * @throws RangeError for NaN
    */
   static of(number: number | bigint, precision?: number): BigFloat {
-    if (typeof number === "bigint") return rounded(number, 0, precision ?? writtenPrecision);
-    if (Number.isSafeInteger(number)) return BigFloat.#integer(number, precision ?? writtenPrecision);
+    if (typeof number === "bigint") return roundToPrecision(number, 0, precision ?? defaultPrecision);
+    if (Number.isSafeInteger(number)) return BigFloat.#integer(number, precision ?? defaultPrecision);
     if (Number.isNaN(number)) throw new RangeError("NaN is not a valid number in HCL");
     if (!Number.isFinite(number)) return number > 0 ? BigFloat.infinity : BigFloat.negativeInfinity;
-    if (Number.isInteger(number)) return rounded(BigInt(number), 0, precision ?? writtenPrecision);
+    if (Number.isInteger(number)) return roundToPrecision(BigInt(number), 0, precision ?? defaultPrecision);
     const { mantissa, exponent } = double(number);
-    return rounded(mantissa, exponent, precision ?? 53);
+    return roundToPrecision(mantissa, exponent, precision ?? 53);
   }
 
   static #integer(number: number, precision: number): BigFloat {
-    if (precision !== writtenPrecision || number < -128 || number > 1023) {
-      return rounded(BigInt(number), 0, precision);
+    if (precision !== defaultPrecision || number < -128 || number > 1023) {
+      return roundToPrecision(BigInt(number), 0, precision);
     }
     const known = BigFloat.#small.get(number);
     if (known !== undefined) return known;
-    const made = rounded(BigInt(number), 0, precision);
-    BigFloat.#small.set(number, made);
-    return made;
+    const created = roundToPrecision(BigInt(number), 0, precision);
+    BigFloat.#small.set(number, created);
+    return created;
   }
 
   /** A decimal number: `12`, `-0.5`, `1E-3`. Undefined for any other text, and for exponents beyond ±100,000. */
@@ -71,8 +71,8 @@ export class BigFloat {
     if (Math.abs(exponent) > largestExponent) return undefined;
     const digits = BigInt(whole + fraction) * (sign === "-" ? -1n : 1n);
     return exponent >= 0
-      ? rounded(digits * 10n ** BigInt(exponent), 0, writtenPrecision)
-      : quotient(digits, 0, 10n ** BigInt(-exponent), 0, writtenPrecision);
+      ? roundToPrecision(digits * 10n ** BigInt(exponent), 0, defaultPrecision)
+      : quotient(digits, 0, 10n ** BigInt(-exponent), 0, defaultPrecision);
   }
 
   /** @throws RangeError for an infinity minus an infinity */
@@ -82,7 +82,7 @@ export class BigFloat {
       return this.isFinite ? other : this;
     }
     const exponent = Math.min(this.#exponent, other.#exponent);
-    return rounded(this.#scaled(exponent) + other.#scaled(exponent), exponent, this.#common(other));
+    return roundToPrecision(this.#scaled(exponent) + other.#scaled(exponent), exponent, this.#common(other));
   }
 
   /** @throws RangeError for an infinity minus itself */
@@ -96,7 +96,11 @@ export class BigFloat {
       if (this.sign === 0 || other.sign === 0) throw notANumber();
       return this.sign === other.sign ? BigFloat.infinity : BigFloat.negativeInfinity;
     }
-    return rounded(this.#mantissa * other.#mantissa, this.#exponent + other.#exponent, this.#common(other));
+    return roundToPrecision(
+      this.#mantissa * other.#mantissa,
+      this.#exponent + other.#exponent,
+      this.#common(other),
+    );
   }
 
   /**
@@ -126,7 +130,7 @@ export class BigFloat {
   mod(other: BigFloat): BigFloat {
     if (!this.isFinite || !other.isFinite) return this.mul(other);
     if (other.sign === 0) return this;
-    const times = rounded(this.div(other).toBigInt(), 0, this.#common(other));
+    const times = roundToPrecision(this.div(other).toBigInt(), 0, this.#common(other));
     return this.sub(other.mul(times));
   }
 
@@ -196,14 +200,14 @@ export class BigFloat {
 
   /** The same value with another precision; rounded where it has more bits. */
   withPrecision(bits: number): BigFloat {
-    return this.isFinite ? rounded(this.#mantissa, this.#exponent, bits) : this;
+    return this.isFinite ? roundToPrecision(this.#mantissa, this.#exponent, bits) : this;
   }
 
   /** The shortest decimal without an exponent that is read back as this value (Go: `Text('f', -1)`). */
   toString(): string {
     if (!this.isFinite) return this.sign > 0 ? "+Inf" : "-Inf";
     const size = this.#mantissa < 0n ? -this.#mantissa : this.#mantissa;
-    const text = magnitudeText(size, this.#exponent, this.#precision);
+    const text = formatMagnitude(size, this.#exponent, this.#precision);
     return this.#mantissa < 0n ? `-${text}` : text;
   }
 
@@ -213,7 +217,7 @@ export class BigFloat {
       return this.isFinite ? this.toBigInt().toString() : this.toString();
     const places = -this.#exponent;
     const size = this.#mantissa < 0n ? -this.#mantissa : this.#mantissa;
-    const text = withPoint((size * 5n ** BigInt(places)).toString(), places);
+    const text = insertDecimalPoint((size * 5n ** BigInt(places)).toString(), places);
     return this.#mantissa < 0n ? `-${text}` : text;
   }
 
@@ -237,9 +241,9 @@ function notANumber(): RangeError {
 }
 
 /** `mantissa * 2^exponent` with at most `precision` bits, in normal form. */
-function rounded(mantissa: bigint, exponent: number, precision: number): BigFloat {
+function roundToPrecision(mantissa: bigint, exponent: number, precision: number): BigFloat {
   if (mantissa === 0n)
-    return precision === writtenPrecision ? BigFloat.zero : BigFloat.normal(0n, 0, precision);
+    return precision === defaultPrecision ? BigFloat.zero : BigFloat.normal(0n, 0, precision);
   const negative = mantissa < 0n;
   let size = negative ? -mantissa : mantissa;
   let power = exponent;
@@ -269,7 +273,7 @@ function quotient(a: bigint, aExponent: number, b: bigint, bExponent: number, pr
   const shifted = dividend << BigInt(shift);
   // One more bit says whether anything was left, so that a tie is distinguished from nearly a tie.
   const whole = ((shifted / divisor) << 1n) | (shifted % divisor === 0n ? 0n : 1n);
-  return rounded(negative ? -whole : whole, aExponent - bExponent - shift - 1, precision);
+  return roundToPrecision(negative ? -whole : whole, aExponent - bExponent - shift - 1, precision);
 }
 
 /** Mantissa and exponent of a finite double. */

@@ -10,7 +10,7 @@ export function bitLength(size: bigint): number {
 }
 
 /** The shortest decimal text of `mantissa * 2^exponent`, not negative, among the numbers with `precision` bits. */
-export function magnitudeText(mantissa: bigint, exponent: number, precision: number): string {
+export function formatMagnitude(mantissa: bigint, exponent: number, precision: number): string {
   if (mantissa === 0n) return "0";
   const spare = precision - bitLength(mantissa);
   // Every digit of an integer that fits counts.
@@ -23,12 +23,12 @@ export function magnitudeText(mantissa: bigint, exponent: number, precision: num
   const places = Math.max(0, -unit);
   // 2^-n = 5^n / 10^n: scaled so, all three are integers in units of 10^-places.
   const scale = unit < 0 ? 5n ** BigInt(places) : 1n << BigInt(unit);
-  const digits = shortest(middle * scale, (middle - 1n) * scale, (middle + 1n) * scale, inclusive);
-  return withPoint(digits, places);
+  const digits = findShortestDigits(middle * scale, (middle - 1n) * scale, (middle + 1n) * scale, inclusive);
+  return insertDecimalPoint(digits, places);
 }
 
 /** The digits of the number between `lower` and `upper` that has the most trailing zeros, nearest to `value`. */
-function shortest(value: bigint, lower: bigint, upper: bigint, inclusive: boolean): string {
+function findShortestDigits(value: bigint, lower: bigint, upper: bigint, inclusive: boolean): string {
   const text = value.toString();
   const fits = (candidate: bigint): boolean =>
     inclusive ? lower <= candidate && candidate <= upper : lower < candidate && candidate < upper;
@@ -62,7 +62,7 @@ export function withoutZeros(digits: string): string {
 }
 
 /** An integer's digits as a decimal with `places` digits after the point, without trailing zeros. */
-export function withPoint(digits: string, places: number): string {
+export function insertDecimalPoint(digits: string, places: number): string {
   if (places === 0) return digits;
   const padded = digits.padStart(places + 1, "0");
   const fraction = withoutZeros(padded.slice(-places));

@@ -36,7 +36,7 @@ const one = numberValue(1);
 const x = stringValue("x");
 const sensitive = (value: Value): Value => ({ ...value, marks: new Set(["sensitive"] as const) });
 
-function converted(value: Value, type: Type): Value {
+function convertOrThrow(value: Value, type: Type): Value {
   const conversion = convert(value, type);
   if ("error" in conversion) throw new Error(conversion.error);
   return conversion.value;
@@ -64,7 +64,7 @@ describe("convert", () => {
     [unknownValue(tupleOf([numberType, stringType])), listOf(dynamicType), unknownValue(listOf(stringType))],
     [objectValue({ a: one }), objectOf({ a: dynamicType }), objectValue({ a: one })],
   ])("case %#", (value, type, result) => {
-    expect(valuesEqual(converted(value, type), result)).toBe(true);
+    expect(valuesEqual(convertOrThrow(value, type), result)).toBe(true);
   });
 
   // Messages as OpenTofu 1.12 gives them for the default value of a variable.
@@ -105,19 +105,19 @@ describe("convert", () => {
   });
 
   it("keeps marks where they are, and on the whole set", () => {
-    const list = converted(tupleValue([sensitive(one), x]), listOf(stringType));
+    const list = convertOrThrow(tupleValue([sensitive(one), x]), listOf(stringType));
     expect((list.data as readonly Value[]).map(({ marks }) => marks?.has("sensitive") ?? false)).toEqual([
       true,
       false,
     ]);
-    const set = converted(tupleValue([sensitive(one), x]), setOf(stringType));
+    const set = convertOrThrow(tupleValue([sensitive(one), x]), setOf(stringType));
     expect(set.marks?.has("sensitive")).toBe(true);
     expect((set.data as readonly Value[]).every(({ marks }) => marks === undefined)).toBe(true);
-    expect(converted(sensitive(x), stringType).marks?.has("sensitive")).toBe(true);
+    expect(convertOrThrow(sensitive(x), stringType).marks?.has("sensitive")).toBe(true);
   });
 
   it("remembers that an unknown is not null", () => {
-    const { data } = converted(unknownValue(numberType, { notNull: true }), stringType);
+    const { data } = convertOrThrow(unknownValue(numberType, { notNull: true }), stringType);
     expect(data).toBeInstanceOf(Unknown);
     expect((data as Unknown).refinement).toEqual({ notNull: true });
   });

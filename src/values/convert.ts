@@ -3,12 +3,12 @@
  */
 import { BigFloat } from "./big-float.ts";
 import { withMarks } from "./marks.ts";
-import { mismatch } from "./mismatch.ts";
+import { describeMismatch } from "./mismatch.ts";
 import type { Path, PathStep } from "./path.ts";
 import { objectOfType, withoutOptional } from "./plain-type.ts";
-import { hoistMarks, isOpenSet } from "./set.ts";
+import { hoistMarks, isSetOfUnknownSize } from "./set.ts";
 import { dynamicType, listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "./type.ts";
-import { convertible, unify } from "./unify.ts";
+import { isConvertible, unify } from "./unify.ts";
 import {
   boolValue,
   nullValue,
@@ -20,7 +20,7 @@ import {
 } from "./value.ts";
 import { isElements, isEntries, stepType } from "./walk.ts";
 
-export interface Converted {
+export interface ConversionSuccess {
   readonly value: Value;
 }
 
@@ -31,7 +31,7 @@ export interface ConversionError {
   readonly path: Path;
 }
 
-export type Conversion = Converted | ConversionError;
+export type Conversion = ConversionSuccess | ConversionError;
 
 /**
  * Converts a value to `type`. Dynamic parts of `type` are left as they are in the value; missing optional attributes
@@ -39,41 +39,42 @@ export type Conversion = Converted | ConversionError;
  */
 export function convert(value: Value, type: Type): Conversion {
   if (value.type === type && type.kind !== "object") return { value };
-  if (!convertible(value.type, type)) return { error: mismatch(value.type, type), path: [] };
-  return convertFitting(value, type);
+  if (!isConvertible(value.type, type)) return { error: describeMismatch(value.type, type), path: [] };
+  return convertCompatible(value, type);
 }
 
 export const isConversionError = (conversion: Conversion): conversion is ConversionError =>
   "error" in conversion;
 
 /** The error with a step added to its path. Paths are built only for errors. */
-export const insideOf = (step: PathStep, { error, path }: ConversionError): ConversionError => ({
+export const prependErrorStep = (step: PathStep, { error, path }: ConversionError): ConversionError => ({
   error,
   path: [step, ...path],
 });
 
 /** Converts a value whose type is known to be convertible. */
-function convertFitting(value: Value, type: Type): Conversion {
+function convertCompatible(value: Value, type: Type): Conversion {
   if (type.kind === "dynamic") return { value };
   if (value.type === type || typeEquals(value.type, type)) return { value };
-  if (value.data === null || value.data instanceof Unknown) return { value: absent(value, type) };
-  if (type.kind === "list" && isOpenSet(value)) {
+  if (value.data === null || value.data instanceof Unknown)
+    return { value: convertNullOrUnknown(value, type) };
+  if (type.kind === "list" && isSetOfUnknownSize(value)) {
     const target = resultType(value.type, type);
     return { value: withMarks(unknownValue(target, { notNull: true }), value.marks ?? []) };
   }
-  const conversion = convertPresent(value, type);
+  const conversion = convertKnown(value, type);
   if (value.marks === undefined || isConversionError(conversion)) return conversion;
   return { value: withMarks(conversion.value, value.marks) };
 }
 
 /** Converts a null or unknown. Of an unknown's refinements only "not null" is kept, and how many elements a tuple has. */
-function absent({ type: got, data, marks }: Value, type: Type): Value {
+function convertNullOrUnknown({ type: got, data, marks }: Value, type: Type): Value {
   const target = resultType(got, type);
-  const kept = data instanceof Unknown && data.refinement !== undefined;
+  const isRefined = data instanceof Unknown && data.refinement !== undefined;
   const absence: Value = {
     type: target,
-    data: kept
-      ? (elementsToCome(got, target, data) ??
+    data: isRefined
+      ? (unknownTupleElements(got, target, data) ??
         new Unknown(data.refinement?.notNull ? { notNull: true } : undefined))
       : data,
   };
@@ -81,14 +82,18 @@ function absent({ type: got, data, marks }: Value, type: Type): Value {
 }
 
 /** A tuple has as many elements as its type says: so has the list of them, and the set of at most one. */
-function elementsToCome(got: Type, target: Type, { refinement }: Unknown): readonly Value[] | undefined {
+function unknownTupleElements(
+  got: Type,
+  target: Type,
+  { refinement }: Unknown,
+): readonly Value[] | undefined {
   if (got.kind !== "tuple" || !refinement?.notNull) return undefined;
   const { length } = got.elements;
   if (target.kind !== "list" && !(target.kind === "set" && length <= 1)) return undefined;
   return Array.from({ length }, () => unknownValue(target.element));
 }
 
-function convertPresent(value: Value, type: Type): Conversion {
+function convertKnown(value: Value, type: Type): Conversion {
   switch (type.kind) {
     case "string":
     case "number":
@@ -130,11 +135,11 @@ function convertToSequence(
 ): Conversion {
   const converted: Value[] = [];
   for (const [index, element] of (isElements(data) ? data : []).entries()) {
-    const conversion = convertFitting(element, type.element);
-    if (isConversionError(conversion)) return insideOf({ index }, conversion);
+    const conversion = convertCompatible(element, type.element);
+    if (isConversionError(conversion)) return prependErrorStep({ index }, conversion);
     converted.push(conversion.value);
   }
-  const same = sameType(converted, () => resultElement(got, type.element));
+  const same = unifyElements(converted, () => resultElement(got, type.element));
   if (same === undefined) return { error: `all ${type.kind} elements must have the same type`, path: [] };
   if (type.kind === "list") return { value: { type: listOf(same.type), data: same.values } };
   return { value: hoistMarks({ type: setOf(same.type), data: same.values }) };
@@ -144,11 +149,11 @@ function convertToMap({ type: got, data }: Value, element: Type): Conversion {
   const entries = isEntries(data) ? [...data] : [];
   const converted: Value[] = [];
   for (const [key, value] of entries) {
-    const conversion = convertFitting(value, element);
-    if (isConversionError(conversion)) return insideOf({ key }, conversion);
+    const conversion = convertCompatible(value, element);
+    if (isConversionError(conversion)) return prependErrorStep({ key }, conversion);
     converted.push(conversion.value);
   }
-  const same = sameType(withTypedNulls(converted), () => resultElement(got, element));
+  const same = unifyElements(withTypedNulls(converted), () => resultElement(got, element));
   if (same === undefined) return { error: "all map elements must have the same type", path: [] };
   const map = new Map(entries.map(([key], i) => [key, same.values[i]!]));
   return { value: { type: mapOf(same.type), data: map } };
@@ -164,19 +169,19 @@ function withTypedNulls(values: readonly Value[]): readonly Value[] {
   return values.map((value) => (isOpen(value) ? { ...value, type } : value));
 }
 
-/** Converts elements of a dynamic type to their common type. @param ofNone the type where there are no elements */
-function sameType(
+/** Converts elements of a dynamic type to their common type. @param typeIfEmpty the type where there are no elements */
+function unifyElements(
   values: readonly Value[],
-  ofNone: () => Type,
+  typeIfEmpty: () => Type,
 ): { readonly type: Type; readonly values: readonly Value[] } | undefined {
   const first = values[0];
-  if (first === undefined) return { type: withoutOptional(ofNone()), values };
+  if (first === undefined) return { type: withoutOptional(typeIfEmpty()), values };
   if (values.every((value) => typeEquals(value.type, first.type))) return { type: first.type, values };
   const type = unify(values.map((value) => value.type));
   if (type === undefined || type.kind === "dynamic") return undefined;
   const unified: Value[] = [];
   for (const value of values) {
-    const conversion = convertFitting(value, type);
+    const conversion = convertCompatible(value, type);
     if (isConversionError(conversion)) return undefined;
     unified.push(conversion.value);
   }
@@ -186,8 +191,8 @@ function sameType(
 function convertToTuple({ data }: Value, types: readonly Type[]): Conversion {
   const converted: Value[] = [];
   for (const [index, element] of (isElements(data) ? data : []).entries()) {
-    const conversion = convertFitting(element, types[index]!);
-    if (isConversionError(conversion)) return insideOf({ index }, conversion);
+    const conversion = convertCompatible(element, types[index]!);
+    if (isConversionError(conversion)) return prependErrorStep({ index }, conversion);
     converted.push(conversion.value);
   }
   return { value: { type: tupleOf(converted.map((value) => value.type)), data: converted } };
@@ -203,8 +208,8 @@ function convertToObject({ type: got, data }: Value, wanted: Extract<Type, { kin
     }
     const step: PathStep = got.kind === "map" ? { key: name } : { attribute: name };
     const conversion: Conversion =
-      inner === undefined ? { value: nullValue(withoutOptional(type)) } : convertFitting(inner, type);
-    if (isConversionError(conversion)) return insideOf(step, conversion);
+      inner === undefined ? { value: nullValue(withoutOptional(type)) } : convertCompatible(inner, type);
+    if (isConversionError(conversion)) return prependErrorStep(step, conversion);
     converted.set(name, conversion.value);
   }
   return { value: objectOfType(wanted, converted) };

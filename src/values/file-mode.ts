@@ -19,13 +19,13 @@ export const isOctalMode = (text: string): boolean => /^0?[0-7]{3,4}$/.test(text
 export const isAmbiguousMode = (text: string): boolean =>
   /^[1-7][0-7]{2,3}$/.test(text) && Number(text) <= 0o7777 && !/[67]..$/.test(text);
 
-type Letters = Readonly<Record<string, number>>;
+type LetterTable = Readonly<Record<string, number>>;
 
-const classes: Letters = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
-const permissions: Letters = { r: 0o444, w: 0o222, x: 0o111, s: setIdBits, t: 0o1000 };
-const shifts: Letters = { u: 6, g: 3, o: 0 };
+const classes: LetterTable = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
+const permissions: LetterTable = { r: 0o444, w: 0o222, x: 0o111, s: setIdBits, t: 0o1000 };
+const shifts: LetterTable = { u: 6, g: 3, o: 0 };
 
-const union = (letters: string, table: Letters): number =>
+const combineBits = (letters: string, table: LetterTable): number =>
   [...letters].reduce((bits, letter) => bits | (table[letter] ?? 0), 0);
 
 /** Undefined for what is no mode, and for one like `+x`, whose meaning depends on a umask. */
@@ -35,14 +35,14 @@ export function parseModeChange(text: string): ModeChange | undefined {
   if (!clauses.every((clause) => /^[ugoa]+(?:[-+=](?:[ugo]|[rwxXst]*))+$/.test(clause))) return undefined;
   const changes = clauses.flatMap((clause) => {
     const [who = "", ...actions] = clause.split(/(?=[-+=])/);
-    return actions.map((action) => parseAction(union(who, classes), action));
+    return actions.map((action) => parseAction(combineBits(who, classes), action));
   });
   return (bits, isDirectory) => changes.reduce((now, change) => change(now, isDirectory), bits);
 }
 
 function parseAction(affected: number, action: string): ModeChange {
   const [operator, letters] = [action[0], action.slice(1)];
-  const [named, shift] = [union(letters, permissions), shifts[letters]];
+  const [named, shift] = [combineBits(letters, permissions), shifts[letters]];
   return (bits, isDirectory) => {
     const copied = shift === undefined ? 0 : ((bits >> shift) & 7) * 0o111;
     const search = letters.includes("X") && (isDirectory || (bits & 0o111) !== 0) ? 0o111 : 0;

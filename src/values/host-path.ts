@@ -3,4 +3,4 @@
  */
 
 /** Without doubled slashes, and without one at the end: `/srv//x/` is `/srv/x`, and `/` is empty. */
-export const plainPath = (path: string): string => path.replace(/\/(?=\/|$)/g, "");
+export const removeExtraSlashes = (path: string): string => path.replace(/\/(?=\/|$)/g, "");

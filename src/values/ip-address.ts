@@ -3,42 +3,42 @@
  */
 import { isIPv4, isIPv6, SocketAddress } from "node:net";
 
-export interface Address {
+export interface IpAddress {
   readonly bits: 32 | 128;
   readonly value: bigint;
 }
 
 /** Leading zeros in an IPv4 address's parts do not matter: `010.0.0.1` is 10.0.0.1. */
-export function parseAddress(text: string): Address | undefined {
+export function parseIpAddress(text: string): IpAddress | undefined {
   const plain = text.replace(/(?<![0-9A-Fa-f:])0+(?=\d+\.)|(?<=\.)0+(?=\d)/g, "");
-  if (isIPv4(plain)) return { bits: 32, value: joined(plain.split(".").map(Number), 8n) };
+  if (isIPv4(plain)) return { bits: 32, value: joinBits(plain.split(".").map(Number), 8n) };
   if (!isIPv6(text) || text.includes("%")) return undefined;
   const dotted = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text);
   if (dotted !== null) {
-    const tail = joined(dotted[2]!.split(".").map(Number), 8n);
+    const tail = joinBits(dotted[2]!.split(".").map(Number), 8n);
     const groups = [tail >> 16n, tail & 0xffffn].map((group) => group.toString(16));
-    return parseAddress(dotted[1]! + groups.join(":"));
+    return parseIpAddress(dotted[1]! + groups.join(":"));
   }
   const [head = "", rest] = text.split("::");
-  const before = groupsOf(head);
-  const after = groupsOf(rest ?? "");
+  const before = parseHexGroups(head);
+  const after = parseHexGroups(rest ?? "");
   const zeros = rest === undefined ? [] : Array.from({ length: 8 - before.length - after.length }, () => 0);
-  return { bits: 128, value: joined([...before, ...zeros, ...after], 16n) };
+  return { bits: 128, value: joinBits([...before, ...zeros, ...after], 16n) };
 }
 
 /** Returns a valid IPv6 address as inet_ntop(3) prints it, without its zone: `FD00:0::2%eth0` becomes `fd00::2`. */
 export const canonicalIPv6 = (address: string): string =>
   new SocketAddress({ address: address.split("%")[0]!, family: "ipv6" }).address;
 
-const groupsOf = (text: string): number[] =>
+const parseHexGroups = (text: string): number[] =>
   text === "" ? [] : text.split(":").map((group) => Number.parseInt(group, 16));
 
-function joined(parts: readonly number[], bits: bigint): bigint {
+function joinBits(parts: readonly number[], bits: bigint): bigint {
   return parts.reduce((value, part) => (value << bits) | BigInt(part), 0n);
 }
 
 /** The canonical form: of the longest run of zero groups, the first one is left out. */
-export function addressText({ bits, value }: Address): string {
+export function formatIpAddress({ bits, value }: IpAddress): string {
   if (bits === 32) return [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 0xffn).join(".");
   const hex = value.toString(16).padStart(32, "0");
   const groups = hex.match(/.{4}/g)!.map((group) => Number.parseInt(group, 16).toString(16));

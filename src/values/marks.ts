@@ -55,10 +55,10 @@ export function containsMark(value: Value, mark: Mark): boolean {
 }
 
 /** Whether the value or anything inside it is not to be shown. */
-export function containsHidden(value: Value): boolean {
+export function containsAnyMark(value: Value): boolean {
   if (value.marks !== undefined && value.marks.size > 0) return true;
   if (value.data === null || typeof value.data !== "object") return false;
-  for (const child of children(value)) if (containsHidden(child)) return true;
+  for (const child of children(value)) if (containsAnyMark(child)) return true;
   return false;
 }
 

@@ -15,15 +15,15 @@ export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) =
 }
 
 /** For texts, of which few recur many times. All results are dropped when there are `most`. */
-export function memoizeByText<V extends object>(
-  most: number,
+export function memoizeByString<V extends object>(
+  maxEntries: number,
   compute: (text: string) => V,
 ): (text: string) => V {
   const results = new Map<string, V>();
   return (text) => {
     const known = results.get(text);
     if (known !== undefined) return known;
-    if (results.size >= most) results.clear();
+    if (results.size >= maxEntries) results.clear();
     const result = compute(text);
     results.set(text, result);
     return result;

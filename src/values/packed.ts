@@ -14,12 +14,12 @@ interface PackedObject {
 }
 
 /** Any value is one; {@link pack} makes a smaller one. */
-export type Packed = Value | PackedObject;
+export type PackedValue = Value | PackedObject;
 
 /** The order of attributes that was last met for a type: objects of that order share it. */
 const lastOrder = memoize((_: Type) => ({ names: [] as readonly string[] }));
 
-export function pack(value: Value): Packed {
+export function pack(value: Value): PackedValue {
   const { type, data, marks } = value;
   if (!isEntries(data) || marks !== undefined) return value;
   const names = [...data.keys()];
@@ -30,7 +30,7 @@ export function pack(value: Value): Packed {
 }
 
 /** @returns a value like the one that was packed, with its marks and order; a new one at each call */
-export function unpack(packed: Packed): Value {
+export function unpack(packed: PackedValue): Value {
   if ("data" in packed) return packed;
   const { type, names, values } = packed;
   return { type, data: new Map(names.map((name, i) => [name, values[i]!])) };

@@ -26,13 +26,13 @@ export function formatPath(path: Path): string {
 }
 
 /** Whether `path` is `ancestor` or lies inside it. */
-export function within(path: Path, ancestor: Path): boolean {
+export function isWithinPath(path: Path, ancestor: Path): boolean {
   return ancestor.length <= path.length && ancestor.every((step, i) => stepEquals(step, path[i]!));
 }
 
 /** Whether both paths have the same steps. */
 export function pathEquals(a: Path, b: Path): boolean {
-  return a.length === b.length && within(a, b);
+  return a.length === b.length && isWithinPath(a, b);
 }
 
 function stepEquals(a: PathStep, b: PathStep): boolean {

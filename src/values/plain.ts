@@ -6,7 +6,7 @@
  */
 import { BigFloat } from "./big-float.ts";
 import { dynamicType, type Type } from "./type.ts";
-import { friendlyName } from "./type-text.ts";
+import { friendlyTypeName } from "./type-text.ts";
 import {
   boolValue,
   nullValue,
@@ -63,13 +63,13 @@ export function plainEntries(
   for (const [name, value] of data) {
     // What is assigned to this name is the prototype.
     if (name === "__proto__")
-      Object.defineProperty(plain, name, { ...ownMember, value: convert(value, name) });
+      Object.defineProperty(plain, name, { ...ownPropertyFlags, value: convert(value, name) });
     else plain[name] = convert(value, name);
   }
   return plain;
 }
 
-const ownMember = { configurable: true, enumerable: true, writable: true };
+const ownPropertyFlags = { configurable: true, enumerable: true, writable: true };
 
 function plainNumber(number: BigFloat): number | bigint {
   const double = number.toNumber();
@@ -77,7 +77,7 @@ function plainNumber(number: BigFloat): number | bigint {
 }
 
 /** A double as the decimal that it is written as: 0.1 means one tenth. */
-function fraction(double: number): BigFloat {
+function decimalFromDouble(double: number): BigFloat {
   return BigFloat.parse(String(double)) ?? BigFloat.of(double);
 }
 
@@ -101,14 +101,14 @@ export function fromPlain(plain: Plain | undefined, type: Type): Value {
       break;
     case "number":
       if (typeof plain === "bigint") return numberValue(plain);
-      if (typeof plain === "number") return numberValue(fraction(plain));
+      if (typeof plain === "number") return numberValue(decimalFromDouble(plain));
       break;
     default: {
       const value = compositeFromPlain(plain, type);
       if (value !== undefined) return value;
     }
   }
-  throw new TypeError(`expected ${friendlyName(type)}, but got ${describe(plain)}`);
+  throw new TypeError(`expected ${friendlyTypeName(type)}, but got ${describe(plain)}`);
 }
 
 function isPlainArray(plain: Plain): plain is readonly Plain[] {
@@ -152,7 +152,7 @@ function objectFromPlain(plain: PlainObject, attributes: Readonly<Record<string,
 function dynamicFromPlain(plain: string | number | bigint | boolean | readonly Plain[] | PlainObject): Value {
   if (typeof plain === "string") return stringValue(plain);
   if (typeof plain === "boolean") return boolValue(plain);
-  if (typeof plain === "number") return numberValue(fraction(plain));
+  if (typeof plain === "number") return numberValue(decimalFromDouble(plain));
   if (typeof plain === "bigint") return numberValue(plain);
   if (isPlainArray(plain)) return tupleValue(plain.map((item) => fromPlain(item, dynamicType)));
   const entries = Object.entries(plain).map(([name, item]) => [name, fromPlain(item, dynamicType)] as const);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { compareText, distinctValues, membership, sortedEntries, sortedSet } from "./set-order.ts";
+import { compareText, createMembershipTest, distinctValues, sortedEntries, sortedSet } from "./set-order.ts";
 import { listOf, numberType, objectOf, stringType } from "./type.ts";
 import {
   boolValue,
@@ -84,7 +84,7 @@ describe("sets", () => {
         const sorted = sortedSet(elements);
         expect(sortedSet(shuffled)).toEqual(sorted);
         expect(sortedSet(sorted)).toEqual(sorted);
-        expect(elements.every(membership(sorted))).toBe(true);
+        expect(elements.every(createMembershipTest(sorted))).toBe(true);
       }),
     );
   });

@@ -51,7 +51,7 @@ export function distinctValues(elements: readonly Value[]): Value[] {
 }
 
 /** A test for being equal to one of the elements, which are wholly known. Each test takes the same short time. */
-export function membership(elements: readonly Value[]): (value: Value) => boolean {
+export function createMembershipTest(elements: readonly Value[]): (value: Value) => boolean {
   const buckets = new Map<string, Value[]>();
   for (const element of elements) {
     const key = orderKey(element);
@@ -88,7 +88,7 @@ function distinctByKey(elements: readonly Value[]): Value[] {
     const key = orderKey(element);
     const bucket = buckets.get(key);
     if (bucket === undefined) buckets.set(key, [element]);
-    else if (holdsUnknown(element) || !bucket.some((other) => valuesEqual(element, other)))
+    else if (containsUnknown(element) || !bucket.some((other) => valuesEqual(element, other)))
       bucket.push(element);
     else continue;
     distinct.push(element);
@@ -96,10 +96,10 @@ function distinctByKey(elements: readonly Value[]): Value[] {
   return distinct;
 }
 
-function holdsUnknown({ data }: Value): boolean {
+function containsUnknown({ data }: Value): boolean {
   if (data instanceof Unknown) return true;
-  if (Array.isArray(data)) return data.some(holdsUnknown);
-  return data instanceof Map && [...data.values()].some(holdsUnknown);
+  if (Array.isArray(data)) return data.some(containsUnknown);
+  return data instanceof Map && [...data.values()].some(containsUnknown);
 }
 
 function compareElements(a: Value, b: Value): number {
@@ -120,7 +120,7 @@ function orderKey({ type, data }: Value): string {
   if (data === null) return "~";
   if (typeof data === "boolean") return data ? "T" : "F";
   if (typeof data === "string") return goQuote(data);
-  if (data instanceof BigFloat) return tenDigits(data);
+  if (data instanceof BigFloat) return formatTenDigits(data);
   if (data instanceof Map) {
     const entries = sortedEntries(data);
     if (type.kind === "object") return `<${entries.map(([, value]) => `${orderKey(value)};`).join("")}>`;
@@ -131,7 +131,7 @@ function orderKey({ type, data }: Value): string {
 }
 
 /** A number as Go's `%.10g` writes it. */
-function tenDigits(number: BigFloat): string {
+function formatTenDigits(number: BigFloat): string {
   if (!number.isFinite) return number.toString();
   const [mantissa = "", power = "0"] = number.toNumber().toExponential(9).split("e");
   const exponent = Number(power);

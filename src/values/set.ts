@@ -7,7 +7,7 @@ import { setValue, type Value } from "./value.ts";
 import { isElements, isWhollyKnown } from "./walk.ts";
 
 /** Whether it is not known how many elements a set has: any two that are not wholly known may be the same one. */
-export function isOpenSet({ type, data }: Value): boolean {
+export function isSetOfUnknownSize({ type, data }: Value): boolean {
   return type.kind === "set" && isElements(data) && data.length > 1 && !data.every(isWhollyKnown);
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { withMark } from "./marks.ts";
 import { showType, showValue } from "./show.ts";
 import { dynamicType, listOf, mapOf, objectOf, stringType, type Type, tupleOf } from "./type.ts";
-import { friendlyConstraint, friendlyName, typeText } from "./type-text.ts";
+import { friendlyConstraintName, friendlyTypeName, typeText } from "./type-text.ts";
 import { listValue, nullValue, objectValue, stringValue, tupleValue, unknownValue } from "./value.ts";
 
 describe("showValue", () => {
@@ -64,10 +64,10 @@ describe("types", () => {
   });
 
   it("in sentences", () => {
-    expect(friendlyName(listOf(mapOf(stringType)))).toBe("list of map of string");
-    expect(friendlyName(dynamicType)).toBe("dynamic");
-    expect(friendlyConstraint(dynamicType)).toBe("any type");
-    expect(friendlyConstraint(listOf(dynamicType))).toBe("list of any single type");
-    expect(friendlyName(type)).toBe("object");
+    expect(friendlyTypeName(listOf(mapOf(stringType)))).toBe("list of map of string");
+    expect(friendlyTypeName(dynamicType)).toBe("dynamic");
+    expect(friendlyConstraintName(dynamicType)).toBe("any type");
+    expect(friendlyConstraintName(listOf(dynamicType))).toBe("list of any single type");
+    expect(friendlyTypeName(type)).toBe("object");
   });
 });

@@ -5,7 +5,7 @@ import { BigFloat } from "./big-float.ts";
 import { compareText, sortedEntries } from "./set-order.ts";
 import { goQuote } from "./strings.ts";
 import type { Type } from "./type.ts";
-import { friendlyName } from "./type-text.ts";
+import { friendlyTypeName } from "./type-text.ts";
 import { isMarked, Unknown, type Value } from "./value.ts";
 import { isElements, isEntries } from "./walk.ts";
 
@@ -37,9 +37,9 @@ function showNull(type: Type): string {
     case "list":
     case "set":
     case "map":
-      return `to${type.kind}(null) /* of ${friendlyName(type.element)} */`;
+      return `to${type.kind}(null) /* of ${friendlyTypeName(type.element)} */`;
     default:
-      return `null /* ${friendlyName(type)} */`;
+      return `null /* ${friendlyTypeName(type)} */`;
   }
 }
 
@@ -54,7 +54,7 @@ function showString(text: string, indent: number): string {
 }
 
 function showSequence(elements: readonly Value[], indent: number): string {
-  return enclosed(
+  return encloseLines(
     "[",
     elements.map((element) => `${showValue(element, indent + 2)},`),
     "]",
@@ -66,10 +66,10 @@ function showMapping(entries: ReadonlyMap<string, Value>, indent: number): strin
   const lines = sortedEntries(entries).map(([key, value]) => {
     return `${showString(key, indent + 2)} = ${showValue(value, indent + 2)}`;
   });
-  return enclosed("{", lines, "}", indent);
+  return encloseLines("{", lines, "}", indent);
 }
 
-function enclosed(open: string, lines: readonly string[], close: string, indent: number): string {
+function encloseLines(open: string, lines: readonly string[], close: string, indent: number): string {
   if (lines.length === 0) return open + close;
   const space = " ".repeat(indent);
   return `${open}${lines.map((line) => `\n${space}  ${line}`).join("")}\n${space}${close}`;

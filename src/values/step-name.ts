@@ -15,13 +15,13 @@ export interface StepIdentity {
 }
 
 /** Formats `nginx/site` as `nginx / site`. A slash inside the key of a module call is not changed. */
-export const memberText = (member: string): string =>
+export const formatMemberPath = (member: string): string =>
   member.replace(/"(?:[^"\\]|\\.)*"|\//g, (part) => (part === "/" ? " / " : part));
 
 /** Returns a name such as `web / nginx / site["blog"] on web1`, or undefined for a resource outside of circuits. */
 export function stepName({ circuit, member, ownKey, host }: StepIdentity): string | undefined {
   if (circuit === undefined || member === undefined) return undefined;
-  return `${circuit} / ${withKey(memberText(member), ownKey)}${host === undefined ? "" : ` on ${host}`}`;
+  return `${circuit} / ${withKey(formatMemberPath(member), ownKey)}${host === undefined ? "" : ` on ${host}`}`;
 }
 
 /** Returns the name of an instance for human-readable output: its {@link stepName} if it has one, and otherwise its address. */

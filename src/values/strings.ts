@@ -38,7 +38,7 @@ export function goQuote(text: string): string {
 }
 
 /** Halves of characters that stand alone become U+FFFD each, as Go's JSON reader has it. */
-export const wellFormed = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
+export const replaceLoneSurrogates = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
 /**
  * Tests whether a decimal literal has leading zeros (`0400`) or trailing zeros after the point (`1.10`). Such a literal is

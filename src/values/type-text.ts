@@ -7,21 +7,21 @@ import { isIdentifier } from "./strings.ts";
 import type { Type } from "./type.ts";
 
 /** The name for a sentence, as OpenTofu's messages have it: `list of string`, `object`. `any` is `dynamic`. */
-export function friendlyName(type: Type): string {
-  return named(type, "dynamic");
+export function friendlyTypeName(type: Type): string {
+  return formatTypeName(type, "dynamic");
 }
 
-/** {@link friendlyName} of a type that something must have, for "… required": `any` is `any type`, or `any single type` inside. */
-export function friendlyConstraint(type: Type): string {
-  return type.kind === "dynamic" ? "any type" : named(type, "any single type");
+/** {@link friendlyTypeName} of a type that something must have, for "… required": `any` is `any type`, or `any single type` inside. */
+export function friendlyConstraintName(type: Type): string {
+  return type.kind === "dynamic" ? "any type" : formatTypeName(type, "any single type");
 }
 
-function named(type: Type, dynamic: string): string {
+function formatTypeName(type: Type, dynamic: string): string {
   switch (type.kind) {
     case "list":
     case "set":
     case "map":
-      return `${type.kind} of ${named(type.element, dynamic)}`;
+      return `${type.kind} of ${formatTypeName(type.element, dynamic)}`;
     case "dynamic":
       return dynamic;
     default:

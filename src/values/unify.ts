@@ -12,7 +12,7 @@ type ObjectType = Extract<Type, { kind: "object" }>;
 type TupleType = Extract<Type, { kind: "tuple" }>;
 
 /** Whether some value of the type `got` can become one of the type `wanted`. */
-export function convertible(got: Type, wanted: Type): boolean {
+export function isConvertible(got: Type, wanted: Type): boolean {
   if (got === wanted || wanted.kind === "dynamic" || got.kind === "dynamic") return true;
   switch (wanted.kind) {
     case "string":
@@ -22,34 +22,34 @@ export function convertible(got: Type, wanted: Type): boolean {
       return got.kind === wanted.kind || got.kind === "string";
     case "list":
     case "set":
-      if (got.kind === "tuple") return allConvertible(got.elements, wanted.element);
-      return (got.kind === "list" || got.kind === "set") && convertible(got.element, wanted.element);
+      if (got.kind === "tuple") return areAllConvertible(got.elements, wanted.element);
+      return (got.kind === "list" || got.kind === "set") && isConvertible(got.element, wanted.element);
     case "map":
-      if (got.kind === "object") return allConvertible(Object.values(got.attributes), wanted.element);
-      return got.kind === "map" && convertible(got.element, wanted.element);
+      if (got.kind === "object") return areAllConvertible(Object.values(got.attributes), wanted.element);
+      return got.kind === "map" && isConvertible(got.element, wanted.element);
     case "tuple":
       return (
         got.kind === "tuple" &&
         got.elements.length === wanted.elements.length &&
-        wanted.elements.every((type, i) => convertible(got.elements[i]!, type))
+        wanted.elements.every((type, i) => isConvertible(got.elements[i]!, type))
       );
     case "object":
-      return convertibleToObject(got, wanted);
+      return isConvertibleToObject(got, wanted);
   }
 }
 
-function allConvertible(types: readonly Type[], wanted: Type): boolean {
+function areAllConvertible(types: readonly Type[], wanted: Type): boolean {
   if (wanted.kind === "dynamic") return unify(types) !== undefined;
-  return types.every((type) => convertible(type, wanted));
+  return types.every((type) => isConvertible(type, wanted));
 }
 
-function convertibleToObject(got: Type, wanted: ObjectType): boolean {
+function isConvertibleToObject(got: Type, wanted: ObjectType): boolean {
   const attributes = Object.entries(wanted.attributes);
-  if (got.kind === "map") return attributes.every(([, type]) => convertible(got.element, type));
+  if (got.kind === "map") return attributes.every(([, type]) => isConvertible(got.element, type));
   if (got.kind !== "object") return false;
   return attributes.every(([name, type]) =>
     Object.hasOwn(got.attributes, name)
-      ? convertible(got.attributes[name]!, type)
+      ? isConvertible(got.attributes[name]!, type)
       : wanted.optional?.has(name) === true,
   );
 }
@@ -93,10 +93,10 @@ function unifyStructuralWithCollection(
 ): Type | undefined {
   if (kinds.size !== 2) return undefined;
   const asCollections = (collection: (types: readonly Type[]) => Type | undefined): Type | undefined => {
-    const made = types.map((type) => collection([type]) ?? type);
+    const collections = types.map((type) => collection([type]) ?? type);
     const kind = kinds.has("map") ? "map" : "list";
-    if (made.some((type) => type.kind !== kind && type.kind !== "dynamic")) return undefined;
-    return unifyCollections(made, kind, dynamic);
+    if (collections.some((type) => type.kind !== kind && type.kind !== "dynamic")) return undefined;
+    return unifyCollections(collections, kind, dynamic);
   };
   if (kinds.has("map") && kinds.has("object")) {
     return asCollections(([type]) => (type?.kind === "object" ? objectsToMap([type]) : type));
@@ -151,7 +151,7 @@ function mostGeneral(types: readonly Type[]): Type | undefined {
   const preferred = types
     .filter(({ kind }) => kind !== "dynamic")
     .sort((a, b) => preference(a) - preference(b));
-  return preferred.find((wanted) => types.every((type) => convertible(type, wanted)));
+  return preferred.find((wanted) => types.every((type) => isConvertible(type, wanted)));
 }
 
 /** Every primitive can be a string, every list or set can be of either kind. */

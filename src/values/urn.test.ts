@@ -1,26 +1,32 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { anyAddress, file, word } from "./testing/addresses.ts";
-import { formatUrn, type InstanceName, parseUrn } from "./urn.ts";
+import { anyAddress, anyIdentifier, fileAddress } from "./testing/addresses.ts";
+import { formatUrn, type InstanceUrn, parseUrn } from "./urn.ts";
 
-const pairs: readonly (readonly [string, InstanceName])[] = [
-  ["urn:conn3x:default::.::conn3x_file::web__config", { namespace: "default", address: file(undefined) }],
-  ["urn:conn3x:default::.::conn3x_file::web__config@web1", { namespace: "default", address: file("web1") }],
+const pairs: readonly (readonly [string, InstanceUrn])[] = [
+  [
+    "urn:conn3x:default::.::conn3x_file::web__config",
+    { namespace: "default", address: fileAddress(undefined) },
+  ],
+  [
+    "urn:conn3x:default::.::conn3x_file::web__config@web1",
+    { namespace: "default", address: fileAddress("web1") },
+  ],
   [
     "urn:conn3x:default::.::conn3x_file::web__config@web1/a%20b",
-    { namespace: "default", address: file("web1/a b") },
+    { namespace: "default", address: fileAddress("web1/a b") },
   ],
   [
     "urn:conn3x:default::.::conn3x_file::web__config@%21%27%28%29%2A-._~%22%0A%C3%BC",
-    { namespace: "default", address: file("!'()*-._~\"\nü") },
+    { namespace: "default", address: fileAddress("!'()*-._~\"\nü") },
   ],
-  ["urn:conn3x:default::.::conn3x_file::web__config,0", { namespace: "default", address: file(0) }],
-  ["urn:conn3x:default::.::conn3x_file::web__config@0", { namespace: "default", address: file("0") }],
+  ["urn:conn3x:default::.::conn3x_file::web__config,0", { namespace: "default", address: fileAddress(0) }],
+  ["urn:conn3x:default::.::conn3x_file::web__config@0", { namespace: "default", address: fileAddress("0") }],
   [
     "urn:conn3x:eu%3A%3A1::site@a%2Fb/inner,2::conn3x_file::web__config@x%3A%3Ay%40%2C%25",
     {
       namespace: "eu::1",
-      address: file("x::y@,%", [
+      address: fileAddress("x::y@,%", [
         { name: "site", key: "a/b" },
         { name: "inner", key: 2 },
       ]),
@@ -89,7 +95,7 @@ describe("U7: a name", () => {
   });
 });
 
-const anyName: fc.Arbitrary<InstanceName> = fc.record({
-  namespace: fc.oneof(word, fc.stringMatching(/^[:@,/%. a]{1,6}$/)),
+const anyName: fc.Arbitrary<InstanceUrn> = fc.record({
+  namespace: fc.oneof(anyIdentifier, fc.stringMatching(/^[:@,/%. a]{1,6}$/)),
   address: anyAddress,
 });

@@ -17,7 +17,7 @@
 import { type InstanceAddress, type InstanceKey, type ModuleStep, parseAddress } from "./address.ts";
 
 /** What a name says. */
-export interface InstanceName {
+export interface InstanceUrn {
   readonly namespace: string;
   readonly address: InstanceAddress;
 }
@@ -27,18 +27,19 @@ const urnPrefix = "urn:conn3x:";
 
 const rootModule = ".";
 
-export function formatUrn({ namespace, address }: InstanceName): string {
+export function formatUrn({ namespace, address }: InstanceUrn): string {
   const { modules, type, name, key } = address;
-  const path = modules.length === 0 ? rootModule : modules.map((step) => keyed(step, encoded)).join("/");
-  const last = keyed({ name, key }, (text) => text.split("/").map(encoded).join("/"));
-  return `${urnPrefix}${[encoded(namespace), path, encoded(type), last].join("::")}`;
+  const path =
+    modules.length === 0 ? rootModule : modules.map((step) => formatSegment(step, percentEncode)).join("/");
+  const last = formatSegment({ name, key }, (text) => text.split("/").map(percentEncode).join("/"));
+  return `${urnPrefix}${[percentEncode(namespace), path, percentEncode(type), last].join("::")}`;
 }
 
 /** The workspace that always exists, and the embedded engine's only one. */
 export const defaultWorkspace = "default";
 
 /** @returns undefined for a text that is no such name, or another spelling of one */
-export function parseUrn(text: string): InstanceName | undefined {
+export function parseUrn(text: string): InstanceUrn | undefined {
   if (!text.startsWith(urnPrefix)) return undefined;
   const [namespace, path, type, last, ...more] = text.slice(urnPrefix.length).split("::").map(String);
   if (!namespace || !path || !type || !last || more.length > 0) return undefined;
@@ -46,9 +47,9 @@ export function parseUrn(text: string): InstanceName | undefined {
     const parsed = {
       namespace: decodeURIComponent(namespace),
       address: {
-        modules: path === rootModule ? [] : path.split("/").map(stepOf),
+        modules: path === rootModule ? [] : path.split("/").map(parseSegment),
         type: decodeURIComponent(type),
-        ...stepOf(last),
+        ...parseSegment(last),
       },
     };
     return formatUrn(parsed) === text ? parsed : undefined;
@@ -58,32 +59,32 @@ export function parseUrn(text: string): InstanceName | undefined {
 }
 
 /** Throws for a text with halves of surrogate pairs, which no text of HCL has. */
-const encoded = (text: string): string =>
+const percentEncode = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 
-function keyed({ name, key }: ModuleStep, escaped: (text: string) => string): string {
-  if (key === undefined) return encoded(name);
-  return typeof key === "number" ? `${encoded(name)},${key}` : `${encoded(name)}@${escaped(key)}`;
+function formatSegment({ name, key }: ModuleStep, escaped: (text: string) => string): string {
+  if (key === undefined) return percentEncode(name);
+  return typeof key === "number" ? `${percentEncode(name)},${key}` : `${percentEncode(name)}@${escaped(key)}`;
 }
 
 /** @throws URIError for bytes that are no UTF-8 */
-function stepOf(text: string): ModuleStep {
+function parseSegment(text: string): ModuleStep {
   const parts = /^(?<name>[^@,]+)(?:@(?<each>.*)|,(?<count>\d+))?$/s.exec(text)?.groups;
   if (parts?.name === undefined) throw new URIError("the URN segment has no name");
-  return { name: decodeURIComponent(parts.name), key: keyOf(parts) };
+  return { name: decodeURIComponent(parts.name), key: parseKey(parts) };
 }
 
-function keyOf({ each, count }: Readonly<Record<string, string | undefined>>): InstanceKey {
+function parseKey({ each, count }: Readonly<Record<string, string | undefined>>): InstanceKey {
   if (each !== undefined) return decodeURIComponent(each);
   return count === undefined ? undefined : Number(count);
 }
 
 /** The name of an address; undefined for what is none: a part of a state that is kept aside (`… (deposed 1a2b3c4d)`). */
-export type UrnOf = (address: string) => string | undefined;
+export type UrnResolver = (address: string) => string | undefined;
 
 /** Names of what a workspace has; the embedded engine stores everything in `default`. */
-export const urnsIn =
-  (workspace: string = defaultWorkspace): UrnOf =>
+export const createUrnResolver =
+  (workspace: string = defaultWorkspace): UrnResolver =>
   (address) => {
     const parsed = parseAddress(address);
     return parsed && formatUrn({ namespace: workspace, address: parsed });

@@ -11,16 +11,16 @@ import { isElements, isEntries } from "./walk.ts";
  * A digest, so that what is kept by it stays small.
  */
 export function valueKey(value: Value): string {
-  return createHash("sha256").update(text(value)).digest("base64");
+  return createHash("sha256").update(serialize(value)).digest("base64");
 }
 
-function text({ data }: Value): string {
+function serialize({ data }: Value): string {
   if (data === null || typeof data === "boolean") return String(data);
   if (typeof data === "string") return JSON.stringify(data);
   if (data instanceof Unknown) return "?";
   if (data instanceof BigFloat) return data.toString();
-  if (isElements(data)) return `[${data.map(text).join()}]`;
+  if (isElements(data)) return `[${data.map(serialize).join()}]`;
   if (!isEntries(data)) return "";
   const entries = [...data].sort(([a], [b]) => (a < b ? -1 : 1));
-  return `{${entries.map(([name, inner]) => `${JSON.stringify(name)}:${text(inner)}`).join()}}`;
+  return `{${entries.map(([name, inner]) => `${JSON.stringify(name)}:${serialize(inner)}`).join()}}`;
 }

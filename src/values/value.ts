@@ -40,9 +40,9 @@ const falseValue: Value = { type: boolType, data: false };
 export function nullValue(type: Type): Value {
   const known = nulls.get(type);
   if (known !== undefined) return known;
-  const made: Value = { type, data: null };
-  nulls.set(type, made);
-  return made;
+  const created: Value = { type, data: null };
+  nulls.set(type, created);
+  return created;
 }
 export const unknownValue = (type: Type, refinement?: Refinement): Value => ({
   type,

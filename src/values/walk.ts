@@ -46,33 +46,37 @@ export function isWhollyFinite(value: Value): boolean {
 export function rebuild(value: Value, change: (child: Value, step: PathStep) => Value): Value {
   const { type, data } = value;
   if (isElements(data)) {
-    let made: Value[] | undefined;
+    let updated: Value[] | undefined;
     for (const [index, child] of data.entries()) {
       const replacement = change(child, { index });
       if (replacement === child) continue;
-      made ??= [...data];
-      made[index] = replacement;
+      updated ??= [...data];
+      updated[index] = replacement;
     }
-    return made === undefined ? value : withElements(value, made);
+    return updated === undefined ? value : withElements(value, updated);
   }
   if (!isEntries(data)) return value;
-  let made: Map<string, Value> | undefined;
+  let updated: Map<string, Value> | undefined;
   for (const [name, child] of data) {
     const replacement = change(child, type.kind === "object" ? { attribute: name } : { key: name });
     if (replacement === child) continue;
-    made ??= new Map(data);
-    made.set(name, replacement);
+    updated ??= new Map(data);
+    updated.set(name, replacement);
   }
-  return made === undefined ? value : withEntries(value, made);
+  return updated === undefined ? value : withEntries(value, updated);
 }
 
-const withElements = (value: Value, made: readonly Value[]): Value =>
-  replaced(value, elementsType(value.type, made), value.type.kind === "set" ? sortedSet(made) : made);
+const withElements = (value: Value, updated: readonly Value[]): Value =>
+  withTypeAndData(
+    value,
+    elementsType(value.type, updated),
+    value.type.kind === "set" ? sortedSet(updated) : updated,
+  );
 
-const withEntries = (value: Value, made: ReadonlyMap<string, Value>): Value =>
-  replaced(value, entriesType(value.type, made), made);
+const withEntries = (value: Value, updated: ReadonlyMap<string, Value>): Value =>
+  withTypeAndData(value, entriesType(value.type, updated), updated);
 
-function replaced(value: Value, type: Type, data: Data): Value {
+function withTypeAndData(value: Value, type: Type, data: Data): Value {
   return value.marks === undefined ? { type, data } : { type, data, marks: value.marks };
 }
 
@@ -84,12 +88,12 @@ function elementsType(type: Type, elements: readonly Value[]): Type {
 function entriesType(type: Type, entries: ReadonlyMap<string, Value>): Type {
   if (type.kind !== "object") return type;
   for (const [name, value] of entries) {
-    if (type.attributes[name] !== value.type) return objectOf(typesOf(entries));
+    if (type.attributes[name] !== value.type) return objectOf(attributeTypes(entries));
   }
   return type;
 }
 
-const typesOf = (entries: ReadonlyMap<string, Value>): Readonly<Record<string, Type>> =>
+const attributeTypes = (entries: ReadonlyMap<string, Value>): Readonly<Record<string, Type>> =>
   Object.fromEntries([...entries].map(([name, value]) => [name, value.type]));
 
 /**
@@ -113,11 +117,11 @@ export function getStep(value: Value, step: PathStep): Value | undefined {
     return inner === undefined ? undefined : { type: inner, data };
   }
   if (isElements(data)) return "index" in step ? data[step.index] : undefined;
-  if (isEntries(data)) return "index" in step ? undefined : data.get(nameOf(step));
+  if (isEntries(data)) return "index" in step ? undefined : data.get(getStepName(step));
   return undefined;
 }
 
-function nameOf(step: Exclude<PathStep, { readonly index: number }>): string {
+function getStepName(step: Exclude<PathStep, { readonly index: number }>): string {
   return "attribute" in step ? step.attribute : step.key;
 }
 
@@ -135,7 +139,7 @@ export function stepType(type: Type, step: PathStep): Type | undefined {
       return "index" in step ? undefined : type.element;
     case "object": {
       if ("index" in step) return undefined;
-      const name = nameOf(step);
+      const name = getStepName(step);
       return Object.hasOwn(type.attributes, name) ? type.attributes[name] : undefined;
     }
     default:
@@ -164,6 +168,6 @@ function withChild(value: Value, step: PathStep, child: Value, same: boolean): V
     return isElements(data) ? withElements(value, data.with(step.index, child)) : value;
   }
   if (!isEntries(data)) return value;
-  const made = new Map(data).set(nameOf(step), child);
-  return same ? replaced(value, type, made) : withEntries(value, made);
+  const updated = new Map(data).set(getStepName(step), child);
+  return same ? withTypeAndData(value, type, updated) : withEntries(value, updated);
 }

@@ -5,7 +5,7 @@
 import { expect, test } from "vitest";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
-import { ownableSettings } from "../../src/values/schema/attribute-flags.ts";
+import { ignorableSettings } from "../../src/values/schema/attribute-flags.ts";
 import { ownedCases } from "./kinds.ts";
 import { ownershipSuite } from "./ownership-suite.ts";
 
@@ -14,7 +14,7 @@ const stage = useDemoHost({ units: ["web.service"], clear: ["run/units/web.servi
 test("every setting that can be left to somebody else has a row", () => {
   const able = [...providerSchema.resources]
     .filter(([, { blocks }]) => blocks.drift !== undefined)
-    .flatMap(([type, schema]) => ownableSettings(schema).map((setting) => `${type}.${setting}`));
+    .flatMap(([type, schema]) => ignorableSettings(schema).map((setting) => `${type}.${setting}`));
   expect(ownedCases.map(({ type, setting }) => `${type}.${setting}`).sort()).toEqual(able.sort());
 });
 

@@ -27,7 +27,7 @@ import {
   runData,
   sortInstances,
 } from "../../engine/json/index.ts";
-import { type UrnOf, urnsIn } from "../../values/urn.ts";
+import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
 import { findSecrets } from "../secret-patterns.ts";
 import { maskConstants } from "./constants.ts";
@@ -37,7 +37,7 @@ import { Redactor, sensitiveValue } from "./redact.ts";
 export interface PlanSource {
   readonly configuration: Configuration;
   readonly variables: readonly VariableInput[];
-  readonly urnOf?: UrnOf;
+  readonly urnOf?: UrnResolver;
   /** The mode that is reported to analyzers. Defaults to the plan's mode. */
   readonly mode?: Snapshot["conn3x"]["mode"];
 }
@@ -64,12 +64,12 @@ export class AnalyzerInput {
    */
   readonly evaluate: EvaluateInRoot;
   readonly #configuration: Configuration;
-  readonly #context: { readonly urnOf: UrnOf; readonly declarations: Declarations };
+  readonly #context: { readonly urnOf: UrnResolver; readonly declarations: Declarations };
   readonly #redactor = new Redactor();
   /** The cache of converted changes, keyed by instance address. */
   readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
 
-  constructor({ configuration, variables, urnOf = urnsIn(), mode }: PlanSource, first: PlanPart) {
+  constructor({ configuration, variables, urnOf = createUrnResolver(), mode }: PlanSource, first: PlanPart) {
     const evaluate = createRootEvaluator(
       { configuration, variables, provider: { schema: providerSchema } },
       first,

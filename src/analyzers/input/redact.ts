@@ -6,8 +6,8 @@ import { isSecretName } from "../../diagnostics/source-masking.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/decision.ts";
 import { markPaths, unmarkDeep, withMark } from "../../values/marks.ts";
-import { within } from "../../values/path.ts";
-import { textsOf } from "../../values/secrets/secret-registry.ts";
+import { isWithinPath } from "../../values/path.ts";
+import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { isNull, isUnknown, stringValue, type Value } from "../../values/value.ts";
 import { rebuild } from "../../values/walk.ts";
 
@@ -26,7 +26,7 @@ export class Redactor {
 
   /** Redacts an entire value. Null and unknown values are kept, because they reveal no secret. */
   redactAll(value: Value): Value {
-    for (const text of textsOf(value)) this.secrets.add(text);
+    for (const text of collectStrings(value)) this.secrets.add(text);
     return isNull(value) || isUnknown(value) ? value : placeholder;
   }
 
@@ -67,11 +67,11 @@ export class Redactor {
     const marks = [before, after].flatMap((object) => unmarkDeep(object).paths);
     const object = (value: Value): Value => this.redactMarked(markPaths(value, marks));
     const difference = ({ path, ...sides }: PropertyChange): PropertyChange => {
-      const isMarked = marks.some((mark) => within(path, mark.path) || within(mark.path, path));
+      const isMarked = marks.some((mark) => isWithinPath(path, mark.path) || isWithinPath(mark.path, path));
       const side = (value: Value | undefined) =>
         value && (isMarked ? this.redactAll(value) : this.redactMarked(value));
       // Shorten the path to the marked value, because the keys of a sensitive map are sensitive too.
-      const shown = marks.find((mark) => within(path, mark.path))?.path ?? path;
+      const shown = marks.find((mark) => isWithinPath(path, mark.path))?.path ?? path;
       return { path: shown, before: side(sides.before), after: side(sides.after) };
     };
     return {

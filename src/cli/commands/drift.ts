@@ -6,7 +6,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
 import type { Plan } from "../../engine/index.ts";
 import { formatPath } from "../../values/path.ts";
-import { type UrnOf, urnsIn } from "../../values/urn.ts";
+import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type {
   EngineOption,
@@ -62,7 +62,7 @@ async function showDrift(context: Context<DriftOption>, publish: Publish): Promi
     const { plan } = found;
     if (plan === undefined) return failed(terminal, json, all);
     const drifted = findDriftedInstances(plan.changes);
-    if (json) terminal.json(`${driftJson(plan, drifted, all, urnsIn(engine.workspace()))}\n`);
+    if (json) terminal.json(`${driftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
     if (drifted.length > 0) return 2;
@@ -71,7 +71,7 @@ async function showDrift(context: Context<DriftOption>, publish: Publish): Promi
 }
 
 function failed(terminal: Context["terminal"], json: boolean, diagnostics: Plan["diagnostics"]): ExitCode {
-  if (json) terminal.json(`${driftJson(undefined, [], diagnostics, urnsIn())}\n`);
+  if (json) terminal.json(`${driftJson(undefined, [], diagnostics, createUrnResolver())}\n`);
   return 1;
 }
 
@@ -79,7 +79,7 @@ function driftJson(
   plan: Plan | undefined,
   drifted: readonly DriftedInstance[],
   diagnostics: Plan["diagnostics"],
-  urnOf: UrnOf,
+  urnOf: UrnResolver,
 ): string {
   const shown: readonly DiagnosticJson[] = diagnostics.map(diagnosticJson);
   const unread = plan?.changes.flatMap(({ unread, host }) => (unread && host !== undefined ? [host] : []));

@@ -7,7 +7,7 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { type Plan, planHasChanges } from "../../engine/index.ts";
 import { planJson } from "../../engine/json/index.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import { urnsIn } from "../../values/urn.ts";
+import { createUrnResolver } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
 import type { PlanModeOption, RunOption } from "../command-line/shared-options.ts";
@@ -53,7 +53,7 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
     const file = options.value("plan-json");
     if (file !== undefined) {
       try {
-        await replaceFile(file, `${planJson(plan, configuration, urnsIn(engine.workspace()))}\n`, {
+        await replaceFile(file, `${planJson(plan, configuration, createUrnResolver(engine.workspace()))}\n`, {
           mode: 0o600,
         });
       } catch (error) {

@@ -13,7 +13,7 @@ import {
 } from "../../engine/index.ts";
 import { planJson, stateJson } from "../../engine/json/index.ts";
 import { stepName } from "../../values/step-name.ts";
-import { urnsIn } from "../../values/urn.ts";
+import { createUrnResolver } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
 import type {
@@ -45,7 +45,7 @@ export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
     return 1;
   }
   if (options.flag("json")) {
-    terminal.json(`${stateJson(file, urnsIn(engine.workspace()))}\n`);
+    terminal.json(`${stateJson(file, createUrnResolver(engine.workspace()))}\n`);
     return 0;
   }
   return showInstances(terminal, storedInstances(file), file);
@@ -82,7 +82,7 @@ async function showMade(context: Context<ShowOption>, planning: Planning): Promi
   const json = options.flag("json");
   const shown = { ...context, options: asSaved, terminal: json ? withoutWarnings(terminal) : terminal };
   return withPlan(shown, planning, async ({ plan, configuration, view }) => {
-    if (json) terminal.json(`${planJson(plan, configuration, urnsIn(engine.workspace()))}\n`);
+    if (json) terminal.json(`${planJson(plan, configuration, createUrnResolver(engine.workspace()))}\n`);
     else view.planned(plan);
     return 0;
   });

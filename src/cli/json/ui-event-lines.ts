@@ -3,7 +3,7 @@
  */
 import type { Event, EventSubject } from "../../engine/index.ts";
 import { plainJson, type reasonData } from "../../engine/json/index.ts";
-import type { UrnOf } from "../../values/urn.ts";
+import type { UrnResolver } from "../../values/urn.ts";
 import { type Line, resourceData } from "./ui-line.ts";
 
 export type Acting = Extract<Event, { kind: "apply_start" }>["action"];
@@ -18,7 +18,7 @@ export interface EventLines {
 /** @param why what the plan says of an instance, by its address */
 export function eventLines(
   line: Line,
-  urnOf: UrnOf,
+  urnOf: UrnResolver,
   why: ReadonlyMap<string, ReturnType<typeof reasonData>>,
 ): EventLines {
   const hook = (event: Event, words: string, more: object, level: "info" | "warn" | "error" = "info") => {

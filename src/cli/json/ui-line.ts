@@ -3,8 +3,8 @@
  */
 import type { EventSubject } from "../../engine/index.ts";
 import { objectJson, plainJson } from "../../engine/json/index.ts";
-import { formatAddress, moduleText, parseAddress, withoutDeposedKey } from "../../values/address.ts";
-import type { UrnOf } from "../../values/urn.ts";
+import { formatAddress, formatModulePath, parseAddress, withoutDeposedKey } from "../../values/address.ts";
+import type { UrnResolver } from "../../values/urn.ts";
 
 type Level = "info" | "warn" | "error";
 
@@ -28,13 +28,13 @@ export const lineAt =
       type: plainJson(type),
     })}\n`;
 
-export function resourceData({ address, host, circuit, member }: EventSubject, urnOf: UrnOf) {
+export function resourceData({ address, host, circuit, member }: EventSubject, urnOf: UrnResolver) {
   // Behind the address of what is only kept aside stands which one it is.
   const parsed = parseAddress(withoutDeposedKey(address));
   const resource = parsed === undefined ? address : formatAddress({ ...parsed, modules: [] });
   return {
     addr: address,
-    module: parsed === undefined ? "" : moduleText(parsed),
+    module: parsed === undefined ? "" : formatModulePath(parsed),
     resource,
     implied_provider: "conn3x",
     resource_type: parsed?.type ?? "",

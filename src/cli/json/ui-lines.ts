@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
 import type { ApplyOutcome, Plan } from "../../engine/index.ts";
 import { plainJson, reasonData } from "../../engine/json/index.ts";
-import type { UrnOf } from "../../values/urn.ts";
+import type { UrnResolver } from "../../values/urn.ts";
 import { type EventLines, eventLines } from "./ui-event-lines.ts";
 import { lineAt } from "./ui-line.ts";
 import { outcomeLines } from "./ui-outcome-lines.ts";
@@ -26,7 +26,7 @@ export interface UiLines extends EventLines {
 }
 
 /** @param now tests replace it */
-export function uiLines(urnOf: UrnOf, now: () => Date = () => new Date()): UiLines {
+export function uiLines(urnOf: UrnResolver, now: () => Date = () => new Date()): UiLines {
   const line = lineAt(now);
   const why = new Map<string, ReturnType<typeof reasonData>>();
   return {

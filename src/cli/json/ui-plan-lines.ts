@@ -4,11 +4,11 @@
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { getUiReason, plainJson, reasonData, uiActionNames } from "../../engine/json/index.ts";
 import { valuesEqual } from "../../values/equal.ts";
-import type { UrnOf } from "../../values/urn.ts";
+import type { UrnResolver } from "../../values/urn.ts";
 import type { Value } from "../../values/value.ts";
 import { type Line, resourceData } from "./ui-line.ts";
 
-export function planLines(plan: Plan, line: Line, urnOf: UrnOf): string {
+export function planLines(plan: Plan, line: Line, urnOf: UrnResolver): string {
   return [
     ...plan.changes.flatMap((one) => driftLine(one, line, urnOf)),
     ...plan.changes.flatMap((one) => changeLine(one, line, urnOf)),
@@ -23,7 +23,7 @@ export function planLines(plan: Plan, line: Line, urnOf: UrnOf): string {
   ].join("");
 }
 
-function driftLine(one: PlannedChange, line: Line, urnOf: UrnOf): readonly string[] {
+function driftLine(one: PlannedChange, line: Line, urnOf: UrnResolver): readonly string[] {
   const gone = one.decision.reasons.some(({ kind }) => kind === "gone");
   if (one.decision.drift.length === 0 && !gone) return [];
   const action = gone ? "delete" : "update";
@@ -32,7 +32,7 @@ function driftLine(one: PlannedChange, line: Line, urnOf: UrnOf): readonly strin
   return [line("info", message, "resource_drift", { change: plainJson(change) })];
 }
 
-function changeLine(one: PlannedChange, line: Line, urnOf: UrnOf): readonly string[] {
+function changeLine(one: PlannedChange, line: Line, urnOf: UrnResolver): readonly string[] {
   const action = plannedWord(one);
   if (action === undefined) return [];
   const { movedFrom, importing } = one;

@@ -6,7 +6,7 @@ import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
-import { friendlyConstraint } from "../../values/type-text.ts";
+import { friendlyConstraintName } from "../../values/type-text.ts";
 import { firstSentence, handlerBlock, isFacts } from "./kind-page.ts";
 
 /** Texts are wrapped at this width even where there is more room: longer lines are hard to read. */
@@ -76,7 +76,7 @@ export const entry = (name: string, notes: string, description: string, width: n
   `  ${name} (${notes})\n${wrapped(description, 6, width)}`;
 
 const typeName = ({ type }: AttributeSchema): string =>
-  type.kind === "dynamic" ? "any" : friendlyConstraint(type);
+  type.kind === "dynamic" ? "any" : friendlyConstraintName(type);
 
 const paragraph = (text: string, width: number): string => wrapped(text, 0, width);
 

@@ -3,7 +3,7 @@
  */
 import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
-import { friendlyConstraint } from "../../values/type-text.ts";
+import { friendlyConstraintName } from "../../values/type-text.ts";
 import { code, table } from "./markdown.ts";
 
 /** Settings that the configuration may hold. */
@@ -37,7 +37,7 @@ export function attributesTable(schema: BlockSchema): string {
 }
 
 const typeText = ({ type }: AttributeSchema): string =>
-  type.kind === "dynamic" ? "any" : friendlyConstraint(type);
+  type.kind === "dynamic" ? "any" : friendlyConstraintName(type);
 
 function notes(schema: BlockSchema, name: string, attribute: AttributeSchema): readonly string[] {
   return [

@@ -2,7 +2,7 @@ import pico from "picocolors";
 import { describe, expect, it } from "vitest";
 import type { ApplyOutcome } from "../../engine/apply-outcome.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
-import { memberText } from "../../values/step-name.ts";
+import { formatMemberPath } from "../../values/step-name.ts";
 import { outcomeSummary, renderOutcome, renderPendingHandlerAdvice } from "./apply-outcome.ts";
 import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
@@ -184,7 +184,7 @@ it.each([
   expect(
     renderPendingHandlerAdvice(plan([step, handler]), { ...emptyOutcome, pendingHandlers: dueHandlers }, 200),
   ).toBe(
-    `\nStep "${memberText(failed)}" failed before handler "reload" had run. If the step needs the handler, add depends_on = ${advice}\n`,
+    `\nStep "${formatMemberPath(failed)}" failed before handler "reload" had run. If the step needs the handler, add depends_on = ${advice}\n`,
   );
 });
 

@@ -12,7 +12,7 @@ import {
 } from "../../engine/index.ts";
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { memberText } from "../../values/step-name.ts";
+import { formatMemberPath } from "../../values/step-name.ts";
 import { formatNameList } from "./change-description.ts";
 import type { ChangeResult } from "./circuits/apply-results.ts";
 import { type HostResults, summarizeHostResults } from "./circuits/host-results.ts";
@@ -136,7 +136,7 @@ export function renderPendingHandlerAdvice(
       stepPath.length > handlerPath.length
         ? `module "${stepPath[handlerPath.length - 1]!.name}"`
         : "the step";
-    return `Step "${memberText(members.get(step)!)}" failed before handler "${name}" had run. If the step needs the handler, add depends_on = [handler.${name}] to ${where}.`;
+    return `Step "${formatMemberPath(members.get(step)!)}" failed before handler "${name}" had run. If the step needs the handler, add depends_on = [handler.${name}] to ${where}.`;
   });
   return `\n${[...new Set(advice)].flatMap((text) => wrap(text, width)).join("\n")}\n`;
 }
@@ -258,7 +258,7 @@ const createFailureRow = (
  * instances share step names. The step name already includes any circuit modules.
  */
 const withModule = (step: string, circuit = ""): string =>
-  circuit.slice(0, circuit.lastIndexOf(".") + 1) + memberText(step);
+  circuit.slice(0, circuit.lastIndexOf(".") + 1) + formatMemberPath(step);
 
 /** Formats the rows as a table. If the reasons do not fit into a column, each reason is wrapped below its row. */
 function layOutTable(rows: readonly FailureRow[], width: number): string {

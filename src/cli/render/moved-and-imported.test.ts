@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { planJson } from "../../engine/json/plan-json.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
 import { parseTestConfiguration } from "../../engine/testing/configuration.ts";
-import { urnsIn } from "../../values/urn.ts";
+import { createUrnResolver } from "../../values/urn.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
 import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
@@ -71,7 +71,11 @@ Plan: 2 to import, 0 to create, 1 to update, 0 to replace, 0 to delete, 1 unchan
 
 test("includes moves and imports in the JSON plan", () => {
   const { resource_changes } = JSON.parse(
-    planJson(plan([moved(file, "web1"), imported(file, "web2")]), parseTestConfiguration(""), urnsIn()),
+    planJson(
+      plan([moved(file, "web1"), imported(file, "web2")]),
+      parseTestConfiguration(""),
+      createUrnResolver(),
+    ),
   );
   expect(resource_changes).toMatchObject([
     { previous_address: 'module.old["x"].conn3x_file.web__conf["web1"]', change: { actions: ["no-op"] } },
@@ -80,7 +84,7 @@ test("includes moves and imports in the JSON plan", () => {
 });
 
 test("includes moves and imports in the JSON event stream", () => {
-  const lines = uiLines(urnsIn(), () => new Date(0))
+  const lines = uiLines(createUrnResolver(), () => new Date(0))
     .plan(plan([moved(file, "web1"), imported(file, "web2")]))
     .trim()
     .split("\n")

@@ -5,7 +5,7 @@ import { planJson } from "../../engine/json/plan-json.ts";
 import { parseTestConfiguration } from "../../engine/testing/configuration.ts";
 import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
-import { urnsIn } from "../../values/urn.ts";
+import { createUrnResolver } from "../../values/urn.ts";
 import { unknownValue } from "../../values/value.ts";
 import { uiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
@@ -127,8 +127,8 @@ describe("a replacement", () => {
       '\n-/+ resource "conn3x_file" "web__config"',
     );
     const actions = (createFirst: boolean): unknown =>
-      JSON.parse(planJson(planned(["web1"], createFirst), nothingConfigured, urnsIn())).resource_changes[0]
-        .change.actions;
+      JSON.parse(planJson(planned(["web1"], createFirst), nothingConfigured, createUrnResolver()))
+        .resource_changes[0].change.actions;
     expect(actions(true)).toEqual(["create", "delete"]);
     expect(actions(false)).toEqual(["delete", "create"]);
   });
@@ -142,9 +142,10 @@ describe("a replacement", () => {
       },
     });
     expect(
-      JSON.parse(planJson(plan([triggered]), nothingConfigured, urnsIn())).resource_changes[0].action_reason,
+      JSON.parse(planJson(plan([triggered]), nothingConfigured, createUrnResolver())).resource_changes[0]
+        .action_reason,
     ).toBe("replace_by_triggers");
-    const lines = uiLines(urnsIn(), () => new Date(0)).plan(plan([triggered]));
+    const lines = uiLines(createUrnResolver(), () => new Date(0)).plan(plan([triggered]));
     expect(lines).toContain('"reason":"replace_triggered_by"');
   });
 });
@@ -173,7 +174,7 @@ describe("a deposed object", () => {
       /# conn3x_file.web__config on 2 hosts \(deposed objects\) .*\n {2}# {3}web1, web2\n/,
     );
     const [first] = JSON.parse(
-      planJson(plan([left("web1"), current]), nothingConfigured, urnsIn()),
+      planJson(plan([left("web1"), current]), nothingConfigured, createUrnResolver()),
     ).resource_changes;
     expect(first).toMatchObject({ deposed: "6f5eb581", change: { actions: ["delete"] } });
     expect(first.action_reason).toBeUndefined();

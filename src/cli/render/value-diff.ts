@@ -4,7 +4,7 @@
  */
 import { isBinary } from "../../diagnostics/terminal-text.ts";
 import { valuesEqual } from "../../values/equal.ts";
-import { type Path, pathEquals, within } from "../../values/path.ts";
+import { isWithinPath, type Path, pathEquals } from "../../values/path.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 import { hiddenLine, type Line, type LineMark, line, type Note } from "./line.ts";
@@ -207,7 +207,7 @@ const createFrame = (
 function createChangeNote(path: Path, { requiresReplace, drifted }: DiffStyle): Note | undefined {
   const forcesReplacement = requiresReplace.some((position) => pathEquals(position, path));
   const notes = forcesReplacement ? ["forces replacement"] : [];
-  if (path.length === 1 && drifted.some((position) => within(position, path)))
+  if (path.length === 1 && drifted.some((position) => isWithinPath(position, path)))
     notes.push("changed outside Conn3x");
   if (notes.length === 0) return undefined;
   return { text: `# ${notes.join(", ")}`, ...(forcesReplacement && { topic: "replacement" }) };

@@ -6,7 +6,7 @@ import type { Plan } from "../../engine/index.ts";
 import { exactJson, type SnapshotFile } from "../../engine/json/index.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
-import { schemaMarks, sensitiveIn, withFollowing } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { getEntries } from "../render/value-lines.ts";
@@ -74,11 +74,11 @@ function differingSettings(type: string, before: Value, after: Value): Differenc
   if (names.length === 0) return undefined;
   const marked = [before, after].flatMap((object) => [
     ...unmarkDeep(object).paths,
-    ...(schema === undefined ? [] : sensitiveIn({ schema, sensitive: schemaMarks(schema) }, object)),
+    ...(schema === undefined ? [] : findSensitivePaths({ schema, sensitive: schemaMarks(schema) }, object)),
   ]);
   const side = (object: Value): Value => {
     const entries = getEntries(
-      markPaths(object, schema === undefined ? marked : withFollowing(schema, marked)),
+      markPaths(object, schema === undefined ? marked : withDerivedMarks(schema, marked)),
     );
     return objectValue(new Map([...entries].filter(([name]) => names.includes(name))));
   };

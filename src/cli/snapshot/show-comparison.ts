@@ -6,7 +6,7 @@ import { getInstanceSubject } from "../../engine/index.ts";
 import { plainJson } from "../../engine/json/index.ts";
 import { formatAddress, parseAddress, withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { memberText } from "../../values/step-name.ts";
+import { formatMemberPath } from "../../values/step-name.ts";
 import { lineAt } from "../json/ui-line.ts";
 import { shownJson } from "../json/value-json.ts";
 import { formatLine, line } from "../render/line.ts";
@@ -71,5 +71,5 @@ function nameOf(address: string): { readonly name: string; readonly host?: strin
   );
   return member === undefined
     ? { name: address }
-    : { name: `${circuit} / ${withKey(memberText(member), ownKey)}`, host };
+    : { name: `${circuit} / ${withKey(formatMemberPath(member), ownKey)}`, host };
 }

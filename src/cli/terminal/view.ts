@@ -12,7 +12,7 @@ import {
   planHasChanges,
 } from "../../engine/index.ts";
 import { classifyEffect, type Effect } from "../../engine/json/index.ts";
-import { urnsIn } from "../../values/urn.ts";
+import { createUrnResolver } from "../../values/urn.ts";
 import type { Context } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
 import type { SessionOption } from "../command-line/shared-options.ts";
@@ -134,7 +134,7 @@ const shownFormat = (options: Options<SessionOption>): "circuits" | "resources" 
     : "circuits";
 
 function jsonView({ terminal, engine }: ViewContext): View {
-  const lines = uiLines(urnsIn(engine.workspace()));
+  const lines = uiLines(createUrnResolver(engine.workspace()));
   const still = reportStillRunning(({ subject, action }, elapsed) =>
     terminal.json(lines.progress(subject, action, elapsed)),
   );

@@ -7,7 +7,7 @@
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatAddress, moduleText } from "../../values/address.ts";
+import { formatAddress, formatModulePath } from "../../values/address.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import type { Address, Moved } from "../model.ts";
 
@@ -46,7 +46,7 @@ function formatMove({ from, to, hosts, range }: Moved): FormattedMove {
 }
 
 const formatMoveAddress = ({ modules, resource }: Address): string =>
-  resource === undefined ? moduleText({ modules }) : formatAddress({ modules, ...resource });
+  resource === undefined ? formatModulePath({ modules }) : formatAddress({ modules, ...resource });
 
 function checkEndpoints({ from, to }: Moved, formatted: FormattedMove, report: Report): boolean {
   const { range } = formatted;

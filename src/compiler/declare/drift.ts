@@ -5,7 +5,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
-import { ownableSettings, whyNotOwnable } from "../../values/schema/attribute-flags.ts";
+import { ignorableSettings, whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { checkSettings } from "../check/settings.ts";
 import { literalString } from "../hosts/literal.ts";
@@ -52,7 +52,7 @@ function checkIgnored(drift: Block, kind: KindDeclaration, report: Report): void
 function explainNotIgnorable(name: string, schema: BlockSchema): string | undefined {
   const reason = whyNotOwnable(schema, name);
   if (reason === undefined) return undefined;
-  const ignorable = ownableSettings(schema);
+  const ignorable = ignorableSettings(schema);
   const choice = Object.hasOwn(schema.attributes, name)
     ? suggestOrListChoices("", ignorable)
     : suggestOrListChoices(name, ignorable);

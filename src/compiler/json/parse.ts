@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
-import { deepest, type JsonExpected, JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
+import { type JsonExpected, JsonSyntaxError, maxNestingDepth } from "../../values/json/json-syntax-error.ts";
 import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
 
 export type ParsedJson = { readonly node: JsonNode } | { readonly problem: Diagnostic };
@@ -33,7 +33,7 @@ const advice: Readonly<Record<JsonExpected, string>> = {
   itemOrEndOfArray: "A comma or a closing ] is required here.",
   closingQuote: "The string has no closing quote on this line.",
   escape: 'A backslash must be followed by one of "\\/bfnrt, or by u and four hexadecimal digits.',
-  lessNesting: `The value is nested more than ${deepest} levels deep.`,
+  lessNesting: `The value is nested more than ${maxNestingDepth} levels deep.`,
   end: "Extra characters follow the JSON value. Remove them.",
 };
 

@@ -2,7 +2,7 @@
  * @module Expands the renaming of a host into a move for each instance on that host, in all steps, handlers and modules
  * of the circuit.
  */
-import { hostKeyText } from "../../values/address.ts";
+import { formatHostKey } from "../../values/address.ts";
 import { literalKeys } from "../hosts/literal.ts";
 import type { Address, ModuleCall, Moved, Resource } from "../model.ts";
 
@@ -22,8 +22,8 @@ export function expandHostMoveForResource(
   const keys = origin?.ownKeys === true ? origin.literalKeys : [undefined];
   if (keys === undefined) return [{ from: at(undefined), to: at(undefined), hosts, range }];
   return keys.map((own) => ({
-    from: at(hostKeyText({ host: hosts.from, own })),
-    to: at(hostKeyText({ host: hosts.to, own })),
+    from: at(formatHostKey({ host: hosts.from, own })),
+    to: at(formatHostKey({ host: hosts.to, own })),
     range,
   }));
 }

@@ -4,7 +4,7 @@
  * be mistaken for a configuration change and trigger handlers.
  */
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
-import { ownableSettings } from "../../values/schema/attribute-flags.ts";
+import { ignorableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { buildAt } from "./build.ts";
 
@@ -17,7 +17,7 @@ export function withIgnoredSettings(
   const ignoreChanges = findAttribute(lifecycle, "ignore_changes")?.expression;
   if (ignoreChanges === undefined || schema.blocks.drift === undefined) return drift;
   // The engine never detects changes to a write-only setting, so `ignore_changes` has no effect on one.
-  const names = ownableSettings(schema).filter(
+  const names = ignorableSettings(schema).filter(
     (name) => isIgnored(name, ignoreChanges) && schema.attributes[name]!.writeOnly === undefined,
   );
   if (names.length === 0) return drift;

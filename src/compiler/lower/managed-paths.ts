@@ -10,7 +10,7 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Expression } from "../../lang/hcl/tree.ts";
-import { allBelow, fillPath } from "../../values/schema/attribute-flags.ts";
+import { fillPath, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
@@ -129,7 +129,7 @@ function encodeManagedPath(
   path: Expression,
   build: Builder,
 ): readonly Expression[] {
-  if (occupies(() => undefined)?.fills) return [path, withSuffix(path, allBelow, build)];
+  if (occupies(() => undefined)?.fills) return [path, withSuffix(path, subtreeSuffix, build)];
   const recurses =
     step.kind?.schema.attributes.managed !== undefined &&
     findPossiblyTrueArgument(step, "recurse") !== undefined;

@@ -3,7 +3,7 @@
  * resources themselves, and no resource setting can change that.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatAddress, moduleText } from "../../values/address.ts";
+import { formatAddress, formatModulePath } from "../../values/address.ts";
 import type { AnalyzerBlock, Circuit, Configuration, Removed, Resource } from "../model.ts";
 
 /**
@@ -63,7 +63,7 @@ const checkHostMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
   moved.flatMap(({ from, hosts, range }) => {
     if (hosts === undefined) return [];
     const { modules, resource } = from;
-    const subject = resource === undefined ? moduleText(from) : formatAddress({ modules, ...resource });
+    const subject = resource === undefined ? formatModulePath(from) : formatAddress({ modules, ...resource });
     const instance =
       resource === undefined
         ? `${subject}["KEY"].TYPE.NAME["${hosts.from}"]`

@@ -4,7 +4,7 @@
 
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { Context } from "../context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
@@ -32,5 +32,5 @@ export function lockKey(
   if (key === undefined) return undefined;
   // Use the canonical path, because symbolic links can give one file several paths.
   const host = getHostIdentity(session);
-  return `${host} ${plainPath(context.names.resolve(host, key))}`;
+  return `${host} ${removeExtraSlashes(context.names.resolve(host, key))}`;
 }

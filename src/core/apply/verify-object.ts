@@ -8,7 +8,7 @@ import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import { type Difference, describeDifferences, displayName } from "../../resources/framework/differences.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import { attributesOf, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
+import { attributeEntries, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { Failure } from "../context.ts";
 import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-facts.ts";
 
@@ -24,7 +24,7 @@ export function verifyObject(kind: AnyStepKind, want: PlainObject, after: ReadRe
     throw mismatch("the expected result was not found on the host");
   const { facts } = after;
   const observed = kind.observe(facts, want);
-  const wrong = attributesOf(kind.schema).find(
+  const wrong = attributeEntries(kind.schema).find(
     ([name, attribute]) =>
       attribute.observed && want[name] !== null && !isDeepStrictEqual(want[name], observed[name]),
   );

@@ -6,9 +6,13 @@
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
 import { createRedactor, type SessionPool } from "../../host/ssh/index.ts";
 import { memoize } from "../../values/memoize.ts";
-import { at, type Path, within } from "../../values/path.ts";
+import { at, isWithinPath, type Path } from "../../values/path.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
-import { registerSensitiveSettings, secretParts, textsOf } from "../../values/secrets/secret-registry.ts";
+import {
+  collectStrings,
+  findRegisteredSecrets,
+  registerSensitiveSettings,
+} from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
 
@@ -56,14 +60,17 @@ export function createSecretMasker(
         .map((path) => getPath(object, path))
         .filter((value): value is Value => value !== undefined && value.data !== null);
       // A login that exists only in the state was not evaluated in this run, so its secrets are not registered yet.
-      const login = paths.flatMap((path) => (within(path, loginPath) ? (getPath(object, path) ?? []) : []));
-      registerSensitiveSettings(login.flatMap(textsOf));
+      const login = paths.flatMap((path) =>
+        isWithinPath(path, loginPath) ? (getPath(object, path) ?? []) : [],
+      );
+      registerSensitiveSettings(login.flatMap(collectStrings));
       collectSensitiveValues(sensitivePart(schema), object, values);
       const texts = [
-        ...values.flatMap(textsOf),
-        ...(lacksSensitivePaths ? secretParts(textsOf(object)) : []),
+        ...values.flatMap(collectStrings),
+        ...(lacksSensitivePaths ? findRegisteredSecrets(collectStrings(object)) : []),
       ];
-      if (conceal !== undefined) for (const text of [...texts, ...secretParts(texts)]) conceal(text);
+      if (conceal !== undefined)
+        for (const text of [...texts, ...findRegisteredSecrets(texts)]) conceal(text);
       for (const text of texts) {
         if (text.length >= globalSecretLength.least && text.length <= globalSecretLength.most)
           learned.add(text);
@@ -75,7 +82,7 @@ export function createSecretMasker(
       for (const text of learned) globalRedactor.add(text);
       learned.clear();
       const requestRedactor = createRedactor(mask);
-      for (const text of [...own, ...secretParts(own)]) requestRedactor.add(text);
+      for (const text of [...own, ...findRegisteredSecrets(own)]) requestRedactor.add(text);
       const redact = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));
       return diagnostics.map((diagnostic) => {
         const [summary, detail] = [redact(diagnostic.summary), maskLogins(redact(diagnostic.detail))];

@@ -12,7 +12,7 @@ import { getFields, isEquivalentOnHost } from "../../revision/proposed-object.ts
 import { isSkippedByCondition } from "../../revision/skip.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { at } from "../../values/path.ts";
-import { attributesOf } from "../../values/schema/schema.ts";
+import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/walk.ts";
 import { plainObject } from "../objects.ts";
@@ -222,7 +222,7 @@ const field = ({ planned }: ManagedObject, name: string): Value => getFields(pla
 function differsOutsideId(a: ManagedObject, b: ManagedObject): boolean {
   if (a.type.name !== b.type.name) return false;
   const { schema } = a.type;
-  return attributesOf(schema).some(([name, attribute]) => {
+  return attributeEntries(schema).some(([name, attribute]) => {
     if (!attribute.identity || (schema.attributes.id?.reveals?.includes(name) ?? true)) return false;
     const values = [field(a, name), field(b, name)] as const;
     const isSet = (value: Value) =>

@@ -7,12 +7,12 @@ import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/in
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { getFields, isEquivalentValue } from "../../revision/proposed-object.ts";
 import { valuesEqual } from "../../values/equal.ts";
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at, type PathStep } from "../../values/path.ts";
 import { fromPlain, toPlain } from "../../values/plain.ts";
 import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
-import { withFollowing } from "../../values/schema/sensitive-parts.ts";
+import { withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { aliasKey } from "../read/canonical-names.ts";
@@ -114,7 +114,7 @@ export function canonicalId(id: string, realNames: RealNames | undefined): strin
  * Normalises an ID by removing repeated and trailing slashes from a path, or the `.service` suffix from a unit name.
  */
 const normalizeId = (id: string): string =>
-  id.startsWith("/") ? plainPath(id) : id.replace(/\.service$/, "");
+  id.startsWith("/") ? removeExtraSlashes(id) : id.replace(/\.service$/, "");
 
 /**
  * Returns a configured object with a provisional `id` built from its identifying settings, so that conflicts can be
@@ -239,7 +239,7 @@ function isEquivalent(attribute: AttributeSchema, one: Value, other: Value): boo
 
 /** Checks whether the `id` of an instance is sensitive or is derived from a sensitive setting. */
 const hasSensitiveId = ({ type, marks }: PlannedInstance): boolean =>
-  withFollowing(type.schema, marks).some(
+  withDerivedMarks(type.schema, marks).some(
     ({ path: [step] }) => step === undefined || isAttributeStep(step, "id"),
   );
 

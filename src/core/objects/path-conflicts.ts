@@ -7,13 +7,13 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { type Endpoint, formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at } from "../../values/path.ts";
 import { type Plain, toPlain } from "../../values/plain.ts";
-import { fillPath, settingsOfPath } from "../../values/schema/attribute-flags.ts";
+import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
-import { withFollowing } from "../../values/schema/sensitive-parts.ts";
+import { withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";
@@ -141,7 +141,7 @@ const getPathSettings = memoize((schema: ResourceSchema): readonly PathSetting[]
 });
 
 function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathSetting {
-  const names = settingsOfPath(path);
+  const names = settingsInPathPattern(path);
   return {
     setting: names[0] ?? "id",
     occupies: path.occupies,
@@ -173,8 +173,8 @@ export function getPathClaims(holder: PlannedInstance): readonly PathClaim[] {
     const real = realNames?.[path] ?? path;
     return [
       {
-        path: plainPath(real),
-        written: plainPath(path),
+        path: removeExtraSlashes(real),
+        written: removeExtraSlashes(path),
         configured: path,
         setting,
         endpoint,
@@ -220,6 +220,6 @@ function pathTypeConflictError(first: PathClaim, second: PathClaim): Diagnostic 
 }
 
 export const hasSensitivePath = ({ holder: { type, marks }, setting }: PathClaim): boolean =>
-  withFollowing(type.schema, marks).some(
+  withDerivedMarks(type.schema, marks).some(
     ({ path: [step] }) => step === undefined || ("attribute" in step && step.attribute === setting),
   );

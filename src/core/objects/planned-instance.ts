@@ -6,7 +6,7 @@ import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
-import { attributesOf, type ResourceSchema } from "../../values/schema/schema.ts";
+import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import { displayName, type StepIdentity, stepName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
@@ -60,7 +60,7 @@ export function enforcedSettings(schema: ResourceSchema, config: Value): Readonl
     const defaultValue = schema.attributes[name]?.default;
     return !ignore.has(name) && value !== undefined && (!isNull(value) || defaultValue !== undefined);
   };
-  const names = attributesOf(schema)
+  const names = attributeEntries(schema)
     .filter(([name, { follows }]) => isEnforced(name) || follows?.some(isEnforced))
     .map(([name]) => name);
   const sets = settingSetCache.get(schema) ?? new Map<string, ReadonlySet<string>>();

@@ -2,7 +2,7 @@
  * @module Resolves paths through symbolic links that this run is going to create, which the host cannot resolve yet.
  */
 import { groupBy } from "../../values/group-by.ts";
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import { getPathClaims, type PathClaim } from "./path-conflicts.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
@@ -68,7 +68,7 @@ const isAfter = ({ loaded }: PlannedInstance, link: PlannedInstance): boolean =>
  */
 function removeDotSegments(path: string): string {
   const parts: string[] = [];
-  for (const part of plainPath(path).split("/").slice(1)) {
+  for (const part of removeExtraSlashes(path).split("/").slice(1)) {
     if (part === "..") parts.pop();
     else if (part !== ".") parts.push(part);
   }

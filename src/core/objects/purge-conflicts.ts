@@ -10,7 +10,7 @@ import { compileFnmatch } from "../../lang/regexp/glob.ts";
 import { createExcludeMatcher } from "../../resources/framework/local-tree.ts";
 import { checkGlob } from "../../resources/framework/regexp.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import { at } from "../../values/path.ts";
 import { hideValues } from "../../values/schema/schema.ts";
 import { hasSensitivePath, knownSetting, type PathClaim } from "./path-conflicts.ts";
@@ -101,8 +101,8 @@ const toStrings = (list: unknown): readonly string[] => (Array.isArray(list) ? l
  * directories, because only empty directories are deleted.
  */
 function createKeepMatcher(directory: string, managed: readonly string[], keep: readonly string[]) {
-  const managedPaths = managed.map(plainPath);
-  const kept = keep.map((path) => plainPath(path.startsWith("/") ? path : `${directory}/${path}`));
+  const managedPaths = managed.map(removeExtraSlashes);
+  const kept = keep.map((path) => removeExtraSlashes(path.startsWith("/") ? path : `${directory}/${path}`));
   const patterns = kept.map((pattern) => compileFnmatch(pattern));
   return (path: string): boolean =>
     managedPaths.some((managedPath) => managedPath === path || isBelow(managedPath, path)) ||

@@ -22,7 +22,7 @@ import {
 import type { DecisionResult } from "../../revision/decide.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { wasSkipped } from "../../revision/skip.ts";
-import { containsHidden, withMark } from "../../values/marks.ts";
+import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { fromPlain, type PlainObject } from "../../values/plain.ts";
 import { isNull, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import { isWhollyKnown, rebuild } from "../../values/walk.ts";
@@ -281,7 +281,7 @@ function existingObject(kind: AnyStepKind, planned: Value, observed: PlainObject
     // A setting that is not configured keeps its value on the host, so it is not a difference.
     if (attribute?.observed !== true || observed[name] === undefined || isUnknown(value)) return value;
     const there = fromPlain(observed[name], attribute.type);
-    return containsHidden(value) || attribute.sensitive === true ? withMark(there, "sensitive") : there;
+    return containsAnyMark(value) || attribute.sensitive === true ? withMark(there, "sensitive") : there;
   });
 }
 

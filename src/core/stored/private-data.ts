@@ -9,7 +9,7 @@ import { valuesEqual } from "../../values/equal.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { asObject, isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-tree.ts";
-import { memoizeByText } from "../../values/memoize.ts";
+import { memoizeByString } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 
@@ -89,7 +89,7 @@ export const encodePrivateField = (json: JsonObject): Uint8Array =>
  * Encodes a string as bytes that instances with the same private data share. The bytes are copied because a small
  * Buffer would retain its whole 8 KB pool.
  */
-const toSharedBytes = memoizeByText(1000, (text) => new Uint8Array(Buffer.from(text)));
+const toSharedBytes = memoizeByString(1000, (text) => new Uint8Array(Buffer.from(text)));
 
 /** Decodes the persistent private data of an instance. Data in an unknown format is treated as empty. */
 export function decodePrivate(schema: ResourceSchema, bytes: Uint8Array): PrivateData {

@@ -5,7 +5,7 @@
 import { getFields } from "../../revision/proposed-object.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
-import { newJsonObject, nextJson } from "../../values/json/json-text.ts";
+import { newJsonObject, readNextJson } from "../../values/json/json-text.ts";
 import type { JsonObject } from "../../values/json/json-tree.ts";
 import { memoize } from "../../values/memoize.ts";
 import { at } from "../../values/path.ts";
@@ -46,7 +46,7 @@ function splitLogin(text: string): { readonly login: string; readonly rest: Json
   try {
     scanner.object((name) => {
       if (name === "ssh") login = scanner.raw();
-      else rest[name] = nextJson(scanner);
+      else rest[name] = readNextJson(scanner);
     });
     scanner.finish();
   } catch (error) {

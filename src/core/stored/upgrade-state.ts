@@ -5,7 +5,7 @@ import type { Json } from "../../values/json/json-tree.ts";
 import { isJsonObject } from "../../values/json/json-tree.ts";
 import { formatPath } from "../../values/path.ts";
 import {
-  attributesOf,
+  attributeEntries,
   type BlockSchema,
   type ResourceSchema,
   schemaType,
@@ -70,7 +70,7 @@ function validateStoredObject(type: string, schema: ResourceSchema, value: Value
  * observable settings, so it lacks the `command` of a timer, for example.
  */
 function relaxForImport(schema: ResourceSchema): ResourceSchema {
-  const attributes = attributesOf(schema).map(([name, one]) => [
+  const attributes = attributeEntries(schema).map(([name, one]) => [
     name,
     one.required && !one.identity && !one.observed ? { ...one, required: false, optional: true } : one,
   ]);
@@ -91,7 +91,7 @@ function normalizeSettings(schema: BlockSchema, json: Json): Json {
   if (!isJsonObject(json)) return json;
   const normalized: Record<string, Json> = {};
   // A later version of a plug-in may make a stored setting write-only.
-  for (const [name, { writeOnly }] of attributesOf(schema))
+  for (const [name, { writeOnly }] of attributeEntries(schema))
     normalized[name] = writeOnly === undefined ? (json[name] ?? null) : null;
   for (const [name, block] of Object.entries(schema.blocks))
     normalized[name] = normalizeBlock(block, json[name]);

@@ -8,7 +8,7 @@ import { formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain.ts";
 import {
   type AttributeSchema,
-  attributesOf,
+  attributeEntries,
   type BlockSchema,
   isConfigurable,
 } from "../../values/schema/schema.ts";
@@ -36,7 +36,7 @@ export function findBlockError(schema: BlockSchema, block: Value, path: Path = [
   const fields = getFields(block);
   if (fields === undefined) return undefined;
   return (
-    firstError(attributesOf(schema), ([name, one]) =>
+    firstError(attributeEntries(schema), ([name, one]) =>
       isConfigurable(one)
         ? findValueError(one, fields.get(name)!, [...path, { attribute: name }])
         : undefined,

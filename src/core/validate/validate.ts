@@ -12,7 +12,7 @@ import { at, formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain.ts";
 import {
   type AttributeSchema,
-  attributesOf,
+  attributeEntries,
   type BlockSchema,
   hideValues,
   showValues,
@@ -71,7 +71,7 @@ export function validateBlock(schema: BlockSchema, block: Value, path: Path): re
   if (!(block.data instanceof Map)) return [];
   const fields = getFields(block)!;
   const { checked, groups, blocks } = getBlockChecks(schema);
-  const valueErrors = attributesOf(schema)
+  const valueErrors = attributeEntries(schema)
     .map(([name, attribute]) => findValueError(attribute, fields.get(name)!, [...path, { attribute: name }]))
     .filter((problem) => problem !== undefined);
   if (valueErrors.length > 0) return valueErrors;

@@ -4,9 +4,9 @@
 
 import { type ApplyResponse, failureReason, type Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { resourceNameOf } from "../../values/address.ts";
+import { splitResourceAddress } from "../../values/address.ts";
 import type { MarkedPath } from "../../values/marks.ts";
-import { at, within } from "../../values/path.ts";
+import { at, isWithinPath } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import type { LoadedConfiguration, LoadedType } from "../evaluate/load.ts";
@@ -69,7 +69,7 @@ export function storeInstance(
     dependencies: loaded?.dependencies ?? existing?.stored.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? existing?.stored.createBeforeDestroy ?? false,
   });
-  const { module, name } = resourceNameOf(resource);
+  const { module, name } = splitResourceAddress(resource);
   store.put(type.name, name, instance, module);
 }
 
@@ -92,7 +92,7 @@ export function journalCreate(
     dependencies: loaded?.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? false,
   });
-  const { module, name } = resourceNameOf(resource);
+  const { module, name } = splitResourceAddress(resource);
   store.begin(type.name, name, instance, module);
 }
 
@@ -279,5 +279,6 @@ export const hasUndeclaredSecrets = (
   marks: readonly MarkedPath[],
 ): boolean =>
   marks.some(
-    ({ path }) => !within(path, loginPath) && !sensitive.some((declared) => within(path, declared.path)),
+    ({ path }) =>
+      !isWithinPath(path, loginPath) && !sensitive.some((declared) => isWithinPath(path, declared.path)),
   );

@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ApplyRequest, type ApplyResponse, plansAdoption } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { resourceNameOf } from "../../values/address.ts";
+import { splitResourceAddress } from "../../values/address.ts";
 import { pack } from "../../values/packed.ts";
 import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
@@ -303,7 +303,7 @@ function depose({ store }: ApplyContext, { resource, key }: PlannedInstance): st
   let deposed: string;
   do deposed = randomBytes(4).toString("hex");
   while (others?.has(deposed));
-  const { module, type, name } = resourceNameOf(resource);
+  const { module, type, name } = splitResourceAddress(resource);
   store.put(type, name, { ...store.state.get(resource, key)!, deposed }, module);
   store.remove(resource, key);
   return deposed;
@@ -312,7 +312,7 @@ function depose({ store }: ApplyContext, { resource, key }: PlannedInstance): st
 /** Makes a deposed object the current object again, after its replacement could not be created. */
 function restoreDeposed({ store }: ApplyContext, { resource, key }: PlannedInstance, deposed: string): void {
   const { deposed: _, ...stored } = store.state.resources.get(resource)!.deposed!.get(deposed)!;
-  const { module, type, name } = resourceNameOf(resource);
+  const { module, type, name } = splitResourceAddress(resource);
   store.put(type, name, stored, module);
   store.remove(resource, key, deposed);
 }

@@ -6,7 +6,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
-import { resourceAddress, resourceNameOf } from "../../values/address.ts";
+import { resourceAddress, splitResourceAddress } from "../../values/address.ts";
 import { valuesEqual } from "../../values/equal.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
@@ -203,7 +203,7 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
       const { key, type, object, changed, importing } = refreshed;
       if (!changed) continue;
       if (importing !== undefined) counter.count("imported");
-      const { module, name } = resourceNameOf(address);
+      const { module, name } = splitResourceAddress(address);
       if (isNull(object)) {
         const begun = store.begun.resources.get(address)?.instances.get(key);
         store.remove(address, key);

@@ -8,7 +8,7 @@ import { valuesEqual } from "../../values/equal.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { unpack } from "../../values/packed.ts";
 import { formatPath } from "../../values/path.ts";
-import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../values/schema/sensitive-parts.ts";
 import { displayName } from "../../values/step-name.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
@@ -61,7 +61,7 @@ export async function computeFinalPlan(
       config: known.config,
       planned: response.planned,
       plannedPrivate: response.private,
-      marks: [...known.marks, ...sensitiveIn(instance.type, response.planned)],
+      marks: [...known.marks, ...findSensitivePaths(instance.type, response.planned)],
       edits: [...response.decision.edits, ...findOmittedEdits(decision.edits, response)],
       isNoOp,
     },

@@ -2,7 +2,7 @@
  * @module Finds steps that failed while a handler was still pending on their host. A step that needs the handler to run
  * first, such as a health check, fails in every run until the user adds the handler to its `depends_on`.
  */
-import { moduleText, parseAddress, resourceAddress } from "../../values/address.ts";
+import { formatModulePath, parseAddress, resourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { getPath } from "../../values/walk.ts";
@@ -70,4 +70,4 @@ function wasPending(
 }
 
 const getResourceAddress = ({ address, type, name }: PlannedChange): string =>
-  resourceAddress({ module: moduleText(parseAddress(address) ?? { modules: [] }), type, name });
+  resourceAddress({ module: formatModulePath(parseAddress(address) ?? { modules: [] }), type, name });

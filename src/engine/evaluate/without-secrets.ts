@@ -9,8 +9,8 @@ import { secretVariants } from "../../diagnostics/secret-variants.ts";
 import { createStringMasker, defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { removeSuggestions } from "../../diagnostics/suggestions.ts";
 import type { MarkedPath } from "../../values/marks.ts";
-import { formatPath, type Path, within } from "../../values/path.ts";
-import { secretParts, textsOf } from "../../values/secrets/secret-registry.ts";
+import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
+import { collectStrings, findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 
@@ -28,7 +28,7 @@ export function withoutSecrets(
   if (marks.length === 0 || diagnostics.length === 0) return diagnostics;
   const hidden = createStringMasker("(sensitive value)");
   const secrets = marks.flatMap(({ path }) => stringsAtPath(object, path));
-  for (const text of [...secrets, ...secretParts(secrets)].flatMap(secretVariants))
+  for (const text of [...secrets, ...findRegisteredSecrets(secrets)].flatMap(secretVariants))
     listSecretEncodings(text).forEach(hidden.add);
   const { hide } = hidden;
   // A very short secret also occurs inside ordinary words and cannot be masked, so the entire detail is replaced.
@@ -36,12 +36,12 @@ export function withoutSecrets(
     marks.some(
       ({ path }) =>
         attribute.length > 0 &&
-        (within(attribute, path) || within(path, attribute)) &&
+        (isWithinPath(attribute, path) || isWithinPath(path, attribute)) &&
         stringsAtPath(object, path).some(({ length }) => length < defaultMinMaskLength),
     );
   return diagnostics.map((diagnostic) => {
     const { summary, detail, withoutValues, attribute = [] } = diagnostic;
-    const isMarked = marks.some(({ path }) => within(attribute, path) || within(path, attribute));
+    const isMarked = marks.some(({ path }) => isWithinPath(attribute, path) || isWithinPath(path, attribute));
     const text =
       isMarked && withoutValues !== undefined
         ? withoutValues
@@ -60,5 +60,5 @@ export function withoutSecrets(
 /** Returns the non-empty strings in the value at a path. */
 function stringsAtPath(object: Value, path: Path): readonly string[] {
   const value = getPath(object, path);
-  return value === undefined ? [] : textsOf(value).filter((text) => text !== "");
+  return value === undefined ? [] : collectStrings(value).filter((text) => text !== "");
 }

@@ -3,7 +3,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#checks-representation
  */
 
-import { moduleText, parseAddress } from "../../values/address.ts";
+import { formatModulePath, parseAddress } from "../../values/address.ts";
 import type { CheckResult, ConfiguredCheck } from "../state/check-results.ts";
 
 /** Converts check results to JSON-serializable data. Returns undefined if the list is empty or missing. */
@@ -30,7 +30,7 @@ function checkAddressData({ kind, address }: Pick<ConfiguredCheck, "kind" | "add
   const resource = kind === "resource" ? parseAddress(address) : undefined;
   if (resource !== undefined)
     return {
-      ...moduleField(moduleText(resource)),
+      ...moduleField(formatModulePath(resource)),
       mode: "managed",
       type: resource.type,
       name: resource.name,
@@ -44,7 +44,7 @@ function instanceAddressData({ kind, address }: CheckResult): object {
   const resource = kind === "resource" ? parseAddress(address) : undefined;
   if (resource === undefined) return { ...moduleField(getModulePrefix(address)), to_display: address };
   return {
-    ...moduleField(moduleText(resource)),
+    ...moduleField(formatModulePath(resource)),
     ...(resource.key === undefined ? {} : { instance_key: resource.key }),
     to_display: address,
   };

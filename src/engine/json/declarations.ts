@@ -4,7 +4,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { isSecretName } from "../../diagnostics/source-masking.ts";
 import { findReferences } from "../../lang/eval/references.ts";
 import type { Body, Expression } from "../../lang/hcl/tree.ts";
-import { callPathText, inModule, parseAddress } from "../../values/address.ts";
+import { formatCallPath, inModule, parseAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";
 import { settingRange } from "../evaluate/resources/setting-range.ts";
@@ -49,9 +49,9 @@ export function collectDeclarations(root: Configuration): Declarations {
       const parsed = parseAddress(address);
       if (parsed === undefined) return undefined;
       const calls = parsed.modules.map(({ name }) => name);
-      const own = found.get(inModule(callPathText(calls), `${parsed.type}.${parsed.name}`));
+      const own = found.get(inModule(formatCallPath(calls), `${parsed.type}.${parsed.name}`));
       return (
-        own ?? calls.map((_, depth) => found.get(callPathText(calls.slice(0, depth + 1)))).findLast(Boolean)
+        own ?? calls.map((_, depth) => found.get(formatCallPath(calls.slice(0, depth + 1)))).findLast(Boolean)
       );
     },
   };
@@ -96,7 +96,7 @@ function* walkDeclarations(
   };
   for (const resource of configuration.resources)
     yield [
-      inModule(callPathText(path), resource.address),
+      inModule(formatCallPath(path), resource.address),
       createDeclaration(resource, inherit(resource.address, resource.origin)),
     ];
   for (const { block } of configuration.foreign.filter((one) => one.block.type === "resource")) {
@@ -105,11 +105,11 @@ function* walkDeclarations(
       { body: block.body, origin: undefined, range: block.header },
       outer,
     );
-    yield [inModule(callPathText(path), address), { ...outer, written: null, rangeOf }];
+    yield [inModule(formatCallPath(path), address), { ...outer, written: null, rangeOf }];
   }
   for (const { name, member, range, configuration: called } of configuration.modules.values()) {
     const inherited = inherit(`module.${name}`, member);
-    yield [callPathText([...path, name]), { ...inherited, written: null, rangeOf: () => range }];
+    yield [formatCallPath([...path, name]), { ...inherited, written: null, rangeOf: () => range }];
     if (called !== undefined)
       yield* walkDeclarations(called, [...path, name], { ...inherited, calls: [range, ...outer.calls] });
   }

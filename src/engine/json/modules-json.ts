@@ -3,9 +3,14 @@
  * Source: https://opentofu.org/docs/internals/json-format/#values-representation
  */
 import { providerSource } from "../../compiler/index.ts";
-import { type InstanceAddress, type ModuleStep, moduleText, parseAddress } from "../../values/address.ts";
+import {
+  formatModulePath,
+  type InstanceAddress,
+  type ModuleStep,
+  parseAddress,
+} from "../../values/address.ts";
 import { compareText } from "../../values/set-order.ts";
-import type { UrnOf } from "../../values/urn.ts";
+import type { UrnResolver } from "../../values/urn.ts";
 import { compareKeys } from "../state/write-state.ts";
 import { arrayJson, objectJson, plainJson } from "./exact-json.ts";
 
@@ -20,7 +25,7 @@ export interface InstanceName {
 
 /** Returns the JSON fields that identify an instance in a resource change or a resource object. */
 export const instanceFields = ({ address, type, name, key }: InstanceName) => {
-  const module = moduleText({ modules: getModulePath(address) });
+  const module = formatModulePath({ modules: getModulePath(address) });
   return {
     address: plainJson(address),
     module_address: module === "" ? undefined : plainJson(module),
@@ -33,7 +38,7 @@ export const instanceFields = ({ address, type, name, key }: InstanceName) => {
 };
 
 /** Returns the URN of an instance as a JSON string, or undefined if it has no URN. */
-export const urnJson = (address: string, urnOf: UrnOf): string | undefined => {
+export const urnJson = (address: string, urnOf: UrnResolver): string | undefined => {
   const urn = urnOf(address);
   return urn === undefined ? undefined : plainJson(urn);
 };
@@ -75,7 +80,7 @@ export function modulesJson<T extends InstanceName>(items: readonly T[], json: (
     let node = root;
     const modules = getModulePath(item.address);
     for (const depth of modules.keys()) {
-      const address = moduleText({ modules: modules.slice(0, depth + 1) });
+      const address = formatModulePath({ modules: modules.slice(0, depth + 1) });
       const child = node.children.get(address) ?? { resources: [], children: new Map() };
       node.children.set(address, child);
       node = child;

@@ -9,7 +9,7 @@ import type { Configuration } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import type { Decision, PropertyChange } from "../../revision/decision.ts";
 import { at, type Path } from "../../values/path.ts";
-import type { UrnOf } from "../../values/urn.ts";
+import type { UrnResolver } from "../../values/urn.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import { type Plan, type PlannedChange, planHasChanges } from "../plan.ts";
@@ -28,7 +28,7 @@ import { stateValuesJson, storedInstanceJson } from "./state-json.ts";
 import { sensitiveMask, unknownMask } from "./value-mask.ts";
 
 /** Formats a plan as single-line JSON. As in OpenTofu, the result contains sensitive values in clear text. */
-export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnOf): string {
+export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnResolver): string {
   const changes = sortInstances(plan.changes);
   const context = { urnOf, declarations: collectDeclarations(configuration) };
   const listOf = (some: readonly PlannedChange[]) =>
@@ -78,7 +78,7 @@ const getSchema = ({ type }: PlannedChange) => providerSchema.resources.get(type
 const sensitiveMaskJson = (change: PlannedChange, value: Value): string =>
   plainJson(sensitiveMask(value, getSchema(change)));
 
-const valueJson = (change: PlannedChange, urnOf: UrnOf): string =>
+const valueJson = (change: PlannedChange, urnOf: UrnResolver): string =>
   objectJson({
     ...instanceFields(change),
     schema_version: String(getSchema(change)?.version ?? 0),
@@ -88,7 +88,7 @@ const valueJson = (change: PlannedChange, urnOf: UrnOf): string =>
   });
 
 /** Formats the `prior_state` field, which is the state after the refresh. */
-function priorStateJson(plan: Plan, urnOf: UrnOf): string {
+function priorStateJson(plan: Plan, urnOf: UrnResolver): string {
   const existing = [...plan.changes, ...(plan.leftOut ?? [])]
     .filter(({ before }) => !isNull(before))
     .map((change) => ({ ...change, address: change.movedFrom ?? change.address }));
@@ -111,7 +111,7 @@ function priorStateJson(plan: Plan, urnOf: UrnOf): string {
 const unknownPrior = { schemaVersion: 0, tainted: false, dependencies: [] } as const;
 
 interface ChangeContext {
-  readonly urnOf: UrnOf;
+  readonly urnOf: UrnResolver;
   readonly declarations: Declarations;
 }
 
@@ -198,7 +198,7 @@ const unknownMaskJson = (value: Value): string | undefined => {
 };
 
 /** Formats one element of `resource_drift`, which compares the stored object with the object on the host. */
-function driftJson(change: PlannedChange, urnOf: UrnOf): string {
+function driftJson(change: PlannedChange, urnOf: UrnResolver): string {
   const { stored, before, host } = change;
   const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
   const prior = stored ?? before;

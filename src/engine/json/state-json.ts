@@ -4,7 +4,7 @@
  */
 
 import { compareText } from "../../values/set-order.ts";
-import type { UrnOf } from "../../values/urn.ts";
+import type { UrnResolver } from "../../values/urn.ts";
 import { readCheckResults } from "../state/check-results.ts";
 import { escapeLikeGo, jsonString, layOut } from "../state/json-layout.ts";
 import { type StateFile, type StateOutput, stateToolVersion } from "../state/state.ts";
@@ -18,7 +18,7 @@ import { sensitiveMask } from "./value-mask.ts";
  * Formats a state as single-line JSON. As in OpenTofu, sensitive values are in clear text. `values` is omitted if the
  * state has never been written.
  */
-export function stateJson(file: StateFile, urnOf: UrnOf): string {
+export function stateJson(file: StateFile, urnOf: UrnResolver): string {
   const checks = checksData(readCheckResults(file.checkResults));
   return objectJson({
     format_version: plainJson("1.0"),
@@ -28,7 +28,7 @@ export function stateJson(file: StateFile, urnOf: UrnOf): string {
   });
 }
 
-const valuesJson = (file: StateFile, urnOf: UrnOf): string =>
+const valuesJson = (file: StateFile, urnOf: UrnResolver): string =>
   stateValuesJson({
     outputs: file.outputs.size === 0 ? undefined : compactOutputsJson(file.outputs),
     root_module: modulesJson(
@@ -43,7 +43,7 @@ export const stateValuesJson = (members: {
   readonly root_module: string;
 }): string => objectJson(members);
 
-function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnOf): string {
+function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnResolver): string {
   const { stored } = instance;
   const value = storedValue(instance);
   const texts =
@@ -61,7 +61,7 @@ export const storedInstanceJson = (
     readonly tainted: boolean;
     readonly dependencies: readonly string[];
   },
-  urnOf: UrnOf,
+  urnOf: UrnResolver,
   {
     deposed,
     ...texts

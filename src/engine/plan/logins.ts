@@ -5,7 +5,7 @@
 
 import { type Endpoint, getEndpoint } from "../../host/login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import { containsHidden, unmarkDeep } from "../../values/marks.ts";
+import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 import { objectValue, type Value } from "../../values/value.ts";
@@ -136,7 +136,7 @@ export function createLoginLookup(loaded: LoadedConfiguration): LoginLookup {
 }
 
 function withoutMarks(login: Value): Value {
-  if (!containsHidden(login)) return login;
+  if (!containsAnyMark(login)) return login;
   registerSensitiveSettings(markedStrings(login));
   return unmarkDeep(login).value;
 }

@@ -13,9 +13,9 @@ import {
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import { containsHidden, type MarkedPath, unmarkDeep } from "../../values/marks.ts";
+import { containsAnyMark, type MarkedPath, unmarkDeep } from "../../values/marks.ts";
 import { pack } from "../../values/packed.ts";
-import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
@@ -175,7 +175,7 @@ function withSchemaMarks(
   type: LoadedType,
   object: Value,
 ): readonly MarkedPath[] {
-  const reported = sensitiveIn(type, object);
+  const reported = findSensitivePaths(type, object);
   return marks.length === 0 ? reported : [...marks, ...reported];
 }
 
@@ -222,7 +222,7 @@ export function evaluateInstanceConfig(
     reported.push(diagnostic),
   );
   if (!report(reported)) return undefined;
-  const { value: plain, paths } = containsHidden(value) ? unmarkDeep(value) : { value, paths: [] };
+  const { value: plain, paths } = containsAnyMark(value) ? unmarkDeep(value) : { value, paths: [] };
   return { config: withIgnoredChanges(loaded, plain, refreshed), marks: paths };
 }
 

@@ -2,11 +2,11 @@
 
 import type { RealNames } from "../../core/index.ts";
 import type { Decision } from "../../revision/decision.ts";
-import { type InstanceKey, instanceAddress, resourceNameOf } from "../../values/address.ts";
+import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { type MarkedPath, markPaths, withMarks } from "../../values/marks.ts";
-import type { Packed } from "../../values/packed.ts";
-import { formatPath, type Path, within } from "../../values/path.ts";
-import { withFollowing } from "../../values/schema/sensitive-parts.ts";
+import type { PackedValue } from "../../values/packed.ts";
+import { formatPath, isWithinPath, type Path } from "../../values/path.ts";
+import { withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 import type { LoadedResource, LoadedType } from "../evaluate/load.ts";
@@ -40,7 +40,7 @@ export interface PlannedInstance {
   readonly unsettled: boolean;
   readonly self: InstanceBindings;
   /** The configured object without marks, or null for a deletion. */
-  readonly config: Packed;
+  readonly config: PackedValue;
   /** The planned object without marks, or null for a deletion. */
   readonly planned: Value;
   readonly plannedPrivate: Uint8Array;
@@ -84,7 +84,7 @@ export const objectName = ({
  * they reveal nothing.
  */
 export function markedObject(type: LoadedType, object: Value, marks: readonly MarkedPath[]): Value {
-  const set = withFollowing(type.schema, marks).filter(({ path }) => {
+  const set = withDerivedMarks(type.schema, marks).filter(({ path }) => {
     const value = getPath(object, path);
     return value !== undefined && !isNull(value);
   });
@@ -103,8 +103,8 @@ export function toPlannedChange(
 ): PlannedChange {
   const { subject, type, existing, key, loaded, resource, decision } = instance;
   const { address, circuit, member, role, host, ownKey } = subject;
-  const marks = withFollowing(type.schema, instance.marks);
-  const oldMarks = withFollowing(type.schema, existing?.marks ?? []);
+  const marks = withDerivedMarks(type.schema, instance.marks);
+  const oldMarks = withDerivedMarks(type.schema, existing?.marks ?? []);
   const before =
     existing === undefined ? nullValue(type.objectType) : markedObject(type, existing.object, existing.marks);
   const after =
@@ -116,7 +116,7 @@ export function toPlannedChange(
   return {
     address,
     type: type.name,
-    name: loaded?.resource.name ?? resourceNameOf(resource).name,
+    name: loaded?.resource.name ?? splitResourceAddress(resource).name,
     key,
     circuit,
     member,
@@ -169,9 +169,9 @@ function markDecision(decision: Decision, marks: readonly MarkedPath[]): Decisio
 /** Applies an object's marks to the value that is located at `path` within that object. */
 function applyMarksAtPath(value: Value, path: Path, marks: readonly MarkedPath[]): Value {
   const inside = marks
-    .filter((mark) => mark.path.length > path.length && within(mark.path, path))
+    .filter((mark) => mark.path.length > path.length && isWithinPath(mark.path, path))
     .map((mark) => ({ path: mark.path.slice(path.length), marks: mark.marks }));
-  const above = marks.filter((mark) => within(path, mark.path));
+  const above = marks.filter((mark) => isWithinPath(path, mark.path));
   return withMarks(
     markPaths(value, inside),
     above.flatMap((mark) => [...mark.marks]),

@@ -1,7 +1,7 @@
 /** @module Reads one instance of a data source during planning or apply. */
 import type { Provider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { sensitiveIn } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
@@ -41,7 +41,7 @@ export async function readData(
     sensitivePaths,
   });
   if (!passes(withoutSecrets(read.diagnostics, config, marks))) return { diagnostics };
-  const object = markedObject(type, read.state, [...marks, ...sensitiveIn(type, read.state)]);
+  const object = markedObject(type, read.state, [...marks, ...findSensitivePaths(type, read.state)]);
   return passes(failedPostconditions(loaded, self, object, scopes))
     ? { object, diagnostics }
     : { diagnostics };

@@ -4,10 +4,10 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   formatAddress,
+  formatModulePath,
   type InstanceAddress,
   type InstanceKey,
   type ModuleStep,
-  moduleText,
   parseAddress,
   parseModule,
   type ResourceName,
@@ -169,7 +169,7 @@ function moveModule(
 
 function move(from: StoredInstance, to: InstanceAddress): Move {
   const { type, name, key } = to;
-  return { from, resource: { module: moduleText(to), type, name }, key, to: formatAddress(to) };
+  return { from, resource: { module: formatModulePath(to), type, name }, key, to: formatAddress(to) };
 }
 
 const refused = (code: string, summary: string, detail: string) => ({

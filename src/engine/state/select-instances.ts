@@ -4,7 +4,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
-import { moduleText, parseAddress } from "../../values/address.ts";
+import { formatModulePath, parseAddress } from "../../values/address.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 
 /**
@@ -35,8 +35,8 @@ function modulesOf(resource: string): readonly string[] {
   const { modules = [] } = parseAddress(resource) ?? {};
   return modules.flatMap(({ name, key }, at) => {
     const before = modules.slice(0, at);
-    const call = moduleText({ modules: [...before, { name, key: undefined }] });
-    return key === undefined ? [call] : [call, moduleText({ modules: [...before, { name, key }] })];
+    const call = formatModulePath({ modules: [...before, { name, key: undefined }] });
+    return key === undefined ? [call] : [call, formatModulePath({ modules: [...before, { name, key }] })];
   });
 }
 

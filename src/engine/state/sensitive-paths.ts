@@ -10,7 +10,7 @@ import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { isJsonArray, isJsonObject } from "../../values/json/json-tree.ts";
 import type { MarkedPath } from "../../values/marks.ts";
-import { memoizeByText } from "../../values/memoize.ts";
+import { memoizeByString } from "../../values/memoize.ts";
 import type { Path, PathStep } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { jsonString } from "./json-layout.ts";
@@ -18,7 +18,7 @@ import { jsonString } from "./json-layout.ts";
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 
 /** Skips paths that are not understood: a newer version may write more of them. */
-export const readSensitivePaths = memoizeByText(100, readPaths);
+export const readSensitivePaths = memoizeByString(100, readPaths);
 
 function readPaths(text: string): readonly MarkedPath[] {
   const json = parseJson(text);

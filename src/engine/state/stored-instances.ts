@@ -9,7 +9,7 @@ import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { markPaths } from "../../values/marks.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { schemaMarks, sensitiveIn, withFollowing } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Value } from "../../values/value.ts";
 import { readSensitivePaths } from "./sensitive-paths.ts";
@@ -47,9 +47,9 @@ export function storedValue({ address, type, stored }: StoredInstance): Value | 
   // Paths that are sensitive by the schema are so whatever the state says.
   const marks = [
     ...readSensitivePaths(stored.sensitivePaths),
-    ...sensitiveIn({ schema, sensitive: schemaMarks(schema) }, read.value),
+    ...findSensitivePaths({ schema, sensitive: schemaMarks(schema) }, read.value),
   ];
-  return markPaths(read.value, withFollowing(schema, marks));
+  return markPaths(read.value, withDerivedMarks(schema, marks));
 }
 
 const notOurs = (address: string): Diagnostic =>

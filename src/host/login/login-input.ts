@@ -4,7 +4,7 @@
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { unmark } from "../../values/marks.ts";
-import { friendlyName } from "../../values/type-text.ts";
+import { friendlyTypeName } from "../../values/type-text.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 
@@ -39,7 +39,7 @@ export interface LoginInputEntry {
 export function loginInputFromValue(marked: Value, range: SourceRange): LoginInput {
   const value = unmark(marked);
   const { data, type } = value;
-  const name = friendlyName(type);
+  const name = friendlyTypeName(type);
   const description = isNull(value) ? "null" : `${name === "object" ? "an" : "a"} ${name}`;
   const common = { description, isFromSource: false, range };
   if (isUnknown(value)) return { kind: "unknown", ...common };

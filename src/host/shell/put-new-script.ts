@@ -9,7 +9,7 @@
  */
 import { posix } from "node:path";
 import { groupBy } from "../../values/group-by.ts";
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PutRequest } from "./put-request.ts";
 import { hashContent, hasSelinux, newFileMode, octal, putCommands, putFunctions } from "./put-script.ts";
 import { lines, raw, type Script, script } from "./script.ts";
@@ -68,7 +68,7 @@ ${lines(named.map(putSingleFile))}`;
 function putAllAtOnce(files: readonly ScriptFile[], run: string): Script {
   // Without a colon, GNU chown may interpret `john.doe` as a user and a group.
   if (files.some(({ owner, group }) => owner?.includes(".") && group === undefined)) return raw(":");
-  const directories = groupBy(files, ({ path }) => posix.dirname(plainPath(path)));
+  const directories = groupBy(files, ({ path }) => posix.dirname(removeExtraSlashes(path)));
   const sums = files.map(({ content, temporary }) => `${hashContent(content)}  $${temporary.text}`);
   const all = listTemporaryPaths(files);
   return script`if ${hasSelinux}; then exit; fi
@@ -104,7 +104,7 @@ for bits in $(c3x_exec_stat "$c3x_f_perms" ${listTemporaryPaths(files)} || echo 
  */
 function assignPaths(files: readonly ScriptFile[], run: string): Script {
   const variables = ({ path, temporary, target }: ScriptFile) =>
-    script`${temporary}=$c3x_reached/${temporaryName(path, run)} ${target}=$c3x_reached/${posix.basename(plainPath(path))}`;
+    script`${temporary}=$c3x_reached/${temporaryName(path, run)} ${target}=$c3x_reached/${posix.basename(removeExtraSlashes(path))}`;
   return script`${enterParent(files[0]!.path, false)}
 [ -z "$c3x_shared" ] || exit
 ${sweep(files.map(({ path }) => path))}

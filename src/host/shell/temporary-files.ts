@@ -7,7 +7,7 @@
  */
 
 import { createHash, randomBytes } from "node:crypto";
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { registerFragment } from "./shared-fragments.ts";
 import sweepLibrary from "./temporary-files.sh";
@@ -65,6 +65,7 @@ const sweepDirectories = (directories: readonly (readonly [path: string, familie
     walkFunctions,
     sweepFunction,
     ...directories.map(
-      ([path, families]) => script`(c3x_cd ${plainPath(path)} && c3x_sweep ${families}) 2>/dev/null || :`,
+      ([path, families]) =>
+        script`(c3x_cd ${removeExtraSlashes(path)} && c3x_sweep ${families}) 2>/dev/null || :`,
     ),
   ]);

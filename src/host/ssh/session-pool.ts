@@ -1,7 +1,7 @@
 /** @module Creates and owns the host sessions of one run. */
 
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
-import { secretParts } from "../../values/secrets/secret-registry.ts";
+import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { createPassphraseProvider, type SecretPrompt } from "./auth/passphrase-provider.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
@@ -174,9 +174,9 @@ const separator = /%.|[\s"'`$\\|&;<>()[\]=,:@]/;
 function sensitiveStrings(login: Login): readonly string[] {
   const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop));
   const parsed = [login.proxyCommand, login.proxyJump];
-  const words = secretParts(parsed.filter(isString)).flatMap((secret) => secret.split(separator));
+  const words = findRegisteredSecrets(parsed.filter(isString)).flatMap((secret) => secret.split(separator));
   return [
-    ...secretParts(settings.filter(isString)),
+    ...findRegisteredSecrets(settings.filter(isString)),
     ...words.filter(({ length }) => length >= defaultMinMaskLength),
   ];
 }

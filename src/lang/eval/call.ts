@@ -7,7 +7,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { unmark, unmarkDeep, withMarks } from "../../values/marks.ts";
-import { formatPath, within } from "../../values/path.ts";
+import { formatPath, isWithinPath } from "../../values/path.ts";
 import { markedStrings, registerSecrets } from "../../values/secrets/secret-registry.ts";
 import type { Type } from "../../values/type.ts";
 import { isNull, isUnknown, type Mark, unknownValue, type Value } from "../../values/value.ts";
@@ -202,7 +202,7 @@ function callAndPropagateMarks(
     }
     const { value: unmarked, paths } = unmarkDeep(value);
     for (const found of paths) for (const mark of found.marks) marks.add(mark);
-    mayQuoteMarked ||= paths.some(({ path }) => !neverQuoted.some((part) => within(path, part)));
+    mayQuoteMarked ||= paths.some(({ path }) => !neverQuoted.some((part) => isWithinPath(path, part)));
     return unmarked;
   });
   const result = callIfKnown(definition, plain);

@@ -4,7 +4,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { boolType, type Type, typeEquals } from "../../values/type.ts";
-import { friendlyName } from "../../values/type-text.ts";
+import { friendlyTypeName } from "../../values/type-text.ts";
 import { unify } from "../../values/unify.ts";
 import { type Data, isUnknown, Unknown, type Value } from "../../values/value.ts";
 import type { Conditional } from "../hcl/tree.ts";
@@ -152,5 +152,5 @@ function describeDifference(then: Type, otherwise: Type): string {
   if ("element" in then && then.kind === otherwise.kind && !typeEquals(then.element, otherwise.element)) {
     return `Mismatched ${then.kind} element types: ${describeDifference(then.element, otherwise.element)}`;
   }
-  return `The 'true' value is ${friendlyName(then)}, but the 'false' value is ${friendlyName(otherwise)}`;
+  return `The 'true' value is ${friendlyTypeName(then)}, but the 'false' value is ${friendlyTypeName(otherwise)}`;
 }

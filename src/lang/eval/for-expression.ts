@@ -4,7 +4,7 @@ import { convert, isConversionError } from "../../values/convert.ts";
 import { withMarks } from "../../values/marks.ts";
 import { sortedEntries } from "../../values/set-order.ts";
 import { boolType, stringType } from "../../values/type.ts";
-import { friendlyName } from "../../values/type-text.ts";
+import { friendlyTypeName } from "../../values/type-text.ts";
 import {
   isUnknown,
   type Mark,
@@ -53,7 +53,7 @@ export function getLoopItems(
   }
   const { kind } = collection.type;
   if (kind === "string" || kind === "number" || kind === "bool") {
-    const detail = `A value of type ${friendlyName(collection.type)} cannot be used as the collection in a 'for' expression.`;
+    const detail = `A value of type ${friendlyTypeName(collection.type)} cannot be used as the collection in a 'for' expression.`;
     reportFailure(evaluator, expression, "non-iterable-value", "Iteration over non-iterable value", detail);
     return undefined;
   }

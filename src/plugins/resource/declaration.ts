@@ -13,7 +13,7 @@ import {
 import { typeFromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain.ts";
-import { fillPath, settingsOfPath } from "../../values/schema/attribute-flags.ts";
+import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../plugin-kinds.ts";
@@ -80,7 +80,7 @@ function checkNames(
       );
   if (identities.length === 0) throw new InvalidResponseError("does not declare an identity attribute");
   for (const pattern of [response.id, response.lock, ...response.paths])
-    for (const name of settingsOfPath({ pattern })) requireAttribute(own, name, "identity");
+    for (const name of settingsInPathPattern({ pattern })) requireAttribute(own, name, "identity");
   const unnamed = identities.find((name) => !response.id.includes(`{${name}}`));
   if (unnamed !== undefined)
     throw new InvalidResponseError(

@@ -9,7 +9,7 @@ import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Type } from "../../values/type.ts";
-import { friendlyName } from "../../values/type-text.ts";
+import { friendlyTypeName } from "../../values/type-text.ts";
 import { InvalidResponseError } from "./client.ts";
 
 /** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every kind. */
@@ -37,7 +37,7 @@ export function decodeAttributeValue(name: string, json: Json | undefined, type:
   const read = json === undefined ? undefined : fromJson(json, type);
   if (read !== undefined && "value" in read) return toPlain(read.value);
   throw new InvalidResponseError(
-    `contains a value for ${quoted(name)} that is not a JSON-encoded ${friendlyName(type)}`,
+    `contains a value for ${quoted(name)} that is not a JSON-encoded ${friendlyTypeName(type)}`,
   );
 }
 

@@ -5,7 +5,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Plain, PlainObject } from "../../values/plain.ts";
-import { settingsOfPath } from "../../values/schema/attribute-flags.ts";
+import { settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
   buildIdentifier,
@@ -89,7 +89,9 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
   occupies: { paths },
   read: { upgrade },
 }: StepDefinition<S, F, Q, A>): ResourceSchema {
-  const undeclared = paths?.flatMap(settingsOfPath).find((setting) => !Object.hasOwn(settings, setting));
+  const undeclared = paths
+    ?.flatMap(settingsInPathPattern)
+    .find((setting) => !Object.hasOwn(settings, setting));
   if (undeclared !== undefined)
     throw new KindDefinitionError(
       `A path of the kind "${name}" contains {${undeclared}}, which is not one of its settings.`,

@@ -2,7 +2,7 @@
  * @module Types for step batches, in which consecutive steps share round trips. The host is read once before any step
  * of the batch is applied, so each kind must predict how the earlier steps change its facts.
  */
-import { plainPath } from "../../values/host-path.ts";
+import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain.ts";
 import type { ReadResult } from "./fact-query.ts";
 import type { Operation } from "./operation.ts";
@@ -43,4 +43,4 @@ export interface PreparedBatchStep<F = unknown, O = PlainObject> extends BatchSt
 
 /** Returns the canonical form of a step's lock key on the host, such as a path with its symbolic links resolved. */
 export const resolveLockKey = ({ key, found }: BatchStep<unknown, unknown>): string =>
-  plainPath(found.realNames?.[key] ?? key);
+  removeExtraSlashes(found.realNames?.[key] ?? key);

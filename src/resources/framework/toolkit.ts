@@ -281,8 +281,8 @@ export {
   setIdBits,
 } from "../../values/file-mode.ts";
 export { groupBy } from "../../values/group-by.ts";
-export { plainPath } from "../../values/host-path.ts";
-export { addressText, canonicalIPv6, parseAddress } from "../../values/ip-address.ts";
+export { removeExtraSlashes } from "../../values/host-path.ts";
+export { formatIpAddress, canonicalIPv6, parseIpAddress } from "../../values/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-tree.ts";
-export { allBelow } from "../../values/schema/attribute-flags.ts";
+export { subtreeSuffix } from "../../values/schema/attribute-flags.ts";

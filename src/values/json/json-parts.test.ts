@@ -6,11 +6,11 @@ import type { Json, JsonObject } from "./json-tree.ts";
 const text = (json: Json) => jsonText(json);
 
 test("other members are passed over, whatever is in them", () => {
-  const given = `{"a": {"b": [1, {"b": 2, "c": 3}], "c": "x"}, "d": ["}", "\\\\\\"]", {"a": [[]]}, -1e5, true, null], "e": [] , "f": {}}`;
-  expect(text(parseJsonParts(given, { a: { b: { b: true } }, e: true }))).toBe(
+  const input = `{"a": {"b": [1, {"b": 2, "c": 3}], "c": "x"}, "d": ["}", "\\\\\\"]", {"a": [[]]}, -1e5, true, null], "e": [] , "f": {}}`;
+  expect(text(parseJsonParts(input, { a: { b: { b: true } }, e: true }))).toBe(
     '{"a":{"b":[1,{"b":2}]},"e":[]}',
   );
-  expect(text(parseJsonParts(given, {}))).toBe("{}");
+  expect(text(parseJsonParts(input, {}))).toBe("{}");
   expect(parseJsonParts("[1, 2]", {})).toEqual(parseJson("[1, 2]"));
   // A member of a name that every object has.
   expect(text(parseJsonParts('{"constructor": 1, "a": 2}', { a: true }))).toBe('{"a":2}');
@@ -38,14 +38,14 @@ test("every key is an ordinary one", () => {
 
 test.each(['{"a": }', '{"a": 1', '{"a": [1', '{"a": "x', '{"a": {"b": 1}', '{"a" 1}', '{"a": 1,}'])(
   "%s is an error",
-  (given) => {
-    expect(() => parseJsonParts(given, {})).toThrow(SyntaxError);
+  (input) => {
+    expect(() => parseJsonParts(input, {})).toThrow(SyntaxError);
   },
 );
 
 test("a backslash before a letter is no escape of it when it is written", () => {
-  for (const given of ["\\b", "a\\\\f", "\b\f", "C:\\foo\\bar", "\\u0008"])
-    expect(parseJson(text(given))).toBe(given);
+  for (const input of ["\\b", "a\\\\f", "\b\f", "C:\\foo\\bar", "\\u0008"])
+    expect(parseJson(text(input))).toBe(input);
   expect(text("\b")).toBe('"\\u0008"');
 });
 
@@ -62,11 +62,11 @@ test("it is what is left of the whole tree", () => {
       fc.dictionary(member, tie("tree")),
     ),
   }));
-  const left = (json: unknown): unknown => {
-    if (Array.isArray(json)) return json.map(left);
+  const withoutMemberB = (json: unknown): unknown => {
+    if (Array.isArray(json)) return json.map(withoutMemberB);
     if (typeof json !== "object" || json === null) return json;
     return Object.fromEntries(
-      Object.entries(json).flatMap(([name, value]) => (name === "b" ? [] : [[name, left(value)]])),
+      Object.entries(json).flatMap(([name, value]) => (name === "b" ? [] : [[name, withoutMemberB(value)]])),
     );
   };
   const wanted: { a?: typeof wanted; c?: typeof wanted } = {};
@@ -74,7 +74,7 @@ test("it is what is left of the whole tree", () => {
   fc.assert(
     fc.property(tree, (json) => {
       const parsed = parseJsonParts(JSON.stringify(json, undefined, 1), wanted as never);
-      expect(JSON.parse(text(parsed))).toEqual(left(json));
+      expect(JSON.parse(text(parsed))).toEqual(withoutMemberB(json));
     }),
   );
 });

@@ -4,16 +4,16 @@ import { JsonScanner } from "./json-scanner.ts";
 import { JsonSyntaxError } from "./json-syntax-error.ts";
 
 /** The next value, taken apart by the scanner itself. */
-function taken(scanner: JsonScanner): unknown {
+function scanValue(scanner: JsonScanner): unknown {
   switch (scanner.kind()) {
     case "object": {
       const entries: [string, unknown][] = [];
-      scanner.object((name) => entries.push([name, taken(scanner)]));
+      scanner.object((name) => entries.push([name, scanValue(scanner)]));
       return Object.fromEntries(entries);
     }
     case "array": {
       const elements: unknown[] = [];
-      scanner.array(() => elements.push(taken(scanner)));
+      scanner.array(() => elements.push(scanValue(scanner)));
       return elements;
     }
     case "string":
@@ -27,12 +27,12 @@ function taken(scanner: JsonScanner): unknown {
 
 function read(text: string): unknown {
   const scanner = new JsonScanner(text);
-  const value = taken(scanner);
+  const value = scanValue(scanner);
   scanner.finish();
   return value;
 }
 
-function parsed(text: string): { readonly value: unknown } | undefined {
+function tryNativeParse(text: string): { readonly value: unknown } | undefined {
   try {
     return { value: JSON.parse(text) };
   } catch {
@@ -40,11 +40,11 @@ function parsed(text: string): { readonly value: unknown } | undefined {
   }
 }
 
-const spaced = fc.constantFrom(undefined, 2);
+const anyIndent = fc.constantFrom(undefined, 2);
 
 test("what is JSON is read as JSON.parse does", () => {
   fc.assert(
-    fc.property(fc.jsonValue(), spaced, (value, indent) => {
+    fc.property(fc.jsonValue(), anyIndent, (value, indent) => {
       const text = JSON.stringify(value, null, indent);
       expect(read(`  ${text}\n`)).toEqual(JSON.parse(text));
     }),
@@ -55,7 +55,7 @@ test("exactly what JSON.parse refuses is refused", () => {
   const unit = fc.constantFrom(...'{}[]:,"\\ /ua10-.eE+', "true", "null", "\n", "\t", "\u0000", "\u00a0");
   fc.assert(
     fc.property(fc.string({ unit }), (text) => {
-      const expected = parsed(text);
+      const expected = tryNativeParse(text);
       if (expected === undefined) expect(() => read(text)).toThrow(JsonSyntaxError);
       else expect(read(text)).toEqual(expected.value);
     }),
@@ -65,7 +65,7 @@ test("exactly what JSON.parse refuses is refused", () => {
 
 test("a value that is passed over ends where it ends when it is read", () => {
   fc.assert(
-    fc.property(fc.jsonValue(), spaced, (value, indent) => {
+    fc.property(fc.jsonValue(), anyIndent, (value, indent) => {
       const text = JSON.stringify(value, null, indent);
       const scanner = new JsonScanner(`${text} `);
       expect(scanner.raw()).toBe(text);

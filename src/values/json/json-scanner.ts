@@ -2,8 +2,8 @@
  * @module Goes once through a JSON text, value by value, and hands out what is asked for: texts, numbers as they are
  * written, whole values as they stand, and the offsets of each. Source: RFC 8259.
  */
-import { wellFormed } from "../strings.ts";
-import { deepest, type JsonExpected, JsonSyntaxError } from "./json-syntax-error.ts";
+import { replaceLoneSurrogates } from "../strings.ts";
+import { type JsonExpected, JsonSyntaxError, maxNestingDepth } from "./json-syntax-error.ts";
 
 export type JsonKind = "object" | "array" | "string" | "number" | "bool" | "null";
 
@@ -162,7 +162,7 @@ export class JsonScanner {
   }
 
   #items(open: number, close: number, item: () => void): void {
-    if (++this.#depth > deepest) this.#fail("lessNesting");
+    if (++this.#depth > maxNestingDepth) this.#fail("lessNesting");
     this.#expect(open, open === openBrace ? "object" : "array");
     const itemOrEnd = open === openBrace ? "itemOrEndOfObject" : "itemOrEndOfArray";
     if (this.text.charCodeAt(this.#at) !== close) {
@@ -190,7 +190,7 @@ export class JsonScanner {
         from = at;
       } else if (code === quote) {
         this.#pass(at + 1);
-        return wellFormed(text + this.text.slice(from, at));
+        return replaceLoneSurrogates(text + this.text.slice(from, at));
       } else if (code >= firstPrintable) {
         at++;
       } else {

@@ -3,7 +3,7 @@
  */
 
 /** Deeper nesting than this is refused rather than running out of stack. */
-export const deepest = 500;
+export const maxNestingDepth = 500;
 
 /** What a text lacks to be JSON; `itemOrEnd…` after an item of an object or array, `end` after the whole value. */
 export type JsonExpected =
@@ -31,7 +31,7 @@ const expectations: Readonly<Record<JsonExpected, string>> = {
   itemOrEndOfArray: 'a comma or "]"',
   closingQuote: "a terminated string without control characters",
   escape: "a valid escape sequence",
-  lessNesting: `at most ${deepest} levels of nesting`,
+  lessNesting: `at most ${maxNestingDepth} levels of nesting`,
   end: "the end of the input",
 };
 

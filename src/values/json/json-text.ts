@@ -36,11 +36,11 @@ export function tryParseJson(text: string): Json | undefined {
 }
 
 /** The wanted parts of a tree: all of it, or these members of its objects; for an array, of each element. */
-export type WantedJson = true | WantedMembers;
+export type JsonSelection = true | MemberSelection;
 
-export interface WantedMembers {
+export interface MemberSelection {
   /** Of a member that may not be wanted, the answer to what its object has before it. */
-  readonly [name: string]: WantedJson | ((object: JsonObject) => WantedJson | undefined);
+  readonly [name: string]: JsonSelection | ((object: JsonObject) => JsonSelection | undefined);
 }
 
 /**
@@ -49,35 +49,35 @@ export interface WantedMembers {
  *
  * @throws JsonSyntaxError as {@link parseJson}
  */
-export function parseJsonParts(text: string, wanted: WantedJson): Json {
+export function parseJsonParts(text: string, wanted: JsonSelection): Json {
   const scanner = new JsonScanner(text);
-  const json = read({ scanner, share: sharing(text) }, wanted);
+  const json = read({ scanner, share: createInterner(text) }, wanted);
   scanner.finish();
   return json;
 }
 
 /** The tree of the value that comes next. */
-export const nextJson = (scanner: JsonScanner): Json => read({ scanner, share: (part) => part }, true);
+export const readNextJson = (scanner: JsonScanner): Json => read({ scanner, share: (part) => part }, true);
 
-function wantedMember(wanted: WantedMembers, key: string, object: JsonObject): WantedJson | undefined {
+function selectMember(wanted: MemberSelection, key: string, object: JsonObject): JsonSelection | undefined {
   const member = Object.hasOwn(wanted, key) ? wanted[key] : undefined;
   return typeof member === "function" ? member(object) : member;
 }
 
-interface Reading {
+interface ReadContext {
   readonly scanner: JsonScanner;
   /** The string to keep for one that was read. */
   readonly share: (part: string) => string;
 }
 
-function read(reading: Reading, wanted: WantedJson): Json {
+function read(reading: ReadContext, wanted: JsonSelection): Json {
   const { scanner, share } = reading;
   switch (scanner.kind()) {
     case "object": {
       const object = newJsonObject();
       scanner.object((text) => {
         const key = share(text);
-        const inner = wanted === true ? true : wantedMember(wanted, key, object);
+        const inner = wanted === true ? true : selectMember(wanted, key, object);
         if (inner === undefined) scanner.skip();
         else object[key] = read(reading, inner);
       });
@@ -98,19 +98,19 @@ function read(reading: Reading, wanted: WantedJson): Json {
 }
 
 /** Characters of a text from which on its strings are shared: what is about one instance has few that are alike. */
-const large = 100_000;
+const minInputLengthToIntern = 100_000;
 /** Characters up to which a string is worth being looked up: addresses and digests are, contents of files are not. */
-const longestShared = 200;
+const maxInternedLength = 200;
 
 /**
  * V8 lets a part of a text keep the whole of it: short ones are copied, each once, so that the tree does without it. What
  * is about many instances says the same many times.
  */
-function sharing(text: string): (part: string) => string {
-  if (text.length < large) return (part) => part;
+function createInterner(text: string): (part: string) => string {
+  if (text.length < minInputLengthToIntern) return (part) => part;
   const shared = new Map<string, string>();
   return (part) => {
-    if (part.length > longestShared) return part;
+    if (part.length > maxInternedLength) return part;
     const known = shared.get(part);
     if (known !== undefined) return known;
     const own = Buffer.from(part).toString();
@@ -128,27 +128,27 @@ export interface JsonStyle {
 
 /** The text of a tree. Object keys come in the order of their UTF-8 bytes, as from Go's encoder. */
 export function jsonText(json: Json, style: JsonStyle = {}): string {
-  return written(json, style, "\n");
+  return serialize(json, style, "\n");
 }
 
-function written(json: Json, style: JsonStyle, newline: string): string {
+function serialize(json: Json, style: JsonStyle, newline: string): string {
   if (json === null || typeof json === "boolean") return String(json);
-  if (typeof json === "string") return quoted(json, style);
+  if (typeof json === "string") return quoteString(json, style);
   if (json instanceof BigFloat) return json.toString();
   const inner = style.indent === undefined ? "" : newline + " ".repeat(style.indent);
   const outer = style.indent === undefined ? "" : newline;
   if (isJsonArray(json)) {
     if (json.length === 0) return "[]";
-    return `[${inner}${json.map((item) => written(item, style, inner)).join(`,${inner}`)}${outer}]`;
+    return `[${inner}${json.map((item) => serialize(item, style, inner)).join(`,${inner}`)}${outer}]`;
   }
   const keys = Object.keys(json).sort(compareText);
   if (keys.length === 0) return "{}";
   const colon = style.indent === undefined ? ":" : ": ";
-  const members = keys.map((key) => quoted(key, style) + colon + written(json[key]!, style, inner));
+  const members = keys.map((key) => quoteString(key, style) + colon + serialize(json[key]!, style, inner));
   return `{${inner}${members.join(`,${inner}`)}${outer}}`;
 }
 
-function quoted(text: string, { escapeHtml }: JsonStyle): string {
+function quoteString(text: string, { escapeHtml }: JsonStyle): string {
   // Escapes are taken whole: a backslash that is escaped itself may stand before a "b".
   const plain = JSON.stringify(text).replace(/[\u2028\u2029]|\\./g, (found) => {
     // Go writes the line separators and these two controls by number.

@@ -4,7 +4,7 @@
  * cty's: a value is written by its type, and where the type is dynamic it is wrapped as `{"value": …, "type": …}`.
  */
 import { BigFloat } from "../big-float.ts";
-import { type Conversion, type ConversionError, insideOf, isConversionError } from "../convert.ts";
+import { type Conversion, type ConversionError, isConversionError, prependErrorStep } from "../convert.ts";
 import type { PathStep } from "../path.ts";
 import { objectOfType } from "../plain-type.ts";
 import { markedSet } from "../set.ts";
@@ -20,7 +20,7 @@ import {
   type Type,
   tupleOf,
 } from "../type.ts";
-import { friendlyConstraint } from "../type-text.ts";
+import { friendlyConstraintName } from "../type-text.ts";
 import { boolValue, nullValue, numberValue, stringValue, Unknown, type Value } from "../value.ts";
 import { isElements, isEntries } from "../walk.ts";
 import { newJsonObject } from "./json-text.ts";
@@ -97,9 +97,9 @@ function readDynamic(json: Json): Conversion {
   return read(json.value, type);
 }
 
-function required(type: Type): Conversion {
+function typeRequiredError(type: Type): Conversion {
   const article = type.kind === "object" ? "an" : "a";
-  return { error: `${article} ${friendlyConstraint(type)} is required`, path: [] };
+  return { error: `${article} ${friendlyConstraintName(type)} is required`, path: [] };
 }
 
 function readPrimitive(json: Json, type: Type): Conversion {
@@ -113,18 +113,18 @@ function readPrimitive(json: Json, type: Type): Conversion {
     if (typeof json === "boolean") return { value: boolValue(json) };
     if (json === "true" || json === "false") return { value: boolValue(json === "true") };
   }
-  return required(type);
+  return typeRequiredError(type);
 }
 
 function readElements(json: Json, type: Extract<Type, { kind: "list" | "set" | "tuple" }>): Conversion {
-  if (!isJsonArray(json)) return required(type);
+  if (!isJsonArray(json)) return typeRequiredError(type);
   if (type.kind === "tuple" && type.elements.length !== json.length) {
     return { error: `a tuple with ${type.elements.length} elements is required`, path: [] };
   }
   const elements: Value[] = [];
   for (const [index, item] of json.entries()) {
     const element = read(item, elementType(type, index)!);
-    if (isConversionError(element)) return insideOf({ index }, element);
+    if (isConversionError(element)) return prependErrorStep({ index }, element);
     elements.push(element.value);
   }
   if (type.kind === "set") return { value: markedSet(type.element, elements) };
@@ -134,7 +134,7 @@ function readElements(json: Json, type: Extract<Type, { kind: "list" | "set" | "
 }
 
 function readMap(json: Json, element: Type): Conversion {
-  if (!isJsonObject(json)) return required(mapOf(element));
+  if (!isJsonObject(json)) return typeRequiredError(mapOf(element));
   const entries = readEntries(
     json,
     Object.keys(json),
@@ -145,7 +145,7 @@ function readMap(json: Json, element: Type): Conversion {
 }
 
 function readObject(json: Json, type: Extract<Type, { kind: "object" }>): Conversion {
-  if (!isJsonObject(json)) return required(type);
+  if (!isJsonObject(json)) return typeRequiredError(type);
   const extra = Object.keys(json).find((name) => !Object.hasOwn(type.attributes, name));
   if (extra !== undefined) return { error: `unsupported attribute ${JSON.stringify(extra)}`, path: [] };
   const names = Object.keys(type.attributes);
@@ -167,7 +167,7 @@ function readEntries(
   const entries = new Map<string, Value>();
   for (const name of names) {
     const inner = read(Object.hasOwn(json, name) ? json[name]! : null, typeOf(name));
-    if (isConversionError(inner)) return insideOf(step(name), inner);
+    if (isConversionError(inner)) return prependErrorStep(step(name), inner);
     entries.set(name.normalize("NFC"), inner.value);
   }
   return entries;

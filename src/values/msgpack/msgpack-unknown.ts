@@ -24,7 +24,7 @@ const refinedExtension = 12;
 /** Keys of the map in a refined unknown's body. 3 and 4 are a number's bounds, which values here do not keep. */
 const refinementKey = { nullness: 1, prefix: 2, minLength: 5, maxLength: 6 };
 /** Readers refuse bodies over a KiB, so cty writes no longer prefix than this, in bytes of UTF-8. */
-const longestPrefix = 256;
+const maxPrefixBytes = 256;
 
 /** @param type declared at this path: a dynamic one takes no refinements */
 export function writeUnknown(unknown: Unknown, type: Type): Item {
@@ -41,7 +41,8 @@ function refinementEntries(
   const isCollection = type.kind === "list" || type.kind === "set" || type.kind === "map";
   const entries: [number, Item][] = [];
   if (notNull === true) entries.push([refinementKey.nullness, false]);
-  if (type.kind === "string" && prefix) entries.push([refinementKey.prefix, stringItem(shortened(prefix))]);
+  if (type.kind === "string" && prefix)
+    entries.push([refinementKey.prefix, stringItem(truncatePrefix(prefix))]);
   if (isCollection && minLength) entries.push([refinementKey.minLength, integerItem(minLength)]);
   if (isCollection && maxLength !== undefined)
     entries.push([refinementKey.maxLength, integerItem(maxLength)]);
@@ -49,13 +50,13 @@ function refinementEntries(
 }
 
 /** As much of a prefix as may be sent; a shorter one says less, but nothing wrong. */
-function shortened(prefix: string): string {
-  if (Buffer.byteLength(prefix) <= longestPrefix) return prefix;
+function truncatePrefix(prefix: string): string {
+  if (Buffer.byteLength(prefix) <= maxPrefixBytes) return prefix;
   let kept = "";
   let bytes = 0;
   for (const character of prefix) {
     bytes += Buffer.byteLength(character);
-    if (bytes > longestPrefix) break;
+    if (bytes > maxPrefixBytes) break;
     kept += character;
   }
   return kept;

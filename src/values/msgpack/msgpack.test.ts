@@ -75,8 +75,8 @@ const values: readonly (readonly [string, Type, Value, string])[] = [
   ["an infinity", numberType, numberValue(BigFloat.infinity), "cb7ff0000000000000"],
   ["text beyond ASCII", stringType, stringValue("é"), "a2c3a9"],
   ["32 bytes of text", stringType, stringValue("x".repeat(32)), `d920${"78".repeat(32)}`],
-  ["a list, in its order", listOf(stringType), listValue(stringType, texts("b", "a")), "92a162a161"],
-  ["a set, in cty's", setOf(stringType), setValue(stringType, texts("b", "a", "b")), "92a161a162"],
+  ["a list, in its order", listOf(stringType), listValue(stringType, stringValues("b", "a")), "92a162a161"],
+  ["a set, in cty's", setOf(stringType), setValue(stringType, stringValues("b", "a", "b")), "92a161a162"],
   [
     "a map, by key",
     mapOf(numberType),
@@ -134,12 +134,12 @@ const values: readonly (readonly [string, Type, Value, string])[] = [
   [
     "a list of any type",
     listOf(dynamicType),
-    listValue(stringType, texts("x")),
+    listValue(stringType, stringValues("x")),
     "9192c40822737472696e6722a178",
   ],
 ];
 
-function texts(...all: string[]): Value[] {
+function stringValues(...all: string[]): Value[] {
   return all.map(stringValue);
 }
 
@@ -301,16 +301,16 @@ const anyNumber = fc.oneof(
 );
 
 /** A type with values of it, some null, some unknown. */
-type Typed = readonly [Type, readonly Value[]];
+type TypedValues = readonly [Type, readonly Value[]];
 
-function primitive(type: Type, arbitrary: fc.Arbitrary<Value>): fc.Arbitrary<Typed> {
+function primitive(type: Type, arbitrary: fc.Arbitrary<Value>): fc.Arbitrary<TypedValues> {
   return fc
     .array(fc.oneof(arbitrary, fc.constantFrom(nullValue(type), unknownValue(type))), { maxLength: 4 })
-    .map((all): Typed => [type, all]);
+    .map((all): TypedValues => [type, all]);
 }
 
 /** Wraps values of one type into a collection, a tuple or an object of them. */
-const wraps: readonly ((typed: Typed) => Typed)[] = [
+const wraps: readonly ((typed: TypedValues) => TypedValues)[] = [
   ([type, all]) => [listOf(type), [listValue(type, all)]],
   ([type, all]) => [setOf(type), [setValue(type, all)]],
   ([type, all]) => [mapOf(type), [mapValue(type, new Map(all.map((value, i) => [`key ${i}`, value])))]],
@@ -324,7 +324,7 @@ const wraps: readonly ((typed: Typed) => Typed)[] = [
   },
 ];
 
-const typed: fc.Arbitrary<Typed> = fc
+const typed: fc.Arbitrary<TypedValues> = fc
   .tuple(
     fc.oneof(
       primitive(stringType, fc.string({ unit: "grapheme" }).map(stringValue)),

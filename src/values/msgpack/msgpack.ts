@@ -29,14 +29,14 @@ import {
   stringItem,
 } from "./msgpack-items.ts";
 import { readUnknown, writeUnknown } from "./msgpack-unknown.ts";
-import { located, MsgpackError, mismatch } from "./value-error.ts";
+import { MsgpackError, typeMismatchError, withErrorPath } from "./value-error.ts";
 
 /**
  * @param value conforms to `type`, and carries no marks
  * @throws MsgpackValueError when it does not
  */
 export function encodeMsgpack(value: Value, type: Type): Uint8Array {
-  return located((path) => encodeItem(writeValue(value, type, path)));
+  return withErrorPath((path) => encodeItem(writeValue(value, type, path)));
 }
 
 /**
@@ -44,7 +44,7 @@ export function encodeMsgpack(value: Value, type: Type): Uint8Array {
  * @throws MsgpackValueError when the bytes are not a value of `type`
  */
 export function decodeMsgpack(bytes: Uint8Array, type: Type): Value {
-  return located((path) => readValue(decodeItem(bytes), type, path));
+  return withErrorPath((path) => readValue(decodeItem(bytes), type, path));
 }
 
 function writeValue(value: Value, type: Type, path: PathStep[]): Item {
@@ -60,7 +60,7 @@ function writeValue(value: Value, type: Type, path: PathStep[]): Item {
   if (data instanceof BigFloat && type.kind === "number") return writeNumber(data);
   if (Array.isArray(data)) return writeElements(data, type, path);
   if (data instanceof Map) return writeEntries(data, type, path);
-  throw mismatch(type, value);
+  throw typeMismatchError(type, value);
 }
 
 function writeNumber(number: BigFloat): Item {
@@ -73,8 +73,8 @@ function writeNumber(number: BigFloat): Item {
 
 function writeElements(elements: readonly Value[], type: Type, path: PathStep[]): Item {
   if (type.kind === "tuple" && type.elements.length !== elements.length)
-    throw mismatchedSize(type, elements.length);
-  if (type.kind !== "list" && type.kind !== "set" && type.kind !== "tuple") throw mismatch(type);
+    throw sizeMismatchError(type, elements.length);
+  if (type.kind !== "list" && type.kind !== "set" && type.kind !== "tuple") throw typeMismatchError(type);
   return elements.map((element, index) => {
     path.push({ index });
     const item = writeValue(element, type.kind === "tuple" ? type.elements[index]! : type.element, path);
@@ -94,9 +94,9 @@ function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: Pat
     }
     return map;
   }
-  if (type.kind !== "object") throw mismatch(type);
+  if (type.kind !== "object") throw typeMismatchError(type);
   const names = attributeNames(type);
-  if (names.length !== entries.size) throw mismatchedSize(type, entries.size);
+  if (names.length !== entries.size) throw sizeMismatchError(type, entries.size);
   for (const attribute of names) {
     path.push({ attribute });
     const value = entries.get(attribute);
@@ -191,7 +191,8 @@ function readList(
 }
 
 function readTuple(items: readonly unknown[], types: readonly Type[], path: PathStep[]): Value {
-  if (items.length !== types.length) throw mismatchedSize({ kind: "tuple", elements: types }, items.length);
+  if (items.length !== types.length)
+    throw sizeMismatchError({ kind: "tuple", elements: types }, items.length);
   const data = readElements(items, (index) => types[index]!, path);
   return { type: tupleOf(data.map((value) => value.type)), data };
 }
@@ -209,7 +210,7 @@ function readMap(map: unknown, declared: Type, path: PathStep[]): Value {
 
 function readObject(map: unknown, type: ObjectType, path: PathStep[]): Value {
   const entries = asEntries(map);
-  if (entries.length !== attributeNames(type).length) throw mismatchedSize(type, entries.length);
+  if (entries.length !== attributeNames(type).length) throw sizeMismatchError(type, entries.length);
   const data = new Map<string, Value>();
   let asDeclared = true;
   for (const [attribute, item] of entries) {
@@ -233,8 +234,8 @@ function commonType(declared: Type, items: readonly Value[]): Type {
   throw new MsgpackError("all elements must have the same type");
 }
 
-function mismatchedSize(type: Type, found: number): MsgpackError {
+function sizeMismatchError(type: Type, found: number): MsgpackError {
   const size = type.kind === "tuple" ? type.elements.length : attributeNames(type as ObjectType).length;
-  const what = type.kind === "tuple" ? "elements" : "attributes";
-  return new MsgpackError(`${type.kind} with ${size} ${what} is required, not ${found}`);
+  const noun = type.kind === "tuple" ? "elements" : "attributes";
+  return new MsgpackError(`${type.kind} with ${size} ${noun} is required, not ${found}`);
 }

@@ -5,7 +5,7 @@ import { formatPath, type Path, type PathStep } from "../path.ts";
 import type { Type } from "../type.ts";
 import type { Value } from "../value.ts";
 
-/** Bytes that are not MessagePack, or an item of the wrong kind. {@link located} adds the path. */
+/** Bytes that are not MessagePack, or an item of the wrong kind. {@link withErrorPath} adds the path. */
 export class MsgpackError extends Error {
   override readonly name = "MsgpackError";
 }
@@ -25,7 +25,7 @@ export class MsgpackValueError extends Error {
 }
 
 /** Runs `act` with a path that it keeps up to date, and says in an error where it was. */
-export function located<T>(act: (path: PathStep[]) => T): T {
+export function withErrorPath<T>(act: (path: PathStep[]) => T): T {
   const path: PathStep[] = [];
   try {
     return act(path);
@@ -36,6 +36,6 @@ export function located<T>(act: (path: PathStep[]) => T): T {
   }
 }
 
-export function mismatch(type: Type, value?: Value): MsgpackError {
+export function typeMismatchError(type: Type, value?: Value): MsgpackError {
   return new MsgpackError(`${type.kind} is required${value === undefined ? "" : `, not ${value.type.kind}`}`);
 }

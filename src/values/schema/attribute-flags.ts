@@ -9,7 +9,7 @@ import type { DerivedPath } from "./schema.ts";
 import { type BlockSchema, isConfigurable } from "./schema.ts";
 
 /** The settings of an object that somebody else may own, in the schema's order. */
-export const ownableSettings = (schema: BlockSchema): readonly string[] =>
+export const ignorableSettings = (schema: BlockSchema): readonly string[] =>
   Object.keys(schema.attributes).filter((name) => whyNotOwnable(schema, name) === undefined);
 
 /** Why a name is not one of them, as the end of a sentence that starts with it; undefined when it is one. */
@@ -46,7 +46,7 @@ export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
 }
 
 /** The settings in the pattern. */
-export const settingsOfPath = ({ pattern }: Pick<DerivedPath, "pattern">): readonly string[] =>
+export const settingsInPathPattern = ({ pattern }: Pick<DerivedPath, "pattern">): readonly string[] =>
   [...pattern.matchAll(/\{(\w+)\}/g)].map(([, name]) => name!);
 
 /**
@@ -69,4 +69,4 @@ export function fillPath<T>(
 }
 
 /** After a path in the list `managed`: everything below it is its step's. */
-export const allBelow = "/**";
+export const subtreeSuffix = "/**";

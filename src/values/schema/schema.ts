@@ -216,40 +216,41 @@ type KnownOptions<O> = {
 };
 
 /** Returns a function that declares attributes of one type. `P` is the type that `check` and `equivalent` receive. */
-const declaring =
+const createAttributeFactory =
   <P extends Plain, T = P>(type: Type) =>
   <const O extends AttributeOptions<P>>(options: O & KnownOptions<O>): NoInfer<DeclaredAttribute<T, O>> =>
     ({ ...options, type }) as unknown as DeclaredAttribute<T, O>;
 
 /** Declares a string attribute. */
-export const string = declaring<string>(stringType);
+export const string = createAttributeFactory<string>(stringType);
 /** Declares a number attribute. */
-export const number = declaring<number>(numberType);
+export const number = createAttributeFactory<number>(numberType);
 /** Declares a boolean attribute. */
-export const bool = declaring<boolean>(boolType);
+export const bool = createAttributeFactory<boolean>(boolType);
 /** Declares an attribute of any type. For example, `triggers` may hold strings and maps side by side. */
-export const dynamic = declaring<Plain>(dynamicType);
+export const dynamic = createAttributeFactory<Plain>(dynamicType);
 /** Declares a list of strings. Validation rejects null elements. */
-export const stringList = declaring<readonly string[]>(listOf(stringType));
+export const stringList = createAttributeFactory<readonly string[]>(listOf(stringType));
 /** Declares a list of numbers. Validation rejects null elements. */
-export const numberList = declaring<readonly number[]>(listOf(numberType));
+export const numberList = createAttributeFactory<readonly number[]>(listOf(numberType));
 /** Declares a map of strings. Its values may be null. */
-export const stringMap = declaring<Readonly<Record<string, string>>, Readonly<Record<string, string | null>>>(
-  mapOf(stringType),
-);
+export const stringMap = createAttributeFactory<
+  Readonly<Record<string, string>>,
+  Readonly<Record<string, string | null>>
+>(mapOf(stringType));
 
 /** Declares an attribute of a composite type, such as an object of facts. */
 export const ofType = <const O extends AttributeOptions>(
   type: Type,
   options: O & KnownOptions<O>,
-): NoInfer<DeclaredAttribute<Plain, O>> => declaring<Plain>(type)<O>(options);
+): NoInfer<DeclaredAttribute<Plain, O>> => createAttributeFactory<Plain>(type)<O>(options);
 
 /** Declares a string attribute with a fixed set of values. Its type is the union of these values. */
 export const oneOf = <const W extends string, const O extends AttributeOptions<NoInfer<W>>>(
   words: readonly W[],
   options: O & KnownOptions<O>,
 ): NoInfer<DeclaredAttribute<W, O>> =>
-  declaring<W>(stringType)<O>({
+  createAttributeFactory<W>(stringType)<O>({
     ...options,
     choices: words,
     check: (value: W, show: Show) =>
@@ -271,8 +272,8 @@ export const objectOfSchema = (schema: BlockSchema, fields: ReadonlyMap<string, 
   objectOfType(schemaType(schema) as Extract<Type, { kind: "object" }>, fields);
 
 /** With their names. */
-export const attributesOf = memoize((schema: BlockSchema): readonly (readonly [string, AttributeSchema])[] =>
-  Object.entries(schema.attributes),
+export const attributeEntries = memoize(
+  (schema: BlockSchema): readonly (readonly [string, AttributeSchema])[] => Object.entries(schema.attributes),
 );
 
 /** The type of a nested block in its parent: an object, or a list of objects. */

@@ -29,7 +29,7 @@ export function schemaMarks(schema: BlockSchema, at: Path = []): readonly Marked
  *
  * @param type with what {@link schemaMarks} says of its schema
  */
-export function sensitiveIn(
+export function findSensitivePaths(
   { schema, sensitive: always }: { readonly schema: BlockSchema; readonly sensitive: readonly MarkedPath[] },
   object: Value,
 ): readonly MarkedPath[] {
@@ -56,12 +56,12 @@ function elementMarks(schema: BlockSchema, object: Value, at: Path): readonly Ma
 }
 
 /** A computed attribute that follows from others. */
-interface Follower {
+interface DerivedAttribute {
   readonly from: ReadonlySet<string>;
   readonly mark: MarkedPath;
 }
 
-const followers = memoize((schema: BlockSchema): readonly Follower[] => {
+const derivedAttributes = memoize((schema: BlockSchema): readonly DerivedAttribute[] => {
   // Whether a secret is still there gives nothing of it away.
   const intact = new Set(writeOnlySettings(schema).map((setting) => setting.intact));
   return Object.entries(schema.attributes).flatMap(([name, { follows = [], reveals: revealed = [] }]) =>
@@ -80,9 +80,9 @@ const followers = memoize((schema: BlockSchema): readonly Follower[] => {
  * The marks with those of the attributes that follow from marked ones. For everything that is shown or referred to; a
  * state does not hold these, since OpenTofu would take them for a change.
  */
-export function withFollowing(schema: BlockSchema, marks: readonly MarkedPath[]): readonly MarkedPath[] {
+export function withDerivedMarks(schema: BlockSchema, marks: readonly MarkedPath[]): readonly MarkedPath[] {
   if (marks.length === 0) return marks;
-  const following = followers(schema).filter(({ from }) =>
+  const following = derivedAttributes(schema).filter(({ from }) =>
     marks.some(({ path: [step] }) => step !== undefined && "attribute" in step && from.has(step.attribute)),
   );
   return following.length === 0 ? marks : [...marks, ...following.map(({ mark }) => mark)];

@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
 import {
   clearSecretRegistry,
+  findRegisteredSecrets,
   registerSecrets,
   registerSensitiveSettings,
-  secretParts,
 } from "./secret-registry.ts";
 
 afterEach(clearSecretRegistry);
@@ -22,7 +22,7 @@ test.each([3, 300])(
         clearSecretRegistry();
         registerSecrets(all);
         const contained = all.filter((secret) => settings.some((setting) => setting.includes(secret)));
-        expect(secretParts(settings).toSorted()).toEqual(contained.toSorted());
+        expect(findRegisteredSecrets(settings).toSorted()).toEqual(contained.toSorted());
       }),
       { numRuns: 20 },
     );
@@ -40,6 +40,6 @@ test("does not compare each setting with every secret of a fleet", () => {
       },
     }) as string;
   registerSensitiveSettings(addresses);
-  expect(secretParts([counting(`nc ${addresses[77]} 22`)])).toEqual([addresses[77]]);
+  expect(findRegisteredSecrets([counting(`nc ${addresses[77]} 22`)])).toEqual([addresses[77]]);
   expect(comparisons).toBeLessThan(100);
 });

@@ -23,7 +23,7 @@ let index = new StringIndex(length.min);
 
 /** Returns the strings and numbers of a value that are marked as sensitive or ephemeral, at any depth. */
 export const markedStrings = (value: Value): readonly string[] =>
-  (value.marks?.size ?? 0) > 0 ? textsOf(value) : [...children(value)].flatMap(markedStrings);
+  (value.marks?.size ?? 0) > 0 ? collectStrings(value) : [...children(value)].flatMap(markedStrings);
 
 /** Registers strings that are secret as a whole. */
 export function registerSecrets(secrets: readonly string[]): void {
@@ -37,11 +37,11 @@ export function registerSecrets(secrets: readonly string[]): void {
 /** Registers the values of sensitive settings as a whole, except those whose secret parts are already registered. */
 export const registerSensitiveSettings = (settings: readonly string[]): void =>
   registerSecrets(
-    settings.filter((setting) => !registered.has(setting) && secretParts([setting]).length === 0),
+    settings.filter((setting) => !registered.has(setting) && findRegisteredSecrets([setting]).length === 0),
   );
 
 /** Returns the registered secrets that occur in any of the strings. */
-export function secretParts(strings: readonly string[]): readonly string[] {
+export function findRegisteredSecrets(strings: readonly string[]): readonly string[] {
   if (registered.size <= maxUnindexed)
     return [...registered].filter((secret) => strings.some((string) => string.includes(secret)));
   const found = new Set<string>();
@@ -53,7 +53,7 @@ export function secretParts(strings: readonly string[]): readonly string[] {
 
 /** Returns a setting for a message, or a placeholder if the setting contains a registered secret. */
 export const maskIfSecret = (setting: string): string =>
-  secretParts([setting]).length > 0 ? "(sensitive value)" : setting;
+  findRegisteredSecrets([setting]).length > 0 ? "(sensitive value)" : setting;
 
 /** Empties the registry, for test files that share a process. */
 export function clearSecretRegistry(): void {
@@ -62,9 +62,9 @@ export function clearSecretRegistry(): void {
 }
 
 /** Strings and numbers at any depth, without keys. */
-export function textsOf({ data }: Value): readonly string[] {
+export function collectStrings({ data }: Value): readonly string[] {
   if (typeof data === "string") return [data];
   if (data instanceof BigFloat) return [data.toString()];
-  if (isElements(data)) return data.flatMap(textsOf);
-  return isEntries(data) ? [...data.values()].flatMap(textsOf) : [];
+  if (isElements(data)) return data.flatMap(collectStrings);
+  return isEntries(data) ? [...data.values()].flatMap(collectStrings) : [];
 }

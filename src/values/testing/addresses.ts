@@ -5,7 +5,7 @@
 import fc from "fast-check";
 import type { InstanceAddress, InstanceKey, ModuleStep } from "../address.ts";
 
-export const file = (key: InstanceKey, modules: readonly ModuleStep[] = []): InstanceAddress => ({
+export const fileAddress = (key: InstanceKey, modules: readonly ModuleStep[] = []): InstanceAddress => ({
   modules,
   type: "conn3x_file",
   name: "web__config",
@@ -13,7 +13,9 @@ export const file = (key: InstanceKey, modules: readonly ModuleStep[] = []): Ins
 });
 
 /** An identifier. `module` cannot be a resource's type. */
-export const word = fc.stringMatching(/^[A-Za-z_][A-Za-z0-9_-]{0,6}$/).filter((name) => name !== "module");
+export const anyIdentifier = fc
+  .stringMatching(/^[A-Za-z_][A-Za-z0-9_-]{0,6}$/)
+  .filter((name) => name !== "module");
 
 const anyKey = fc.oneof(
   fc.constant(undefined),
@@ -22,11 +24,11 @@ const anyKey = fc.oneof(
   fc.stringMatching(/^[:@,/%.$\\"{}0a]{0,6}$/),
 );
 
-const anyStep = fc.record({ name: word, key: anyKey });
+const anyStep = fc.record({ name: anyIdentifier, key: anyKey });
 
 export const anyAddress: fc.Arbitrary<InstanceAddress> = fc.record({
   modules: fc.array(anyStep, { maxLength: 3 }),
-  type: word,
-  name: word,
+  type: anyIdentifier,
+  name: anyIdentifier,
   key: anyKey,
 });

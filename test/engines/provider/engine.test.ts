@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { reattachVariable } from "../../../provider/handshake.ts";
 import { createLog } from "../../../provider/log.ts";
-import { type Serving, serve } from "../../../provider/serve.ts";
+import { type ProviderServer, serve } from "../../../provider/serve.ts";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";
 import { createSocketDirectory, type SocketDirectory } from "../../../src/platform/grpc/socket.ts";
@@ -242,7 +242,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
 
   describe("attached to a provider that runs already", () => {
     let place: SocketDirectory;
-    let serving: Serving;
+    let serving: ProviderServer;
     let opened = 0;
     beforeAll(async () => {
       place = await createSocketDirectory();

@@ -3,7 +3,7 @@
  */
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { warningOfTakeovers } from "../../../provider/taking-over.ts";
+import { withAdoptionWarnings } from "../../../provider/taking-over.ts";
 import { reasonData } from "../../../src/engine/json/action-names.ts";
 import { localCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
@@ -148,7 +148,7 @@ test.each([
   ['secret_content = "new"\nmode = "0644"', ["its secret_content."]],
   ['content = "old\\n"', []],
 ])("under a plain engine, in a warning: %j", async (settings, warnings) => {
-  const found = await withFile("old\n", 0o644, localCircuit(["h1"], warningOfTakeovers)).diagnostics(
+  const found = await withFile("old\n", 0o644, localCircuit(["h1"], withAdoptionWarnings)).diagnostics(
     file(settings),
   );
   expect(found.map(({ detail }) => detail)).toEqual(

@@ -23,7 +23,7 @@ import {
   validateResourceConfig,
 } from "../../../provider/rpc/resource-calls.ts";
 import { connectProvider } from "../../../provider/testing/client.ts";
-import { providerProcesses } from "../../../provider/testing/process.ts";
+import { useProviderProcesses } from "../../../provider/testing/process.ts";
 import type { Diagnostic as WireDiagnostic } from "../../../provider/wire/tfplugin6.generated.ts";
 import { toWireValue } from "../../../provider/wire/values.ts";
 import { providerSchema } from "../../../src/core/create-provider.ts";
@@ -33,7 +33,7 @@ import { schemaType } from "../../../src/values/schema/schema.ts";
 import { dynamicType } from "../../../src/values/type.ts";
 import { nullValue, Unknown } from "../../../src/values/value.ts";
 
-const { program, directory, start } = providerProcesses("provider/main.ts");
+const { program, directory, start } = useProviderProcesses("provider/main.ts");
 
 const typeName = "conn3x_file";
 const type = schemaType(providerSchema.resources.get(typeName)!);

@@ -23,7 +23,7 @@ import {
   validateResourceConfig,
 } from "../../../provider/rpc/resource-calls.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";
-import { providerProcesses } from "../../../provider/testing/process.ts";
+import { useProviderProcesses } from "../../../provider/testing/process.ts";
 import { BlockSchema } from "../../../provider/wire/tfplugin6.generated.ts";
 import { fromWireValue, toWireValue } from "../../../provider/wire/values.ts";
 import { createCodec } from "../../../src/platform/grpc/protobuf.ts";
@@ -31,7 +31,7 @@ import { fromPlain, type Plain, toPlain } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { nullValue } from "../../../src/values/value.ts";
 
-const { directory, start } = providerProcesses();
+const { directory, start } = useProviderProcesses();
 
 const { schema } = createMemoryProvider("/dev/null");
 const noteType = schemaType(schema.resources.get("conn3x_note")!);

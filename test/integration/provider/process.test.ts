@@ -6,12 +6,12 @@ import { dirname, join } from "node:path";
 import { status as grpcStatus } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
 import { magicCookie } from "../../../provider/handshake.ts";
-import { method } from "../../../provider/plugin-services.ts";
+import { defineRawMethod } from "../../../provider/plugin-services.ts";
 import { getMetadata } from "../../../provider/rpc/provider-calls.ts";
 import { connectProvider } from "../../../provider/testing/client.ts";
-import { providerProcesses } from "../../../provider/testing/process.ts";
+import { useProviderProcesses } from "../../../provider/testing/process.ts";
 
-const { program, directory, start } = providerProcesses();
+const { program, directory, start } = useProviderProcesses();
 const typeName = "conn3x_note";
 
 describe("started by hand", () => {
@@ -81,8 +81,8 @@ describe("the end", () => {
     const { client, exited, socketPath, stderr } = await start();
     // As go-plugin's client: two streams held open.
     const asItIs = (bytes: Buffer) => bytes;
-    const broker = method("plugin.GRPCBroker", "StartStream").path;
-    const stdio = method("plugin.GRPCStdio", "StreamStdio").path;
+    const broker = defineRawMethod("plugin.GRPCBroker", "StartStream").path;
+    const stdio = defineRawMethod("plugin.GRPCStdio", "StreamStdio").path;
     const streams = [
       client.grpc.makeBidiStreamRequest(broker, asItIs, asItIs),
       client.grpc.makeServerStreamRequest(stdio, asItIs, asItIs, Buffer.alloc(0)),

@@ -6,7 +6,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { type Difference, describeDifferences } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
 import { valuesDiffer } from "../value-diff.ts";
@@ -31,7 +31,7 @@ export function describeHostDifferences(
   // A secret that is read back from the host is not marked as sensitive, so a setting that is sensitive on either side
   // is hidden on both.
   const sensitive = [expected, found].flatMap((object) =>
-    [...getEntries(object)].flatMap(([key, value]) => (key !== "ssh" && containsHidden(value) ? [key] : [])),
+    [...getEntries(object)].flatMap(([key, value]) => (key !== "ssh" && containsAnyMark(value) ? [key] : [])),
   );
   // The provider cannot detect which values are sensitive, so its description might quote one.
   if (sensitive.length === 0 && differences?.[name] !== undefined) return differences[name];

@@ -5,7 +5,7 @@
 
 import type { PlannedChange } from "../../../engine/index.ts";
 import { kinds } from "../../../resources/index.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import type { PlainObject } from "../../../values/plain.ts";
 import { toPlain } from "../../../values/plain.ts";
 import { isNull, isUnknown } from "../../../values/value.ts";
@@ -32,7 +32,7 @@ export function toRedactedObject({ data }: PlannedChange["after"]): PlainObject 
   return Object.fromEntries(
     [...data].map(([name, value]) => [
       name,
-      containsHidden(value) ? "(sensitive)" : isUnknown(value) ? knownAfterApply : toPlain(value),
+      containsAnyMark(value) ? "(sensitive)" : isUnknown(value) ? knownAfterApply : toPlain(value),
     ]),
   );
 }

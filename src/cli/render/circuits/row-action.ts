@@ -9,7 +9,7 @@ import { kinds } from "../../../resources/index.ts";
 import type { Reason } from "../../../revision/decision.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";
 import type { Path } from "../../../values/path.ts";
-import { memberText } from "../../../values/step-name.ts";
+import { formatMemberPath } from "../../../values/step-name.ts";
 import { describeReason, formatNameList, keepReasonTexts, whenFalseReason } from "../change-description.ts";
 import { instanceFromAddress } from "../instance-from-address.ts";
 import { findRevertedDifferences } from "./host-differences.ts";
@@ -57,7 +57,8 @@ function formerName({ member, role, host }: PlannedChange, movedFrom: string): s
   const old = instanceFromAddress(movedFrom);
   if (old === undefined) return movedFrom;
   const { host: oldHost, member: oldMember = old.name } = old;
-  const otherMember = role !== undefined && oldMember !== member ? [`${role} ${memberText(oldMember)}`] : [];
+  const otherMember =
+    role !== undefined && oldMember !== member ? [`${role} ${formatMemberPath(oldMember)}`] : [];
   const otherHost = oldHost !== undefined && oldHost !== host ? [`host ${oldHost}`] : [];
   return [...otherMember, ...otherHost].join(" on ") || movedFrom;
 }

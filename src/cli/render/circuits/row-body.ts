@@ -8,7 +8,7 @@ import type { Effect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/differences.ts";
 import { kinds } from "../../../resources/index.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import { fromPlain } from "../../../values/plain.ts";
 import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
@@ -201,7 +201,7 @@ const listSettingsInReasons = ({ decision }: PlannedChange): ReadonlySet<string>
   );
 
 const listElementNames = (list: Value | undefined): readonly string[] =>
-  list !== undefined && !containsHidden(list) && isElements(list.data)
+  list !== undefined && !containsAnyMark(list) && isElements(list.data)
     ? list.data.map((each) => String(each.data))
     : [];
 

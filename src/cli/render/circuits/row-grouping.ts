@@ -7,7 +7,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { classifyEffect } from "../../../engine/json/index.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { memberText } from "../../../values/step-name.ts";
+import { formatMemberPath } from "../../../values/step-name.ts";
 import type { Line } from "../line.ts";
 import { collectHosts, formatHostCount } from "../unread-hosts.ts";
 import { type DisplayState, stateAppearances } from "./display-states.ts";
@@ -191,7 +191,7 @@ export function createRowNamer(changes: readonly PlannedChange[]): RowNamer {
 
 /** Returns the name of a step, followed by the instance's `for_each` key in brackets if it has one. */
 const formatStepName = ({ member, name, ownKey }: PlannedChange): string =>
-  withKey(memberText(member ?? name), ownKey);
+  withKey(formatMemberPath(member ?? name), ownKey);
 
 /**
  * Returns the name by which the description of one instance refers to another. The name includes the circuit if the
@@ -203,7 +203,7 @@ function formatRelativeName(
   address: string,
 ): string {
   if (other === undefined) return addressWithoutKey(address);
-  const name = memberText(other.member ?? other.name);
+  const name = formatMemberPath(other.member ?? other.name);
   if (other.circuit === change.circuit) return name;
   return other.circuit === undefined ? addressWithoutKey(address) : `${other.circuit}.${name}`;
 }

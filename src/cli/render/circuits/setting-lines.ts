@@ -2,7 +2,7 @@
 
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { isElements } from "../../../values/walk.ts";
 import { isHiddenLine, type Line, line } from "../line.ts";
@@ -70,7 +70,7 @@ export const nullToUndefined = (value: Value | undefined): Value | undefined =>
   value === undefined || isNull(value) ? undefined : value;
 
 export const hasHiddenValue = (value: Value | undefined): boolean =>
-  value !== undefined && containsHidden(value);
+  value !== undefined && containsAnyMark(value);
 
 export const asString = (value: Value | undefined): string | undefined =>
   typeof value?.data === "string" ? value.data : undefined;
@@ -129,7 +129,7 @@ export function textLines(text: string, mark: "+" | " ", whole: boolean): Line[]
 
 /** Formats a value on one line without unnecessary quotes, such as `0644` or `[a, b]`. */
 export function formatCompactValue(value: Value): string {
-  if (containsHidden(value)) return "(sensitive)";
+  if (containsAnyMark(value)) return "(sensitive)";
   if (isUnknown(value)) return knownAfterApply;
   const { data } = value;
   if (typeof data === "string")

@@ -4,7 +4,7 @@
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import { stringValue } from "../../../values/value.ts";
 import { type Line, line } from "../line.ts";
 import { getEntries } from "../value-lines.ts";
@@ -26,7 +26,7 @@ export function renderSourceFileDiff(change: PlannedChange): readonly Line[] | u
   const wasSecret =
     typeof getEntries(before).get("secret_intact")?.data === "boolean" &&
     !isWithheldByImport(change, "secret_content");
-  if (hashes.some(containsHidden) || wasSecret)
+  if (hashes.some(containsAnyMark) || wasSecret)
     return [
       line(
         0,

@@ -6,7 +6,7 @@ import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import type { BigFloat } from "../../../values/big-float.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import { compareText } from "../../../values/set-order.ts";
 import type { Value } from "../../../values/value.ts";
 import { isElements, isWhollyKnown } from "../../../values/walk.ts";
@@ -178,7 +178,7 @@ class RolloutSettingReader {
     const value = expression && this.#evaluate(expression);
     if (expression === undefined || value === undefined) return [];
     const items = isElements(value.data) ? value.data.map(({ data }) => data) : [null];
-    if (containsHidden(value))
+    if (containsAnyMark(value))
       this.#reportInvalid(
         expression,
         "This setting cannot be sensitive, because the plan shows the order of the hosts.",

@@ -1,7 +1,7 @@
 /** @module Collects the host names and groups of all circuits that can be evaluated without reading any resource. */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import type { Value } from "../../../values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../../values/walk.ts";
 import type { LoadedConfiguration } from "../load.ts";
@@ -85,7 +85,7 @@ function readHostGroups({ data }: Value): readonly string[] | undefined {
   if (!isEntries(data)) return undefined;
   const groups = data.get("groups");
   if (groups === undefined) return [];
-  if (!isWhollyKnown(groups) || containsHidden(groups)) return undefined;
+  if (!isWhollyKnown(groups) || containsAnyMark(groups)) return undefined;
   const names = isElements(groups.data) ? groups.data.map((group) => group.data) : [];
   return names.filter((name) => typeof name === "string");
 }

@@ -5,7 +5,7 @@ import { quoted } from "../../../diagnostics/quoted.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import { isEntries } from "../../../values/walk.ts";
 import type { LoadedResource } from "../load.ts";
 import { circuitNames } from "../resources/subject.ts";
@@ -28,7 +28,7 @@ export function checkRunOnHost(
   if (typeof value.data !== "string" || hosts === undefined || !("value" in hosts)) return [];
   const { data } = hosts.value;
   if (!isEntries(data) || data.has(value.data)) return [];
-  const isSecret = containsHidden(value);
+  const isSecret = containsAnyMark(value);
   const near = isSecret ? undefined : findClosestName(value.data, data.keys());
   const advice = near === undefined ? "" : ` ${suggestText(quoted(near))}`;
   return [

@@ -3,7 +3,7 @@
  * actual objects during apply.
  */
 import type { InstanceKey } from "../../../values/address.ts";
-import { type Packed, unpack } from "../../../values/packed.ts";
+import { type PackedValue, unpack } from "../../../values/packed.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
@@ -15,7 +15,7 @@ interface ResourceEntry {
   readonly keys: ReadonlySet<InstanceKey>;
   /** The unknown placeholder for instances that have no value yet. */
   readonly pending: Value;
-  readonly instances: Map<InstanceKey, Packed>;
+  readonly instances: Map<InstanceKey, PackedValue>;
   /** The combined value of all instances, which is built on first use. */
   whole: Value | undefined;
   /** For each host, an object of its instances keyed by the step's own `for_each` key. It is built on first use. */
@@ -38,7 +38,7 @@ export class PhaseValues implements ResourceValues {
     });
   }
 
-  set(address: string, key: InstanceKey, value: Packed): void {
+  set(address: string, key: InstanceKey, value: PackedValue): void {
     const known = this.#resources.get(address)!;
     known.instances.set(key, value);
     known.whole = undefined;

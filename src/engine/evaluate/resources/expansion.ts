@@ -11,7 +11,7 @@ import { convert, isConversionError } from "../../../values/convert.ts";
 import { at } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
 import { dynamicType, numberType, stringType } from "../../../values/type.ts";
-import { friendlyName } from "../../../values/type-text.ts";
+import { friendlyTypeName } from "../../../values/type-text.ts";
 import {
   isMarked,
   isUnknown,
@@ -220,7 +220,7 @@ function expandEach(value: Value, range: Expression): ExpansionResult {
     range,
     "invalid-for-each",
     `Invalid "${forEachArgumentName(range)}" argument`,
-    `The value must be a map or a set of strings, but its type is ${friendlyName(type)}.${advice}`,
+    `The value must be a map or a set of strings, but its type is ${friendlyTypeName(type)}.${advice}`,
   );
 }
 
@@ -247,7 +247,7 @@ function expandSet(elements: readonly Value[], range: Expression): ExpansionResu
         range,
         "invalid-for-each",
         `Invalid "${forEachArgumentName(range)}" argument`,
-        `The set must contain only strings, but it contains ${element.data === null ? "a null value" : `a value of type ${friendlyName(element.type)}`}.`,
+        `The set must contain only strings, but it contains ${element.data === null ? "a null value" : `a value of type ${friendlyTypeName(element.type)}`}.`,
       );
     }
     entries.set(element.data, element);

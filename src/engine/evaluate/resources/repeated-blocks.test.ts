@@ -6,7 +6,7 @@ import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { withMark } from "../../../values/marks.ts";
 import { fromPlain, type Plain, toPlain } from "../../../values/plain.ts";
 import { type BlockSchema, string } from "../../../values/schema/schema.ts";
-import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
 import { objectValue, stringValue, Unknown, unknownValue, type Value } from "../../../values/value.ts";
 import { createBodyDecoder } from "./body-decoder.ts";
 
@@ -78,9 +78,9 @@ test("treats names in the collection as references, but not the iterator", () =>
 
 test("reports sensitive paths only for the blocks that the object contains", () => {
   const { value } = decode('hop {\n  to = "a"\n}\nhop {\n  to = "b"\n}\n');
-  const paths = sensitiveIn({ schema, sensitive: [] }, value).map(({ path }) => path);
+  const paths = findSensitivePaths({ schema, sensitive: [] }, value).map(({ path }) => path);
   expect(paths).toEqual([0, 1].map((index) => [{ attribute: "hop" }, { index }, { attribute: "key" }]));
-  expect(sensitiveIn({ schema, sensitive: [] }, decode("").value)).toEqual([]);
+  expect(findSensitivePaths({ schema, sensitive: [] }, decode("").value)).toEqual([]);
 });
 
 test("copies the marks of the collection to the resulting list", () => {

@@ -3,14 +3,14 @@
 import { type Resource, splitResourceName } from "../../../compiler/index.ts";
 import {
   formatAddress,
+  formatModulePath,
   type HostKey,
   type InstanceKey,
   inModule,
   instanceAddress,
-  moduleText,
   parseAddress,
   parseModule,
-  resourceNameOf,
+  splitResourceAddress,
   storedHostKey,
   withKey,
 } from "../../../values/address.ts";
@@ -116,7 +116,7 @@ function callFromAddress(address: string): CircuitCall | undefined {
   const modules = address.includes("__") ? (parseModule(address) ?? []) : [];
   const last = modules.at(-1);
   const names = last && splitResourceName(last.name);
-  return names && { ...names, key: last.key, parent: moduleText({ modules: modules.slice(0, -1) }) };
+  return names && { ...names, key: last.key, parent: formatModulePath({ modules: modules.slice(0, -1) }) };
 }
 
 /** Returns both names of a circuit: with its module path and without it. */
@@ -135,7 +135,7 @@ const configuredOrigin = ({ origin }: Resource): Origin | undefined =>
  * only handler types end with `_action`.
  */
 function originFromAddress(address: string): Origin | undefined {
-  const { module, type, name } = resourceNameOf(address);
+  const { module, type, name } = splitResourceAddress(address);
   const names = splitResourceName(name);
   return names && { ...qualifyMember(names, module), role: type.endsWith("_action") ? "handler" : "step" };
 }

@@ -12,7 +12,7 @@ import type { FunctionDefinition } from "../../../lang/eval/function-definition.
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/tree.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
-import { containsHidden, containsMark, withMarks } from "../../../values/marks.ts";
+import { containsAnyMark, containsMark, withMarks } from "../../../values/marks.ts";
 import { formatPath } from "../../../values/path.ts";
 import { markedStrings, registerSecrets } from "../../../values/secrets/secret-registry.ts";
 import { boolType, stringType } from "../../../values/type.ts";
@@ -199,7 +199,7 @@ function convertInput(
   if (!isConversionError(converted)) return converted.value;
   const { path, error } = converted;
   const location = path.length === 0 ? "" : ` at ${formatPath(path)}`;
-  const isSecret = sensitive || ephemeral || containsHidden(value);
+  const isSecret = sensitive || ephemeral || containsAnyMark(value);
   problems.report(
     errorDiagnostic(
       "invalid-variable-value",
@@ -248,7 +248,7 @@ export function checkVariable(
       const shown =
         reported !== undefined &&
         !isConversionError(reported) &&
-        !containsHidden(reported.value) &&
+        !containsAnyMark(reported.value) &&
         typeof reported.value.data === "string"
           ? reported.value.data
           : "The value does not satisfy the validation condition.";

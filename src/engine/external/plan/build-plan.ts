@@ -20,9 +20,9 @@ import {
   textAt,
 } from "../../../values/json/json-tree.ts";
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
-import { at, within } from "../../../values/path.ts";
+import { at, isWithinPath } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
-import { withFollowing } from "../../../values/schema/sensitive-parts.ts";
+import { withDerivedMarks } from "../../../values/schema/sensitive-parts.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
@@ -210,7 +210,9 @@ function maskSensitiveChanges(decision: Decision, sides: readonly Value[]): Deci
   const marks = sides.flatMap((side) => unmarkDeep(side).paths);
   if (marks.length === 0) return decision;
   const hide = (change: PropertyChange): PropertyChange => {
-    const hidden = marks.some(({ path }) => within(path, change.path) || within(change.path, path));
+    const hidden = marks.some(
+      ({ path }) => isWithinPath(path, change.path) || isWithinPath(change.path, path),
+    );
     if (!hidden) return change;
     return { ...change, before: sensitive(change.before), after: sensitive(change.after) };
   };
@@ -291,7 +293,7 @@ function decodeObject(from: PlanValueTrees, type: string, { schema }: PlanSource
   // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return decodePlanValue(from, unknownSchema);
   const marked = decodePlanValue(from, schemaType(resource));
-  return markPaths(marked, withFollowing(resource, unmarkDeep(marked).paths));
+  return markPaths(marked, withDerivedMarks(resource, unmarkDeep(marked).paths));
 }
 
 const readReplacePaths = (json: Json): readonly (readonly Json[])[] =>

@@ -5,7 +5,7 @@
  */
 
 import type { Configuration } from "../../../compiler/index.ts";
-import type { WantedJson } from "../../../values/json/json-text.ts";
+import type { JsonSelection } from "../../../values/json/json-text.ts";
 import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
 import { arrayAt, fieldOf, numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { withMark } from "../../../values/marks.ts";
@@ -19,7 +19,7 @@ import {
   checkStatuses,
 } from "../../state/check-results.ts";
 
-const storedInstanceFields: WantedJson = {
+const storedInstanceFields: JsonSelection = {
   address: true,
   mode: true,
   type: true,
@@ -31,11 +31,11 @@ const storedInstanceFields: WantedJson = {
   depends_on: true,
 };
 
-const selectModuleFields = (resource: WantedJson): WantedJson => {
-  const module: { resources: WantedJson; child_modules?: WantedJson } = { resources: resource };
+const selectModuleFields = (resource: JsonSelection): JsonSelection => {
+  const module: { resources: JsonSelection; child_modules?: JsonSelection } = { resources: resource };
   // Modules can be nested to any depth, so the selector refers to itself.
-  module.child_modules = module as WantedJson;
-  return module as WantedJson;
+  module.child_modules = module as JsonSelection;
+  return module as JsonSelection;
 };
 
 /**
@@ -45,7 +45,7 @@ const selectModuleFields = (resource: WantedJson): WantedJson => {
 const selectUnlessNoOp = (change: JsonObject): true | undefined =>
   joinActions(change) === "no-op" ? undefined : true;
 
-const changeFields: WantedJson = {
+const changeFields: JsonSelection = {
   address: true,
   previous_address: true,
   mode: true,
@@ -72,7 +72,7 @@ const changeFields: WantedJson = {
  *
  * @param mode the plan's mode. A refresh-only plan also needs the attribute values from the prior state.
  */
-export const selectPlanFields = (mode: Plan["mode"]): WantedJson => ({
+export const selectPlanFields = (mode: Plan["mode"]): JsonSelection => ({
   format_version: true,
   timestamp: true,
   variables: true,

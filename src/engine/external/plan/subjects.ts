@@ -2,10 +2,10 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import {
-  callPathText,
+  formatCallPath,
+  formatModulePath,
   type InstanceKey,
   inModule,
-  moduleText,
   parseAddress,
   resourceAddress,
   withoutDeposedKey,
@@ -36,7 +36,7 @@ export type SubjectResolver = (parts: AddressParts) => InstanceSubject;
 export function createSubjectResolver(configuration: Configuration): SubjectResolver {
   const byAddress = new Map(
     [...walkConfigurations(configuration)].flatMap(({ configuration: { resources }, path }) => {
-      const module = callPathText(path);
+      const module = formatCallPath(path);
       return resources.map((resource) => [inModule(module, resource.address), resource] as const);
     }),
   );
@@ -57,7 +57,7 @@ export function createSubjectResolver(configuration: Configuration): SubjectReso
 function getModuleAddress(address: string): string {
   if (!address.startsWith("module.")) return "";
   const parsed = parseAddress(withoutDeposedKey(address));
-  return parsed === undefined ? "" : moduleText(parsed);
+  return parsed === undefined ? "" : formatModulePath(parsed);
 }
 
 /** Returns the address of the resource that an instance belongs to. */

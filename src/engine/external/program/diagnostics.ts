@@ -4,7 +4,7 @@ import { isHostLevelDiagnostic } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
-import { callPathText, inModule, withoutModuleKeys } from "../../../values/address.ts";
+import { formatCallPath, inModule, withoutModuleKeys } from "../../../values/address.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { numberAt, objectAt, textAt } from "../../../values/json/json-tree.ts";
 import { at } from "../../../values/path.ts";
@@ -36,7 +36,7 @@ export function createDiagnosticReader(
   const all = [...walkConfigurations(configuration)];
   const declared = new Map(
     all.flatMap(({ configuration: { resources }, path }) =>
-      resources.map((resource) => [inModule(callPathText(path), resource.address), resource]),
+      resources.map((resource) => [inModule(formatCallPath(path), resource.address), resource]),
     ),
   );
   const files = new Map(all.flatMap((one) => one.configuration.files.map((file) => [file.name, file])));

@@ -9,7 +9,7 @@ import type { Readable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { systemErrorText } from "../../../diagnostics/system-error.ts";
 import { startProgram } from "../../../platform/process/start.ts";
-import { parseJsonParts, type WantedJson } from "../../../values/json/json-text.ts";
+import { type JsonSelection, parseJsonParts } from "../../../values/json/json-text.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import type { EngineProgram } from "./program.ts";
 
@@ -220,7 +220,7 @@ export function extractJson(output: string): string {
  *
  * @param fields the fields to parse; defaults to all fields
  */
-export function parseJsonOutput(output: string, fields: WantedJson = true): Json | undefined {
+export function parseJsonOutput(output: string, fields: JsonSelection = true): Json | undefined {
   try {
     return parseJsonParts(extractJson(output), fields);
   } catch {

@@ -2,7 +2,7 @@
  * @module Serves the Conn3x provider from this process so that an external engine can attach to it. This keeps host
  * connections open between engine commands and makes the provider's decisions available to Conn3x.
  */
-import { refusingContradictions } from "../../../../provider/contradictions.ts";
+import { withConflictChecks } from "../../../../provider/contradictions.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
 import { createLog } from "../../../../provider/log.ts";
 import { serve } from "../../../../provider/serve.ts";
@@ -81,7 +81,7 @@ export async function attachProvider(
   let checksConflicts = false;
   const open = (): Provider => {
     const created = createProvider({ sessions: shared, plannedChanges, lacksSensitivePaths: true });
-    const provider = refusingContradictions(created, held, () => checksConflicts);
+    const provider = withConflictChecks(created, held, () => checksConflicts);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
   try {

@@ -6,7 +6,7 @@
 import { type Provider, upgradeState } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
-import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { buildDriftPlan } from "../../detect-drift.ts";
@@ -205,7 +205,7 @@ function buildRefreshedInstance(
     ...(read && log.differences(typeName, read)),
     private: stored.private,
     login: undefined,
-    marks: [...readSensitivePaths(stored.sensitivePaths), ...sensitiveIn(type, before)],
+    marks: [...readSensitivePaths(stored.sensitivePaths), ...findSensitivePaths(type, before)],
     movedFrom: undefined,
     // An instance that the engine did not request also counts as unread.
     unread: log.wasUnread(typeName, before) || (read === undefined && subject.role !== "handler"),

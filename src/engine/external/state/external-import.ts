@@ -3,7 +3,7 @@
  * engine's `importInstance`.
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { resourceNameOf } from "../../../values/address.ts";
+import { splitResourceAddress } from "../../../values/address.ts";
 import { Problems } from "../../evaluate/problems.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { checkConfigured, parseImportTarget } from "../../import-instance.ts";
@@ -65,7 +65,8 @@ export async function importWithEngine(options: ExternalImportOptions): Promise<
   }
 }
 
-const isConn3xTarget = ({ resource }: ImportTarget): boolean => isConn3xType(resourceNameOf(resource).type);
+const isConn3xTarget = ({ resource }: ImportTarget): boolean =>
+  isConn3xType(splitResourceAddress(resource).type);
 
 /**
  * Creates a provider log that records whether an import was requested and which warnings it produced. The engine's

@@ -3,7 +3,7 @@
  * the host's configured login is added here, as in the embedded engine.
  */
 import { type Provider, parseCircuitImportId } from "../../../core/index.ts";
-import { resourceNameOf } from "../../../values/address.ts";
+import { splitResourceAddress } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { createLoginLookup, type LoginLookup } from "../../plan/logins.ts";
 import { checkImportHost, type ImportTarget, importLogin } from "../../plan/stored/imports.ts";
@@ -34,7 +34,7 @@ export function withImportLogins(provider: Provider, source: () => ImportSource)
     async importResource(type, id) {
       known ??= source();
       const { targets, logins } = known;
-      const target = targets.find((one) => one.id === id && resourceNameOf(one.resource).type === type);
+      const target = targets.find((one) => one.id === id && splitResourceAddress(one.resource).type === type);
       const named = parseCircuitImportId(id);
       const login =
         target !== undefined

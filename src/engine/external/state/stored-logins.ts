@@ -9,7 +9,7 @@ import {
   type InstanceKey,
   instanceAddress,
   resourceAddress,
-  resourceNameOf,
+  splitResourceAddress,
 } from "../../../values/address.ts";
 import { valuesEqual } from "../../../values/equal.ts";
 import { at } from "../../../values/path.ts";
@@ -88,7 +88,7 @@ export function createMoveResolver(
       type,
       name,
       { ...one, key, tainted: false, dependencies: [], createBeforeDestroy: false },
-      resourceNameOf(resource).module,
+      splitResourceAddress(resource).module,
     );
   const blocks = collectMovedBlocks(loaded.configuration);
   // Errors in the blocks are discarded here because the engine reports them.

@@ -12,7 +12,7 @@ import {
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
-import { containsHidden } from "../../../values/marks.ts";
+import { containsAnyMark } from "../../../values/marks.ts";
 import { boolType, stringType } from "../../../values/type.ts";
 import { isUnknown } from "../../../values/value.ts";
 import { type CheckResult, worst } from "../../state/check-results.ts";
@@ -82,7 +82,7 @@ function evaluateCondition(
 function evaluateErrorMessage(message: Condition["message"], scope: Scope): string {
   const { value, diagnostics } = evaluate(message, scope);
   const text = convert(value, stringType);
-  const isShown = !hasErrors(diagnostics) && !isConversionError(text) && !containsHidden(text.value);
+  const isShown = !hasErrors(diagnostics) && !isConversionError(text) && !containsAnyMark(text.value);
   return isShown && typeof text.value.data === "string"
     ? text.value.data
     : "The condition is false. Its error message cannot be shown because it is sensitive, unknown or not a string.";

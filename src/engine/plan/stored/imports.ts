@@ -16,16 +16,16 @@ import { getEndpoint } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import {
+  formatModulePath,
   type InstanceKey,
   instanceAddress,
-  moduleText,
   resourceAddress,
-  resourceNameOf,
+  splitResourceAddress,
 } from "../../../values/address.ts";
 import { BigFloat } from "../../../values/big-float.ts";
-import { containsHidden, containsMark } from "../../../values/marks.ts";
+import { containsAnyMark, containsMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
-import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../../values/walk.ts";
@@ -127,7 +127,7 @@ function evaluateImportTarget(
   }
   const { value, diagnostics } = evaluate(id, scope);
   if (!problems.reportAll(diagnostics)) return undefined;
-  const errorDetail = containsHidden(value)
+  const errorDetail = containsAnyMark(value)
     ? `The import ID cannot be ${containsMark(value, "sensitive") ? "sensitive" : "ephemeral"}, because it is shown in the plan.`
     : isUnknown(value)
       ? "The import ID depends on values that are known only after apply. Apply the resources that it depends on first."
@@ -142,7 +142,7 @@ function evaluateImportTarget(
 }
 
 const toInstanceRef = ({ modules }: Address, { key, ...name }: NonNullable<Address["resource"]>) => ({
-  resource: resourceAddress({ module: moduleText({ modules }), type: name.type, name: name.name }),
+  resource: resourceAddress({ module: formatModulePath({ modules }), type: name.type, name: name.name }),
   key,
 });
 
@@ -170,7 +170,7 @@ export async function importIntoState(
   const imports = new Map<string, ImportTarget>();
   for (const { target, instance } of found) {
     if (instance === undefined) continue;
-    const { module, type, name } = resourceNameOf(target.resource);
+    const { module, type, name } = splitResourceAddress(target.resource);
     workingState.put(type, name, instance, module);
     imports.set(instanceAddress(target.resource, target.key), target);
   }
@@ -249,7 +249,7 @@ function toStateInstance(
     tainted: false,
     schemaVersion: type.schema.version,
     object: state,
-    marks: sensitiveIn(type, state),
+    marks: findSensitivePaths(type, state),
     type: type.objectType,
     private: secret,
     dependencies,

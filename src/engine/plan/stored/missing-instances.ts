@@ -6,7 +6,7 @@
 import { getFields } from "../../../revision/proposed-object.ts";
 import { isSkippedByCondition } from "../../../revision/skip.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
-import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
 import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
@@ -55,6 +55,6 @@ function missingChange({
     key,
     decision: { action: "none", reasons: [{ kind: "create" }], edits: [], drift: [], requiresReplace: [] },
     before: nullValue(type.objectType),
-    after: markedObject(type, config, sensitiveIn(type, config)),
+    after: markedObject(type, config, findSensitivePaths(type, config)),
   };
 }

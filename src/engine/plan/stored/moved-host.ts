@@ -3,7 +3,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Endpoint, formatEndpoint, getEndpoint } from "../../../host/login/index.ts";
 import { at } from "../../../values/path.ts";
-import { secretParts } from "../../../values/secrets/secret-registry.ts";
+import { findRegisteredSecrets } from "../../../values/secrets/secret-registry.ts";
 import type { Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";
 import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
@@ -35,7 +35,7 @@ export function hostAddressChangedWarning({
   const { host } = subject;
   const now = getEndpoint(login) ?? "";
   // The old value of a sensitive address is not registered if the instance was not refreshed.
-  const before = secretParts([now]).length > 0 ? "another address" : formatEndpoint(movedFrom);
+  const before = findRegisteredSecrets([now]).length > 0 ? "another address" : formatEndpoint(movedFrom);
   return warningDiagnostic(
     "host-address-changed",
     "Host address changed",

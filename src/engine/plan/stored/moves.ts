@@ -5,7 +5,7 @@ import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import {
   formatAddress,
-  hostKeyText,
+  formatHostKey,
   type InstanceAddress,
   type InstanceKey,
   instanceAddress,
@@ -13,7 +13,7 @@ import {
   parseAddress,
   type ResourceName,
   resourceAddress,
-  resourceNameOf,
+  splitResourceAddress,
   storedHostKey,
 } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
@@ -117,7 +117,7 @@ export function applyCountMoves(
         const stays = from === address && destination === key;
         if (stays || (workingState ?? state).objects(address, destination).length > 0) continue;
         workingState ??= new State(state.toFile({ serial: 0, lineage: "" }));
-        const to = { ...resourceNameOf(address), key: destination };
+        const to = { ...splitResourceAddress(address), key: destination };
         moveInstance(workingState, now, { from: { resource: from, key }, to });
       }
     }
@@ -175,7 +175,7 @@ function findBlockMoves(block: DeclaredMove, state: State, report: Report): read
     for (const key of storedKeys(stored)) {
       const now = newAddress(block, { ...address, key });
       if (now === undefined) continue;
-      const target = resourceNameOf(formatAddress({ ...now, key: undefined }));
+      const target = splitResourceAddress(formatAddress({ ...now, key: undefined }));
       const destination = resourceAddress(target);
       if (state.objects(destination, now.key).length === 0)
         steps.push({ from: { resource, key }, to: { ...target, key: now.key } });
@@ -256,7 +256,7 @@ function renameHostInKey(
 ): InstanceAddress | undefined {
   const { key } = address;
   const { host, own } = typeof key === "string" ? storedHostKey(key) : {};
-  return host === from ? { ...address, key: hostKeyText({ host: to, own }) } : undefined;
+  return host === from ? { ...address, key: formatHostKey({ host: to, own }) } : undefined;
 }
 
 /** Checks whether a module path starts with the given steps. */

@@ -13,7 +13,7 @@ import { valuesEqual } from "../../../values/equal.ts";
 import type { MarkedPath } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
-import { sensitiveIn } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource, LoadedType } from "../../evaluate/load.ts";
 import type { Problems } from "../../evaluate/problems.ts";
@@ -162,7 +162,7 @@ function loadStoredInstance(
     before: object,
     object,
     private: stored.private,
-    marks: storedMarks(sensitiveIn(type, object), stored.sensitivePaths),
+    marks: storedMarks(findSensitivePaths(type, object), stored.sensitivePaths),
     login: usesOldAddress ? undefined : configured,
     movedFrom: usesOldAddress ? undefined : from,
     unread: subject.role !== "handler",

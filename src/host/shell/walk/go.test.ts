@@ -13,12 +13,12 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { plainPath } from "../../../values/host-path.ts";
+import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { type Script, script } from "../script.ts";
 import { enterParent, walkFunctions } from "./go.ts";
 
 const enterDirectory = (path: string): Script =>
-  script`c3x_cd ${plainPath(path)} || c3x_refuse "$c3x_reason"`;
+  script`c3x_cd ${removeExtraSlashes(path)} || c3x_refuse "$c3x_reason"`;
 
 let root: string;
 beforeEach(() => {

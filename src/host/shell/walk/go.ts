@@ -1,7 +1,7 @@
 /**
  * @module Reaches a path safely on a host where other users own directories. `go.sh` describes the rules.
  */
-import { plainPath } from "../../../values/host-path.ts";
+import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { lines, raw, type Script, script } from "../script.ts";
 import { registerFragment } from "../shared-fragments.ts";
 import ancestorsLibrary from "./ancestors.sh";
@@ -34,7 +34,7 @@ export const walkFunctions: Script = registerFragment(
  * @param parents whether to create missing parent directories
  */
 export const enterParent = (path: string, follow: boolean, parents = false): Script =>
-  script`c3x_cd_parent ${plainPath(path)} ${follow ? "y" : "n"} ${parents ? "c3x_cd_create" : "c3x_cd"} || c3x_refuse "$c3x_reason"`;
+  script`c3x_cd_parent ${removeExtraSlashes(path)} ${follow ? "y" : "n"} ${parents ? "c3x_cd_create" : "c3x_cd"} || c3x_refuse "$c3x_reason"`;
 
 /**
  * Defines the `c3x_refuse` that {@link enterParent} calls. It prints an error about `subject` and exits with

@@ -11,7 +11,7 @@ import {
   stringType,
   type Type,
 } from "../../../values/type.ts";
-import { friendlyConstraint, friendlyName } from "../../../values/type-text.ts";
+import { friendlyConstraintName, friendlyTypeName } from "../../../values/type-text.ts";
 import { isUnknown, nullValue, unknownValue, type Value } from "../../../values/value.ts";
 import { type EagerFunction, functionError, isFunctionError } from "../function-definition.ts";
 import { parameter } from "./arguments.ts";
@@ -48,7 +48,7 @@ function describeConversionError(value: Value, type: Type): string {
       ? `cannot convert ${input} to number; given string must be a decimal representation of a number`
       : `cannot convert ${input} to bool; only the strings "true" or "false" are allowed`;
   }
-  return `cannot convert ${friendlyName(value.type)} to ${friendlyConstraint(type)}`.replace(
+  return `cannot convert ${friendlyTypeName(value.type)} to ${friendlyConstraintName(type)}`.replace(
     "any type",
     "any single type",
   );

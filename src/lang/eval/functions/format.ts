@@ -3,7 +3,7 @@ import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { toJson } from "../../../values/json/json.ts";
 import { jsonText } from "../../../values/json/json-text.ts";
-import { isOpenSet } from "../../../values/set.ts";
+import { isSetOfUnknownSize } from "../../../values/set.ts";
 import { boolType, dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
 import { isUnknown, listValue, stringValue, unknownValue, type Value } from "../../../values/value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
@@ -196,7 +196,8 @@ const formatlist: EagerFunction = {
   call: ([pattern, ...args]) => {
     // If the length of any argument is unknown, the length of the result is also unknown.
     const hasUnknownLength = (value: Value): boolean =>
-      isOpenSet(value) || (isUnknown(value) && (isCollection(value) || value.type.kind === "dynamic"));
+      isSetOfUnknownSize(value) ||
+      (isUnknown(value) && (isCollection(value) || value.type.kind === "dynamic"));
     if (args.some(hasUnknownLength)) return unknownValue(listOf(stringType), { notNull: true });
     const lists = args.map((value) =>
       isCollection(value) && !isUnknown(value) && value.data !== null ? elements(value) : undefined,

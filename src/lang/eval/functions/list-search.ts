@@ -1,7 +1,7 @@
 /** @module Implements the functions that search, test and filter the elements of a list, tuple or set. */
 import { convert, isConversionError } from "../../../values/convert.ts";
-import { isOpenSet } from "../../../values/set.ts";
-import { compareText, distinctValues, membership } from "../../../values/set-order.ts";
+import { isSetOfUnknownSize } from "../../../values/set.ts";
+import { compareText, createMembershipTest, distinctValues } from "../../../values/set-order.ts";
 import { boolType, dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
 import { unify } from "../../../values/unify.ts";
 import {
@@ -117,7 +117,7 @@ const one: EagerFunction = {
     return list.type.kind === "tuple" ? (list.type.elements[0] ?? dynamicType) : getElementType(list);
   },
   call: ([list]) => {
-    if (isOpenSet(list!)) return unknownValue(getElementType(list));
+    if (isSetOfUnknownSize(list!)) return unknownValue(getElementType(list));
     const [first, second] = elements(list);
     if (second !== undefined)
       return functionError("must be a list, set, or tuple value with either zero or one elements", 0);
@@ -184,7 +184,7 @@ const matchkeys: EagerFunction = {
       isConversionError(searchKeys)
     )
       return functionError("keys and searchset must be of the same type");
-    const isSearchKey = membership(elements(searchKeys.value));
+    const isSearchKey = createMembershipTest(elements(searchKeys.value));
     const matchingValues = elements(values).filter((_, i) => isSearchKey(elements(ownKeys.value)[i]!));
     return { type: values!.type, data: matchingValues };
   },

@@ -2,7 +2,7 @@
 import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { marksDeep, withMarks } from "../../../values/marks.ts";
-import { isOpenSet } from "../../../values/set.ts";
+import { isSetOfUnknownSize } from "../../../values/set.ts";
 import { dynamicType, listOf, numberType, type Type, tupleOf } from "../../../values/type.ts";
 import { unify } from "../../../values/unify.ts";
 import {
@@ -45,7 +45,7 @@ const length: EagerFunction = {
     if (type.kind === "object") return toIntegerValue(Object.keys(type.attributes).length);
     if (data instanceof Unknown) return unknownValue(numberType, { notNull: true });
     if (typeof data === "string") return toIntegerValue(characterCount(data));
-    if (isOpenSet(value!)) return unknownValue(numberType, { notNull: true });
+    if (isSetOfUnknownSize(value!)) return unknownValue(numberType, { notNull: true });
     return toIntegerValue(isElements(data) ? data.length : data instanceof Map ? data.size : 0);
   },
 };
@@ -125,7 +125,7 @@ const flatten: EagerFunction = {
  * if the number of elements is unknown.
  */
 function flattenInto(value: Value, flat: Value[], marks: Set<Mark>): boolean {
-  if (isOpenSet(value)) return false;
+  if (isSetOfUnknownSize(value)) return false;
   for (const inner of elements(value)) {
     if (isCollection(inner) && isUnknown(inner)) return false;
     if (inner.type.kind === "dynamic" && isUnknown(inner)) return false;

@@ -1,6 +1,6 @@
 /** @module Implements the IP network functions, such as `cidrhost` and `cidrsubnet`. */
 
-import { type Address, addressText, parseAddress } from "../../../values/ip-address.ts";
+import { formatIpAddress, type IpAddress, parseIpAddress } from "../../../values/ip-address.ts";
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
 import { boolValue, listValue, stringValue, type Value } from "../../../values/value.ts";
 import {
@@ -12,13 +12,13 @@ import {
 import { integerArgument, numberArgument, parameter, stringArgument, stringFunction } from "./arguments.ts";
 
 /** An IP network, which consists of an address with all host bits cleared and a prefix length in bits. */
-interface Network extends Address {
+interface Network extends IpAddress {
   readonly prefix: number;
 }
 
 function parseNetwork(cidr: string): Network | FunctionError {
   const [, host = "", length = ""] = /^([^/]+)\/(\d{1,3})$/.exec(cidr) ?? [];
-  const address = parseAddress(host);
+  const address = parseIpAddress(host);
   const prefix = Number(length);
   if (address === undefined || length === "" || prefix > address.bits) {
     return functionError(`invalid CIDR expression: invalid CIDR address: ${cidr}`);
@@ -32,12 +32,12 @@ function unmapIpv4(network: Network): Network {
   return isMapped ? { bits: 32, value: network.value & 0xffff_ffffn, prefix: network.prefix - 96 } : network;
 }
 
-function clearHostBits({ value, bits }: Address, prefix: number): Address {
+function clearHostBits({ value, bits }: IpAddress, prefix: number): IpAddress {
   const hostBits = BigInt(bits - prefix);
   return { bits, value: (value >> hostBits) << hostBits };
 }
 
-const formatNetwork = (network: Network): string => `${addressText(network)}/${network.prefix}`;
+const formatNetwork = (network: Network): string => `${formatIpAddress(network)}/${network.prefix}`;
 
 function cidrhost(cidr: string, host: bigint): string | FunctionError {
   const network = parseNetwork(cidr);
@@ -48,14 +48,14 @@ function cidrhost(cidr: string, host: bigint): string | FunctionError {
   if (offset < 0n || offset >= size) {
     return functionError(`prefix of ${network.prefix} does not accommodate a host numbered ${host}`);
   }
-  return addressText({ bits: network.bits, value: network.value + offset });
+  return formatIpAddress({ bits: network.bits, value: network.value + offset });
 }
 
 function cidrnetmask(cidr: string): string | FunctionError {
   const network = parseNetwork(cidr);
   if (isFunctionError(network)) return network;
   if (network.bits !== 32) return functionError(`IPv6 addresses cannot have a netmask: ${cidr}`);
-  return addressText(clearHostBits({ bits: 32, value: 0xffff_ffffn }, network.prefix));
+  return formatIpAddress(clearHostBits({ bits: 32, value: 0xffff_ffffn }, network.prefix));
 }
 
 function cidrsubnet(cidr: string, newBits: number, index: bigint): string | FunctionError {
@@ -113,7 +113,7 @@ function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionErr
 function cidrcontains(containing: string, contained: string): boolean | FunctionError {
   const outer = parseNetwork(containing);
   if (isFunctionError(outer)) return outer;
-  const single = parseAddress(contained);
+  const single = parseIpAddress(contained);
   const inner = single === undefined ? parseNetwork(contained) : { ...single, prefix: single.bits };
   if (isFunctionError(inner)) return functionError(`invalid IP address or prefix: ${contained}`);
   if (inner.bits !== outer.bits)

@@ -1,8 +1,8 @@
 /** @module Implements `setunion`, `setintersection`, `setsubtract` and `setproduct`. */
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { marksDeep, withMarks } from "../../../values/marks.ts";
-import { isOpenSet, markedSet } from "../../../values/set.ts";
-import { membership } from "../../../values/set-order.ts";
+import { isSetOfUnknownSize, markedSet } from "../../../values/set.ts";
+import { createMembershipTest } from "../../../values/set-order.ts";
 import { dynamicType, listOf, setOf, type Type, tupleOf } from "../../../values/type.ts";
 import { unify } from "../../../values/unify.ts";
 import { listValue, setValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
@@ -65,7 +65,7 @@ const setproduct: EagerFunction = {
     return args.some(({ type }) => type.kind === "set") ? setOf(element) : listOf(element);
   },
   call: (args) => {
-    if (args.some(isOpenSet)) {
+    if (args.some(isSetOfUnknownSize)) {
       const element = tupleOf(args.map((value) => memberType(value) ?? dynamicType));
       return withMarks(
         unknownValue(setOf(element), { notNull: true }),
@@ -97,9 +97,11 @@ function memberType(value: Value): Type | undefined {
 
 export const setFunctions: readonly EagerFunction[] = [
   setOperation("setunion", ["first_set"], (first, second) => [...first, ...second]),
-  setOperation("setintersection", ["first_set"], (first, second) => first.filter(membership(second))),
+  setOperation("setintersection", ["first_set"], (first, second) =>
+    first.filter(createMembershipTest(second)),
+  ),
   setOperation("setsubtract", ["a", "b"], (first, second) => {
-    const isRemoved = membership(second);
+    const isRemoved = createMembershipTest(second);
     return first.filter((value) => !isRemoved(value));
   }),
   setproduct,

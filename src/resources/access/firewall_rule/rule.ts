@@ -3,7 +3,7 @@
  * wins, so the result does not depend on the order in which the steps were added.
  */
 
-import { addressText, definiteValue, type MaybeUnknown, parseAddress } from "../../framework/index.ts";
+import { definiteValue, formatIpAddress, type MaybeUnknown, parseIpAddress } from "../../framework/index.ts";
 
 export type Action = "allow" | "deny" | "reject";
 
@@ -74,7 +74,7 @@ export const hasRule = (rules: readonly Rule[], rule: Rule): boolean =>
 
 export function parseNetwork(text: string) {
   const [, written = "", length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
-  const address = parseAddress(written);
+  const address = parseIpAddress(written);
   const prefix = Number(length ?? address?.bits);
   if (address === undefined || prefix > address.bits) return undefined;
   const hostBits = BigInt(address.bits - prefix);
@@ -89,7 +89,7 @@ export function parseNetwork(text: string) {
 export function normaliseNetwork(text: string): string {
   const network = parseNetwork(text);
   if (network === undefined) return text;
-  return `${addressText(network)}${network.prefix === network.bits ? "" : `/${network.prefix}`}`;
+  return `${formatIpAddress(network)}${network.prefix === network.bits ? "" : `/${network.prefix}`}`;
 }
 
 /**
@@ -105,7 +105,7 @@ export const sortByPrecedence = (rules: readonly Rule[]): readonly Rule[] =>
   rules.toSorted((a, b) => getPrecedence(b) - getPrecedence(a) || (formatRule(a) < formatRule(b) ? -1 : 1));
 
 function isInNetwork(source: string, client: string): boolean {
-  const [network, address] = [parseNetwork(source), parseAddress(client)];
+  const [network, address] = [parseNetwork(source), parseIpAddress(client)];
   return (
     network !== undefined &&
     network.bits === address?.bits &&

@@ -23,8 +23,8 @@ import {
   pathId,
   pathLock,
   persistentErrorAt,
-  plainPath,
   raw,
+  removeExtraSlashes,
   removeFileAt,
   removeWithContents,
   reportReadFailure,
@@ -136,7 +136,7 @@ function checkPath({ config }: ValidateRequest<AbsentSettings>): Problems {
       "The path ends with a slash or contains two consecutive slashes, which can happen if an interpolated variable is empty. Check the variables in the path, or remove the extra slash.";
     return [errorAt("path", "empty-path-component", "Empty path component", detail)];
   }
-  return config.recurse === true && plainPath(path).lastIndexOf("/") === 0
+  return config.recurse === true && removeExtraSlashes(path).lastIndexOf("/") === 0
     ? [
         errorAt(
           "recurse",

@@ -6,19 +6,19 @@
  */
 
 import {
-  allBelow,
   chunkPaths,
   enterDirectory,
   knownStrings,
   lines,
   type PathSettings,
   type Planned,
-  plainPath,
   printMountsFunction,
   raw,
+  removeExtraSlashes,
   type Script,
   script,
   shouldFollowLink,
+  subtreeSuffix,
   temporaryNamePattern,
 } from "../../framework/index.ts";
 import type { DirectorySettings } from "./schema.ts";
@@ -38,9 +38,9 @@ export function buildSearchScript(
 ): Script {
   const { path, managed, keep } = settings;
   const directory = path.replace(/\/+$/, "");
-  const managedPaths = knownStrings(managed).filter((one) => one !== "" && !one.endsWith(allBelow));
+  const managedPaths = knownStrings(managed).filter((one) => one !== "" && !one.endsWith(subtreeSuffix));
   const filledDirectories = knownStrings(managed).flatMap((one) =>
-    one.endsWith(allBelow) ? [one.slice(0, -allBelow.length)] : [],
+    one.endsWith(subtreeSuffix) ? [one.slice(0, -subtreeSuffix.length)] : [],
   );
   const keepPatterns = knownStrings(keep)
     .flatMap((one) => toRelativePath(one, directory))
@@ -57,7 +57,7 @@ ${printMountsFunction}
 set -- ! -name ${temporaryNamePattern} ! -path ${`*/${temporaryNamePattern}/*`} ! -name ${backupPattern} ${keepPatterns.flatMap((name) => ["!", "-path", `./${name}`])}
 ${raw(spareMounts)}
 ${excludeManagedPaths(managedPaths, filledDirectories, searchPurpose)}
-${lines(chunkPaths(managedPaths.map(plainPath)).map(excludeByInode))}
+${lines(chunkPaths(managedPaths.map(removeExtraSlashes)).map(excludeByInode))}
 ${body}
 )`;
 }
@@ -84,8 +84,8 @@ done`;
  * returned unchanged.
  */
 function toRelativePath(path: string, directory: string): readonly string[] {
-  const name = plainPath(path);
+  const name = removeExtraSlashes(path);
   if (!name.startsWith("/")) return [name];
-  const prefix = `${plainPath(directory)}/`;
+  const prefix = `${removeExtraSlashes(directory)}/`;
   return name.startsWith(prefix) ? [name.slice(prefix.length)] : [];
 }

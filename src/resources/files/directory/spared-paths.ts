@@ -7,7 +7,7 @@
  * step writes to it.
  */
 
-import { groupBy, lines, plainPath, raw, type Script, script } from "../../framework/index.ts";
+import { groupBy, lines, raw, removeExtraSlashes, type Script, script } from "../../framework/index.ts";
 import locateLibrary from "./spared-paths.sh";
 
 /** The setting for which a directory is searched. */
@@ -33,12 +33,12 @@ export const excludeManagedPaths = (
         ...[...groupBy(paths.map(splitPath), ([, directory]) => directory)].map((group) =>
           excludeInDirectory(group, purpose),
         ),
-        excludeLinkTargets(paths.map(plainPath), purpose),
+        excludeLinkTargets(paths.map(removeExtraSlashes), purpose),
         ...filled.map(excludeContents),
         ...(purpose === "recurse" ? paths.filter((path) => path.endsWith("/")).map(excludeContents) : []),
       ]);
 
-const excludeContents = (path: string): Script => script`if c3x_locate ${plainPath(path)} ''; then
+const excludeContents = (path: string): Script => script`if c3x_locate ${removeExtraSlashes(path)} ''; then
   m=\${m%/}
   [ "$m" = . ] || set -- "$@" ! -path "$m/*"
 fi`;
@@ -48,7 +48,7 @@ fi`;
  * `/`.
  */
 const splitPath = (path: string): readonly [whole: string, directory: string, name: string] => {
-  const [whole = "", directory = "", name = ""] = /^(.*)\/(.*)$/s.exec(plainPath(path)) ?? [];
+  const [whole = "", directory = "", name = ""] = /^(.*)\/(.*)$/s.exec(removeExtraSlashes(path)) ?? [];
   return [whole, directory, name];
 };
 

@@ -20,9 +20,9 @@ import {
   parseContents,
   parseFailureCause,
   pathSubject,
-  plainPath,
   ResponseError,
   raw,
+  removeExtraSlashes,
   script,
   type TextFile,
   walkFunctions,
@@ -82,8 +82,8 @@ export const fragmentsQuery = defineTextQuery<
     const paths = listing
       .split("/")
       .filter((name) => name !== "" && !backupFilePattern.test(name) && compileGlob(pattern).test(name))
-      .map((name) => plainPath(`${directory}/${name}`))
-      .filter((part) => part !== plainPath(path));
+      .map((name) => removeExtraSlashes(`${directory}/${name}`))
+      .filter((part) => part !== removeExtraSlashes(path));
     return { state: "present", facts: { ...file!, paths } };
   },
 });

@@ -10,11 +10,11 @@ import {
   lines,
   type Planned,
   parseFailureCause,
-  plainPath,
   quoted,
   type ReadResult,
   ResponseError,
   raw,
+  removeExtraSlashes,
   script,
   squattedTest,
   sweepParentDirectories,
@@ -68,7 +68,7 @@ const groupByDirectory = (
   ]);
 
 function splitPath(path: string): readonly [directory: string, name: string] {
-  const plain = plainPath(path);
+  const plain = removeExtraSlashes(path);
   const slash = plain.lastIndexOf("/");
   return [plain.slice(0, slash), plain.slice(slash + 1)];
 }

@@ -17,7 +17,6 @@ import {
   notMovedFunction,
   type Operation,
   type Planned,
-  plainPath,
   planMetadataChange,
   putContent,
   type Refusal,
@@ -25,6 +24,7 @@ import {
   refuseMovedSubdirectories,
   refuseUntrustedEntry,
   refuseUntrustedFile,
+  removeExtraSlashes,
   type Script,
   type Stored,
   script,
@@ -185,7 +185,7 @@ function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
 function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
   if (leaves.length === 0) return [];
   const wanted = parseManifest(tree);
-  const managed = new Set(knownStrings(tree.managed).map(plainPath));
+  const managed = new Set(knownStrings(tree.managed).map(removeExtraSlashes));
   const parents = [...new Set(leaves.flatMap((name) => listParents(name.toString("latin1"))))]
     .map((name) => Buffer.from(name, "latin1"))
     .filter((name) => !wanted.has(String(name)) && !managed.has(`${getRootPath(tree)}/${name}`));

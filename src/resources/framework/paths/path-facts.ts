@@ -11,7 +11,7 @@ import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
 import { walkFunctions } from "../../../host/shell/walk/go.ts";
 import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
-import { plainPath } from "../../../values/host-path.ts";
+import { removeExtraSlashes } from "../../../values/host-path.ts";
 import {
   type Query,
   type ReadResult,
@@ -222,7 +222,7 @@ function parseKind(
  * path.
  */
 export const toRealNames = (path: string, real: string): RealNames | undefined =>
-  plainPath(real) === plainPath(path) ? undefined : { [path]: plainPath(real) };
+  removeExtraSlashes(real) === removeExtraSlashes(path) ? undefined : { [path]: removeExtraSlashes(real) };
 
 function toPathResult(
   kind: string,

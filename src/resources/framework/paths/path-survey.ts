@@ -10,7 +10,7 @@
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { registerFragment } from "../../../host/shell/shared-fragments.ts";
 import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
-import { plainPath } from "../../../values/host-path.ts";
+import { removeExtraSlashes } from "../../../values/host-path.ts";
 import inspectPathLibrary from "./inspect-path.sh";
 import surveyLibrary from "./path-survey.sh";
 import type { PathSubject } from "./subject.ts";
@@ -20,7 +20,7 @@ import type { PathSubject } from "./subject.ts";
  * variants share a process.
  */
 export const encodeSubject = ([path, follow]: PathSubject): string =>
-  `${follow ? "y" : "n"}${plainPath(path)}`;
+  `${follow ? "y" : "n"}${removeExtraSlashes(path)}`;
 
 /**
  * Returns a script that checks the ancestors of the paths and defines `c3x_needs_walk WORD`. That function splits a
@@ -33,7 +33,7 @@ export const buildSurveyScript = (paths: readonly string[]): Script =>
 function listAncestors(paths: readonly string[]): readonly string[] {
   const all = new Set(["/"]);
   for (const path of paths) {
-    const parts = plainPath(path).split("/").slice(1, -1);
+    const parts = removeExtraSlashes(path).split("/").slice(1, -1);
     for (const i of parts.keys()) all.add(`/${parts.slice(0, i + 1).join("/")}`);
   }
   return [...all];

@@ -17,13 +17,13 @@ import {
   parseFailureCause,
   parseRecords,
   parseUntrustedOwner,
-  plainPath,
   printUntrustedOwner,
   quote,
   type ReadResult,
   type ResolvedDirectory,
   ResponseError,
   raw,
+  removeExtraSlashes,
   reportSlowRead,
   type Script,
   type Sections,
@@ -136,7 +136,7 @@ c3x_checkout() (
 )`;
 
 export const gitFacts: FactQuery<GitFacts, GitSubject, Planned<GitSettings>> = {
-  subject: ({ path, owner }) => [plainPath(path), definiteValue(owner) ?? ""],
+  subject: ({ path, owner }) => [removeExtraSlashes(path), definiteValue(owner) ?? ""],
   buildScript: (subjects) =>
     buildRecordsScript(
       subjects.map((subject) => script`c3x_checkout ${subject}`),

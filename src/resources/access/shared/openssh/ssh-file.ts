@@ -21,11 +21,11 @@ import {
   type Operation,
   parseRecords,
   parseTextFile,
-  plainPath,
   printablePath,
   printTextFileFunction,
   type ReadResult,
   raw,
+  removeExtraSlashes,
   type Script,
   type Sections,
   script,
@@ -104,11 +104,13 @@ export const sshFileFunctions: Script = lines([printTextFileFunction, raw(homeFi
 /** Returns a script that prints an OpenSSH file as the sections that {@link parseSshFile} reads. */
 export function buildSshFileQuery(location: string): Script {
   const parts = splitHomeLocation(location);
-  return parts ? script`c3x_print_home_file ${parts}` : script`c3x_print_text_file ${plainPath(location)} y`;
+  return parts
+    ? script`c3x_print_home_file ${parts}`
+    : script`c3x_print_text_file ${removeExtraSlashes(location)} y`;
 }
 
 export const parseSshFile = (record: Sections, location: string): ReadResult<SshFile> =>
-  splitHomeLocation(location) ? parseHomeFile(record) : parseFile(record, plainPath(location));
+  splitHomeLocation(location) ? parseHomeFile(record) : parseFile(record, removeExtraSlashes(location));
 
 export const sshFileFacts = (locate: SshFileLocator): FactQuery<SshFile, string, SshLocation> => ({
   subject: locate,
