@@ -4,13 +4,13 @@
 import type { Socket } from "node:net";
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
 import type { Provider } from "../src/core/index.ts";
-import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./faults.ts";
+import { withInternalErrorLogging } from "./internal-error-logging.ts";
 import type { Log } from "./log.ts";
-import { withInternalErrorLogging } from "./logged-defects.ts";
 import { addPluginServices, defineRawMethod } from "./plugin-services.ts";
 import * as providerCalls from "./rpc/provider-calls.ts";
 import * as resourceCalls from "./rpc/resource-calls.ts";
 import { type AnyRpc, handleRpc, type RpcContext } from "./rpc/rpc.ts";
+import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
 export interface ConnectionOptions {
   /** Creates the connection's provider on the first call that needs one. It is closed when the connection ends. */

@@ -27,7 +27,7 @@ import { at } from "../src/values/path.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { valueKey } from "../src/values/value-key.ts";
 import { getPath } from "../src/values/walk.ts";
-import { hostObjectKey } from "./contradictions.ts";
+import { hostObjectKey } from "./conflict-checks.ts";
 import { createMemberCheck } from "./member-check.ts";
 
 /** Returns a provider whose plans include these diagnostics. */

@@ -19,11 +19,11 @@ void runProviderProcess({
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
       import("../src/host/ssh/session-pool.ts"),
-      import("./contradictions.ts"),
-      import("./reported-besides.ts"),
-      import("./taking-over.ts"),
+      import("./conflict-checks.ts"),
+      import("./side-effect-warnings.ts"),
+      import("./adoption-warnings.ts"),
       import("./guard-removals.ts"),
-      import("./first-facts.ts"),
+      import("./deferred-facts.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
     // After a change of its flags, V8 rejects the code cache of Node's own modules. Most of them have been loaded by now.

@@ -7,10 +7,10 @@ import { formatStackTrace } from "../src/diagnostics/internal-error.ts";
 import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import { type Certificate, selfSignedCertificate } from "../src/platform/grpc/certificate.ts";
 import { createSocketDirectory, type SocketDirectory } from "../src/platform/grpc/socket.ts";
-import { createUncaughtErrorGuard } from "./faults.ts";
 import { type Handshake, handshakeLine, protocolVersion, readHandshake } from "./handshake.ts";
 import { createLog } from "./log.ts";
 import { type ProviderServer, serve } from "./serve.ts";
+import { createUncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
 export interface ProviderProcessOptions {
   /** Makes the provider; called after the handshake, which need not wait for it. */

@@ -13,8 +13,8 @@ import {
 import { createMethod, type Method, type MethodSchema } from "../../src/platform/grpc/protobuf.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import type { Type } from "../../src/values/type.ts";
-import type { UncaughtErrorGuard } from "../faults.ts";
 import type { Log } from "../log.ts";
+import type { UncaughtErrorGuard } from "../uncaught-error-guard.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { WireValueError } from "../wire/values.ts";
 

@@ -10,7 +10,7 @@ import type { InstanceKey } from "../values/address.ts";
 import { isConversionError } from "../values/convert.ts";
 import { fromJson, parseJson } from "../values/json/json.ts";
 import { markPaths } from "../values/marks.ts";
-import { findSensitivePaths, withDerivedMarks } from "../values/schema/sensitive-parts.ts";
+import { findSensitivePaths, withDerivedMarks } from "../values/schema/sensitive-paths.ts";
 import { showType } from "../values/show.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { unwrapTypeCalls } from "./console-type.ts";

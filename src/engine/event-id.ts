@@ -2,7 +2,7 @@
 
 import type { MarkedPath } from "../values/marks.ts";
 import { at, isWithinPath } from "../values/path.ts";
-import { withDerivedMarks } from "../values/schema/sensitive-parts.ts";
+import { withDerivedMarks } from "../values/schema/sensitive-paths.ts";
 import type { Value } from "../values/value.ts";
 import { isEntries } from "../values/walk.ts";
 import type { LoadedType } from "./evaluate/load.ts";

@@ -8,7 +8,7 @@ import type { Decision } from "../revision/decision.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { markPaths } from "../values/marks.ts";
 import { at } from "../values/path.ts";
-import { findSensitivePaths } from "../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../values/schema/sensitive-paths.ts";
 import { collectStrings } from "../values/secrets/secret-registry.ts";
 import { nullValue, type Value } from "../values/value.ts";
 import { getPath } from "../values/walk.ts";

@@ -2,12 +2,12 @@
  * @module Conversion of a value to a type, with OpenTofu's rules.
  */
 import { BigFloat } from "./big-float.ts";
+import { objectOfType, withoutOptional } from "./concrete-type.ts";
 import { withMarks } from "./marks.ts";
-import { describeMismatch } from "./mismatch.ts";
 import type { Path, PathStep } from "./path.ts";
-import { objectOfType, withoutOptional } from "./plain-type.ts";
 import { hoistMarks, isSetOfUnknownSize } from "./set.ts";
 import { dynamicType, listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "./type.ts";
+import { describeMismatch } from "./type-mismatch.ts";
 import { isConvertible, unify } from "./unify.ts";
 import {
   boolValue,

@@ -6,7 +6,7 @@ import type { Plan } from "../../engine/index.ts";
 import { exactJson, type SnapshotFile } from "../../engine/json/index.ts";
 import { markPaths, unmarkDeep } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
-import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, isUnknown, objectValue, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { getEntries } from "../render/value-lines.ts";

@@ -12,7 +12,7 @@ import type { MarkedPath } from "../../values/marks.ts";
 import { at, type PathStep } from "../../values/path.ts";
 import { fromPlain, toPlain } from "../../values/plain.ts";
 import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
-import { withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
+import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { getPath, isElements, isWhollyKnown } from "../../values/walk.ts";
 import { aliasKey } from "../read/canonical-names.ts";

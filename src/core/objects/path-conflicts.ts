@@ -13,7 +13,7 @@ import { at } from "../../values/path.ts";
 import { type Plain, toPlain } from "../../values/plain.ts";
 import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { DerivedPath, Occupant, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
-import { withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
+import { withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
 import { describeInstance, diagnosticLocation, isSkipped, type PlannedInstance } from "./planned-instance.ts";

@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type ApplyRequest, type ApplyResponse, plansAdoption } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../values/address.ts";
-import { pack } from "../../values/packed.ts";
+import { pack } from "../../values/packed-value.ts";
 import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";

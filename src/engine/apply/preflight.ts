@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { valuesEqual } from "../../values/equal.ts";
-import { unpack } from "../../values/packed.ts";
+import { unpack } from "../../values/packed-value.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";

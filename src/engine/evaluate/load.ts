@@ -11,7 +11,7 @@ import type { FunctionDefinition } from "../../lang/eval/function-definition.ts"
 import { inModule, withoutModuleKeys } from "../../values/address.ts";
 import type { MarkedPath } from "../../values/marks.ts";
 import { type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
-import { schemaMarks } from "../../values/schema/sensitive-parts.ts";
+import { schemaMarks } from "../../values/schema/sensitive-paths.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";

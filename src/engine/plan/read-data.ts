@@ -1,7 +1,7 @@
 /** @module Reads one instance of a data source during planning or apply. */
 import type { Provider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { findSensitivePaths } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../values/value.ts";
 import { isWhollyKnown } from "../../values/walk.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";

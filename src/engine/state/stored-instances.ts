@@ -9,7 +9,7 @@ import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { markPaths } from "../../values/marks.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths, schemaMarks, withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { Value } from "../../values/value.ts";
 import { readSensitivePaths } from "./sensitive-paths.ts";

@@ -4,9 +4,9 @@
  * cty's: a value is written by its type, and where the type is dynamic it is wrapped as `{"value": …, "type": …}`.
  */
 import { BigFloat } from "../big-float.ts";
+import { objectOfType } from "../concrete-type.ts";
 import { type Conversion, type ConversionError, isConversionError, prependErrorStep } from "../convert.ts";
 import type { PathStep } from "../path.ts";
-import { objectOfType } from "../plain-type.ts";
 import { markedSet } from "../set.ts";
 import {
   boolType,

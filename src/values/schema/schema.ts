@@ -9,10 +9,10 @@
  * ```
  */
 
+import { objectOfType } from "../concrete-type.ts";
 import type { JsonObject } from "../json/json-tree.ts";
 import { memoize } from "../memoize.ts";
 import type { Plain } from "../plain.ts";
-import { objectOfType } from "../plain-type.ts";
 import {
   boolType,
   dynamicType,

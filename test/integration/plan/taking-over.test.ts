@@ -3,7 +3,7 @@
  */
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { withAdoptionWarnings } from "../../../provider/taking-over.ts";
+import { withAdoptionWarnings } from "../../../provider/adoption-warnings.ts";
 import { reasonData } from "../../../src/engine/json/action-names.ts";
 import { localCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";

@@ -4,7 +4,7 @@
  */
 import { instanceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { unpack } from "../../../values/packed.ts";
+import { unpack } from "../../../values/packed-value.ts";
 import { isWhollyKnown } from "../../../values/walk.ts";
 import type { LoadedResource } from "../../evaluate/load.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";

@@ -3,7 +3,7 @@
  * actual objects during apply.
  */
 import type { InstanceKey } from "../../../values/address.ts";
-import { type PackedValue, unpack } from "../../../values/packed.ts";
+import { type PackedValue, unpack } from "../../../values/packed-value.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
 import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";

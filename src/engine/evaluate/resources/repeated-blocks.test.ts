@@ -6,7 +6,7 @@ import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import { withMark } from "../../../values/marks.ts";
 import { fromPlain, type Plain, toPlain } from "../../../values/plain.ts";
 import { type BlockSchema, string } from "../../../values/schema/schema.ts";
-import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { objectValue, stringValue, Unknown, unknownValue, type Value } from "../../../values/value.ts";
 import { createBodyDecoder } from "./body-decoder.ts";
 

@@ -22,7 +22,7 @@ import {
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
 import { at, isWithinPath } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
-import { withDerivedMarks } from "../../../values/schema/sensitive-parts.ts";
+import { withDerivedMarks } from "../../../values/schema/sensitive-paths.ts";
 import { dynamicType, type Type } from "../../../values/type.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { getPath } from "../../../values/walk.ts";

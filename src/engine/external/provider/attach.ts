@@ -2,7 +2,7 @@
  * @module Serves the Conn3x provider from this process so that an external engine can attach to it. This keeps host
  * connections open between engine commands and makes the provider's decisions available to Conn3x.
  */
-import { withConflictChecks } from "../../../../provider/contradictions.ts";
+import { withConflictChecks } from "../../../../provider/conflict-checks.ts";
 import { reattachVariable } from "../../../../provider/handshake.ts";
 import { createLog } from "../../../../provider/log.ts";
 import { serve } from "../../../../provider/serve.ts";

@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { writeFileSync } from "../../../platform/files/write.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
-import { schemaMarks } from "../../../values/schema/sensitive-parts.ts";
+import { schemaMarks } from "../../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue } from "../../../values/value.ts";
 import { hasUndeclaredSecrets } from "../../apply/apply-context.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";

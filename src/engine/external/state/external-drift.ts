@@ -6,7 +6,7 @@
 import { type Provider, upgradeState } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
-import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-key.ts";
 import { buildDriftPlan } from "../../detect-drift.ts";

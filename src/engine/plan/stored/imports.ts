@@ -25,7 +25,7 @@ import {
 import { BigFloat } from "../../../values/big-float.ts";
 import { containsAnyMark, containsMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
-import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../../values/walk.ts";

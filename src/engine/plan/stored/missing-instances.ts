@@ -6,7 +6,7 @@
 import { getFields } from "../../../revision/proposed-object.ts";
 import { isSkippedByCondition } from "../../../revision/skip.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
-import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load.ts";
 import type { InstanceSubject } from "../../evaluate/resources/subject.ts";

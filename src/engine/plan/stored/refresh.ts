@@ -13,7 +13,7 @@ import { valuesEqual } from "../../../values/equal.ts";
 import type { MarkedPath } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { formatPath } from "../../../values/path.ts";
-import { findSensitivePaths } from "../../../values/schema/sensitive-parts.ts";
+import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource, LoadedType } from "../../evaluate/load.ts";
 import type { Problems } from "../../evaluate/problems.ts";

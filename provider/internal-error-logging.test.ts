@@ -3,7 +3,7 @@ import { createProvider } from "../src/core/create-provider.ts";
 import { createSessionPool } from "../src/host/ssh/session-pool.ts";
 import type { Kind } from "../src/resources/framework/kind.ts";
 import { kinds as shippedKinds } from "../src/resources/index.ts";
-import { withInternalErrorLogging } from "./logged-defects.ts";
+import { withInternalErrorLogging } from "./internal-error-logging.ts";
 
 it("a defect that became a diagnostic is in the log with its trace, and an expected failure is not", async () => {
   const logged: string[] = [];

@@ -5,7 +5,7 @@ import { getFields } from "../src/revision/proposed-object.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain.ts";
 import { schemaType } from "../src/values/schema/schema.ts";
 import { isUnknown } from "../src/values/value.ts";
-import { withDeferredFacts } from "./first-facts.ts";
+import { withDeferredFacts } from "./deferred-facts.ts";
 
 test.each<[string, boolean, string, PlainObject | null, PlainObject]>([
   ["a new resource", false, "create", null, {}],

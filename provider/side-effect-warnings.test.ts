@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
-import { withSideEffectWarnings } from "./reported-besides.ts";
+import { withSideEffectWarnings } from "./side-effect-warnings.ts";
 
 const planDiagnostics = async (besides: readonly string[] | undefined) => {
   const decision = { action: "update", ...(besides && { besides }) };

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { withMarks } from "./marks.ts";
-import { pack, unpack } from "./packed.ts";
+import { pack, unpack } from "./packed-value.ts";
 import { stringType } from "./type.ts";
 import { nullValue, objectValue, stringValue, unknownValue, type Value } from "./value.ts";
 
