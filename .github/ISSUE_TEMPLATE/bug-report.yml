@@ -1,12 +1,12 @@
 name: Bug report
-description: Report a crash, a wrong plan, or an apply that did something unexpected.
+description: Report a crash, an incorrect plan or an unexpected result of an apply.
 labels: [bug]
 body:
   - type: markdown
     attributes:
       value: |
         Do not report vulnerabilities here. `SECURITY.md` explains how to report them privately.
-        Remove passwords and keys from everything that you paste, and do not attach state files or saved plans.
+        Remove passwords and keys from any text that you paste, and do not attach state files or saved plans.
   - type: textarea
     id: behaviour
     attributes:
@@ -23,7 +23,7 @@ body:
     id: output
     attributes:
       label: Commands and output
-      description: If Conn3x reports a defect, run it again with `CONN3X_TRACE=1` and include the trace.
+      description: If Conn3x reports a bug, run the command again with `CONN3X_TRACE=1` and include the stack trace.
       render: text
     validations:
       required: true
@@ -45,4 +45,4 @@ body:
     id: host
     attributes:
       label: Managed host
-      description: Its distribution and version, and whether the login uses `become`.
+      description: The host's Linux distribution and version, and whether you use `become`.

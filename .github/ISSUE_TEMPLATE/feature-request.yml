@@ -1,5 +1,5 @@
 name: Feature request
-description: Propose a new kind, setting or command.
+description: Propose a new step kind, setting or command.
 labels: [enhancement]
 body:
   - type: textarea
