@@ -14,15 +14,18 @@ test("the tables of docs/benchmarks.md are made from them", () => {
 });
 
 test.each([
-  ["8 hosts, nothing to change", 8, 0, "no-op"],
+  ["8 hosts, no changes", 8, 0, "no-op"],
   ["8 hosts, first apply", 8, 0, "first"],
-  ["1 host, 50 ms away, nothing to change", 1, 50, "no-op"],
-  ["1 host, 50 ms away, first apply", 1, 50, "first"],
-] as const)("the README's row %j has their medians", (title, size, delay, scenario) => {
-  const rows = medians(results.samples);
-  const cells = ["Conn3x", "pyinfra", "Mitogen", "Ansible"].map((tool) => {
-    const seconds = counterpart(rows, { size, delay, scenario, tool })!.elapsed / 1000;
-    return `${seconds.toFixed(seconds < 10 ? 2 : 1)} s`;
-  });
-  expect(read("README.md")).toContain(`| ${title} | ${cells.join(" | ")} |`);
-});
+  ["1 host, 50 ms latency, no changes", 1, 50, "no-op"],
+  ["1 host, 50 ms latency, first apply", 1, 50, "first"],
+] as const)(
+  "the row %j of the comparison page shows the measured medians",
+  (title, size, delay, scenario) => {
+    const rows = medians(results.samples);
+    const cells = ["Conn3x", "pyinfra", "Mitogen", "Ansible"].map((tool) => {
+      const seconds = counterpart(rows, { size, delay, scenario, tool })!.elapsed / 1000;
+      return `${seconds.toFixed(seconds < 10 ? 2 : 1)} s`;
+    });
+    expect(read("docs/concepts/comparison.md")).toContain(`| ${title} | ${cells.join(" | ")} |`);
+  },
+);

@@ -75,15 +75,19 @@ describe.each(pages)("%s", (page) => {
   });
 });
 
-test("the README's table has every command", () => {
-  const table = readFileSync(join(root, "README.md"), "utf8").split("## Use it")[1]!;
-  const rows = [...table.matchAll(/^\| (`conn3x .*?) \|/gm)].map(([, cell]) => cell!);
-  const named = rows.flatMap((cell) =>
-    [...cell.matchAll(/`(?:conn3x )?([a-z][a-z-]*)[^`]*`/g)].map(([, name]) => name!),
-  );
-  const first = commandSet.commands.map(({ name }) => name.split(" ")[0]!);
-  // What prints the version needs no row.
-  expect([...new Set(first)].filter((name) => name !== "version").sort()).toEqual([...named].sort());
+test("the reference lists every command, and the README links to that list", () => {
+  const table = readFileSync(join(root, "docs/reference/README.md"), "utf8").split("\n## Commands\n")[1]!;
+  const listed = [...table.matchAll(/^\| \[`(.+?)`\]/gm)].map(([, name]) => name!);
+  expect(listed.sort()).toEqual(commandSet.commands.map(({ name }) => name).sort());
+  expect(readFileSync(join(root, "README.md"), "utf8")).toContain("](docs/reference/README.md#commands)");
+});
+
+test("the documentation index lists every tutorial, guide and concept page", () => {
+  const index = readFileSync(join(root, "docs/README.md"), "utf8");
+  const unlisted = pages
+    .filter((page) => /^docs\/(tutorials|guides|concepts)\//.test(page))
+    .filter((page) => !index.includes(`](${page.slice("docs/".length)})`));
+  expect(unlisted).toEqual([]);
 });
 
 test("the changelog says each thing once", () => {
