@@ -1,7 +1,7 @@
 /**
- * `npm run site [-- DIRECTORY]`: the documentation as a static site with search, made by mdBook 0.5, which must be on the PATH.
- * It has the README and all that can be reached from it by links; the README's list "More" gives the order of the guides.
- * A link to a missing file fails the build.
+ * `npm run site [-- DIRECTORY]` builds the documentation as a static site with search. It requires mdBook 0.5 on the PATH.
+ * The site contains the README and every file that is reachable from it through links. A link to a missing file fails the build.
+ * The table of contents follows the headings and lists in docs/README.md.
  */
 import { spawnSync } from "node:child_process";
 import {
@@ -20,13 +20,9 @@ import { basename, dirname, extname, join, relative, resolve } from "node:path";
 
 const root = join(import.meta.dirname, "../..");
 const target = resolve(process.env.INIT_CWD ?? "", process.argv[2] ?? join(root, "site"));
-/** Code, which is left alone, or the path of a relative link. */
+/** Matches code, which must not be rewritten, or captures the path of a relative link. */
 const codeOrLink = /^```[\s\S]*?^```$|`[^`\n]*`|(?<=\]\()(?![a-z]+:)([^)#\s]+)/gm;
-const parts = {
-  Guides: /^docs\/[^/]+$/,
-  Reference: /^(docs\/reference|circuits|examples)\//,
-  Project: /./,
-};
+const documentationIndex = "docs/README.md";
 
 const read = (path) => readFileSync(join(root, path), "utf8");
 const isDirectory = (path) => statSync(join(root, path)).isDirectory();
@@ -44,10 +40,13 @@ if (error)
   fail("mdbook cannot be started. Install it: cargo install mdbook, or from Homebrew or conda-forge.");
 process.exitCode = status ?? 1;
 
-/** @returns {Map<string, string>} titles by page */
+/**
+ * Writes a page for each reachable file into the book's source directory.
+ * @returns {Map<string, string>} the title of each page, by its path
+ */
 function writePages() {
   const titles = new Map();
-  const sources = new Set(["README.md"]);
+  const sources = new Set(["README.md", documentationIndex]);
   const follow = (text, from) =>
     text.replace(codeOrLink, (code, link) => {
       if (link === undefined) return code;
@@ -55,7 +54,6 @@ function writePages() {
       sources.add(source);
       return relative(dirname(pageOf(from)), pageOf(source));
     });
-  follow(read("README.md").split("\n## More\n")[1], "README.md");
   for (const source of sources) {
     if (isImage(source)) {
       cpSync(join(root, source), join(book, "src", source));
@@ -93,31 +91,51 @@ function listingOf(source) {
   return `# ${basename(source)}\n\n~~~~${extname(source).slice(1) || "text"}\n${read(source).trimEnd()}\n~~~~\n`;
 }
 
-/** mdBook's table of contents. A page is listed under the index of the nearest folder that has one. */
+/**
+ * Reads the parts of the site from the documentation index. Each second-level heading starts a part, and the first link of each
+ * list item is a page in that part.
+ * @returns {{ title: string, pages: string[] }[]}
+ */
+function readParts() {
+  return read(documentationIndex)
+    .split(/^## /m)
+    .slice(1)
+    .map((section) => ({
+      title: section.split("\n")[0],
+      pages: [...section.matchAll(/^- \[.+?\]\(([^)#]+)/gm)].map(([, link]) =>
+        pageOf(linkedSource(documentationIndex, link)),
+      ),
+    }));
+}
+
+/**
+ * Returns mdBook's table of contents. A page that the documentation index does not list is nested under the index page of its
+ * nearest folder. If no such folder exists, the page is added to the end of the last part.
+ */
 function summary(titles) {
-  const pages = [...titles.keys()].slice(1);
-  const parentOf = (page, folder = dirname(page)) => {
-    if (folder === ".") return undefined;
+  const parts = readParts();
+  const frontPages = ["index.md", pageOf(documentationIndex)];
+  const listed = new Set([...frontPages, ...parts.flatMap(({ pages }) => pages)]);
+  const unlisted = [...titles.keys()].filter((page) => !listed.has(page)).sort();
+  const findParent = (page, folder = dirname(page)) => {
     const index = join(folder, "index.md");
-    return index !== page && titles.has(index) ? index : parentOf(page, dirname(folder));
+    if (frontPages.includes(index)) return undefined;
+    return index !== page && titles.has(index) ? index : findParent(page, dirname(folder));
   };
-  const parents = new Map(pages.map((page) => [page, parentOf(page)]));
-  const below = (parent) => pages.filter((page) => parents.get(page) === parent);
+  const children = (parent) => unlisted.filter((page) => findParent(page) === parent);
+  const link = (page) => `[${titles.get(page)}](${page})`;
   const entry = (page) => [
-    `- [${titles.get(page)}](${page})`,
-    ...below(page)
-      .sort()
+    `- ${link(page)}`,
+    ...children(page)
       .flatMap(entry)
       .map((line) => `  ${line}`),
   ];
-  const partOf = (page) => Object.keys(parts).find((part) => parts[part].test(page));
-  const section = (part) => [
-    `\n# ${part}\n`,
-    ...below(undefined)
-      .filter((page) => partOf(page) === part)
-      .flatMap(entry),
-  ];
-  return ["[Overview](index.md)", ...Object.keys(parts).flatMap(section)].join("\n");
+  return [
+    "[Overview](index.md)",
+    link(pageOf(documentationIndex)),
+    ...parts.flatMap(({ title, pages }) => [`\n# ${title}\n`, ...pages.flatMap(entry)]),
+    ...children(undefined).flatMap(entry),
+  ].join("\n");
 }
 
 function write(page, text) {

@@ -1,28 +1,41 @@
-/** The site of `npm run site` in the system's Chromium. */
+/** Tests the site that `npm run site` builds, using the system's Chromium. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { chromium } from "playwright-core";
-import { expect, onTestFinished, test } from "vitest";
+import { type Browser, chromium, type Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { executablePath, isLeftOut } from "./chromium.ts";
 
 const lacksMdbook = spawnSync("mdbook", ["--version"]).status !== 0;
-if (lacksMdbook) process.stdout.write("The site is not tested: there is no mdbook on the PATH.\n");
+if (lacksMdbook) process.stdout.write("Skipping the site tests because mdbook is not on the PATH.\n");
 
-test.skipIf(isLeftOut || lacksMdbook)(
-  "a search leads to a highlighted example, without a request to anybody",
-  { timeout: 240_000 },
-  async () => {
-    const site = mkdtempSync(join(tmpdir(), "conn3x-site-"));
-    onTestFinished(() => rmSync(site, { recursive: true }));
+describe.skipIf(isLeftOut || lacksMdbook)("the documentation site", { timeout: 240_000 }, () => {
+  let site: string;
+  let browser: Browser;
+
+  beforeAll(async () => {
+    site = mkdtempSync(join(tmpdir(), "conn3x-site-"));
     execFileSync(process.execPath, [join(import.meta.dirname, "../../../scripts/site/build.mjs"), site], {
       stdio: "pipe",
     });
-    const browser = await chromium.launch({ executablePath });
-    onTestFinished(() => browser.close(), 60_000);
+    browser = await chromium.launch({ executablePath });
+  }, 240_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    rmSync(site, { recursive: true });
+  }, 60_000);
+
+  async function openPage(): Promise<Page> {
     const page = await browser.newPage({ offline: true });
+    onTestFinished(() => page.close(), 60_000);
     page.setDefaultTimeout(120_000);
+    return page;
+  }
+
+  test("a search leads to a highlighted example without any network request", async () => {
+    const page = await openPage();
     const problems: string[] = [];
     page.on("pageerror", ({ message }) => problems.push(message));
     page.on("request", (request) => /^(file|data):/.test(request.url()) || problems.push(request.url()));
@@ -33,5 +46,41 @@ test.skipIf(isLeftOut || lacksMdbook)(
     expect(await page.locator("main h1").textContent()).toBe("Step sudoers");
     expect(await page.locator(".language-hcl .hljs-keyword").first().textContent()).toBe("step");
     expect(problems).toEqual([]);
-  },
-);
+  });
+
+  test("the table of contents follows the documentation index", async () => {
+    const page = await openPage();
+    await page.goto(`file://${site}/toc.html`);
+    expect(await page.locator(".part-title").allTextContents()).toEqual([
+      "Tutorials",
+      "How-to guides",
+      "Concepts",
+      "Reference",
+      "Project",
+    ]);
+    const firstPages = await page.locator(".part-title + li > span > a[href]").all();
+    expect(await Promise.all(firstPages.map((link) => link.getAttribute("href")))).toEqual([
+      "docs/tutorials/getting-started.html",
+      "docs/guides/install.html",
+      "docs/concepts/circuits.html",
+      "docs/reference/index.html",
+      "CHANGELOG.html",
+    ]);
+  });
+
+  test.each([
+    ["idempotent", "docs/concepts/how-it-works.html"],
+    ["rollback", "docs/guides/rollout-and-rollback.html"],
+    ["dry run", "docs/concepts/plans.html"],
+    ["inventory", "docs/guides/inventory.html"],
+    ["role", "docs/guides/modules.html"],
+    ["vault", "docs/guides/secrets.html"],
+    ["bastion", "docs/guides/bastion.html"],
+    ["import", "docs/guides/import.html"],
+  ])("a search for %j ranks %s first", async (query, expected) => {
+    const page = await openPage();
+    await page.goto(`file://${site}/index.html?search=${encodeURIComponent(query)}`);
+    const firstResult = await page.locator("#mdbook-searchresults a").first().getAttribute("href");
+    expect(firstResult?.replace(/[?#].*/, "")).toBe(expected);
+  });
+});
