@@ -6,35 +6,35 @@ import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { type Plan, planHasChanges } from "../engine/index.ts";
 import type { Context, ExitCode } from "./command.ts";
 import type { FlagSpec } from "./command-line/option.ts";
-import { optionsOfPlanning, variablesOfPlanning } from "./command-line/saved-plan-options.ts";
+import { checkSavedPlanOptions, checkSavedPlanVariables } from "./command-line/saved-plan-options.ts";
 import type { PlanModeOption, RunOption, SessionOption } from "./command-line/shared-options.ts";
 import { wereAllHostsReachedByApply } from "./render/unread-hosts.ts";
-import { type Planned, withPlan } from "./run-session.ts";
-import { isApproved, nobodyToAsk, type Question } from "./terminal/approval.ts";
+import { type PlannedRun, withPlan } from "./run-session.ts";
+import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
 
 /** What a person is asked about a plan. */
-export type PlanQuestion = Omit<Question, "unasked">;
+export type PlanPrompt = Omit<ApprovalPrompt, "unasked">;
 
 /** Applies a plan from a file as it was made: who made it has seen it. */
-export async function applySaved(
+export async function applySavedPlan(
   context: Context<RunOption | PlanModeOption>,
   path: string,
 ): Promise<ExitCode> {
-  const misplaced = optionsOfPlanning(context.options, path);
+  const misplaced = checkSavedPlanOptions(context.options, path);
   if (misplaced !== undefined) {
     context.terminal.report([misplaced]);
     return 1;
   }
   const saved = await context.engine.openPlanFile(path);
-  const problem = "problem" in saved ? saved.problem : variablesOfPlanning(context.options, saved, path);
+  const problem = "problem" in saved ? saved.problem : checkSavedPlanVariables(context.options, saved, path);
   if ("problem" in saved || problem !== undefined) {
     context.terminal.report(problem === undefined ? [] : [problem]);
     return 1;
   }
-  return withPlan(context, { mode: saved.mode, operation: "OperationTypeApply", saved }, applyAsMade);
+  return withPlan(context, { mode: saved.mode, operation: "OperationTypeApply", saved }, applyWithoutPrompt);
 }
 
-function applyAsMade(planned: Planned): Promise<ExitCode> {
+function applyWithoutPrompt(planned: PlannedRun): Promise<ExitCode> {
   planned.interrupts.enter("acting");
   return apply(planned);
 }
@@ -43,13 +43,13 @@ function applyAsMade(planned: Planned): Promise<ExitCode> {
 export async function planAndApply(
   context: Context<SessionOption | FlagSpec<"refresh" | "auto-approve">>,
   mode: Plan["mode"],
-  question: PlanQuestion,
+  question: PlanPrompt,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
   const approved = options.flag("auto-approve");
-  const machine = options.flag("json");
-  if (!approved && (machine || !terminal.interactive || !options.flag("input"))) {
-    terminal.report([machine ? jsonNeedsApproval : nobodyToAsk({ ...question, unasked })]);
+  const isJson = options.flag("json");
+  if (!approved && (isJson || !terminal.interactive || !options.flag("input"))) {
+    terminal.report([isJson ? missingAutoApproveError : approvalRequiredError({ ...question, unasked })]);
     return 1;
   }
   return withPlan(context, { mode, operation: "OperationTypeApply" }, async (planned) => {
@@ -57,14 +57,14 @@ export async function planAndApply(
     view.planned(plan);
     if (planHasChanges(plan) && !approved) {
       interrupts.enter("asking");
-      if (!(await isApproved(view.terminal, { ...question, unasked }, interrupts.signal))) return 1;
+      if (!(await promptForApproval(view.terminal, { ...question, unasked }, interrupts.signal))) return 1;
     }
     interrupts.enter("acting");
     return apply(planned);
   });
 }
 
-async function apply({ run, plan, view }: Planned): Promise<ExitCode> {
+async function apply({ run, plan, view }: PlannedRun): Promise<ExitCode> {
   view.acting(plan);
   // Without changes too: what a read found is stored.
   const outcome = await run.apply();
@@ -76,7 +76,7 @@ async function apply({ run, plan, view }: Planned): Promise<ExitCode> {
 
 const unasked = "-auto-approve";
 
-const jsonNeedsApproval = errorDiagnostic(
+const missingAutoApproveError = errorDiagnostic(
   "missing-auto-approve",
   "Missing -auto-approve option",
   "Conn3x cannot prompt for approval when -json is set. Add -auto-approve to proceed without a prompt.",

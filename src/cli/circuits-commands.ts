@@ -3,7 +3,11 @@
  */
 import { type Command, command } from "./command.ts";
 
-const name = { name: "NAME", description: "Name of a ready-made circuit, such as nginx", required: true };
+const nameArgument = {
+  name: "NAME",
+  description: "Name of a ready-made circuit, such as nginx",
+  required: true,
+};
 
 export const circuitsCommands: readonly Command[] = [
   command({
@@ -16,7 +20,7 @@ export const circuitsCommands: readonly Command[] = [
   command({
     name: "circuits show",
     summary: "Show the usage, variables and outputs of a ready-made circuit",
-    args: [name],
+    args: [nameArgument],
     options: [],
     isWithoutConfiguration: true,
     load: async () => (await import("./commands/circuits.ts")).runCircuitsShow,
@@ -26,7 +30,7 @@ export const circuitsCommands: readonly Command[] = [
     summary: "Copy a ready-made circuit to customise it or pin its version",
     description: "Switching a module's source to the copy does not change any host.",
     args: [
-      name,
+      nameArgument,
       { name: "DIR", description: "Destination directory, which must not exist yet (default modules/NAME)" },
     ],
     options: [],

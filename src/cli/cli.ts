@@ -9,8 +9,8 @@ import { embeddedEngine, selectEngine } from "../engine/index.ts";
 import { delayOptimization, keepHeapSmall } from "../platform/v8/flags.ts";
 import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
-import { type Parsed, parseCommandLine } from "./command-line/command-line.ts";
-import { environmentArgumentsProblem } from "./command-line/environment-arguments.ts";
+import { type ParsedCommandLine, parseCommandLine } from "./command-line/command-line.ts";
+import { checkEnvironmentArguments } from "./command-line/environment-arguments.ts";
 import type { Options } from "./command-line/option.ts";
 import type { EngineOption, GlobalOption } from "./command-line/shared-options.ts";
 import { commandSet } from "./commands.ts";
@@ -24,7 +24,7 @@ export async function runCli(argv: readonly string[]): Promise<ExitCode> {
   const parsed = parseCommandLine(argv, commandSet);
   const plain = parsed.kind === "command" && parsed.options.flag("no-color");
   const terminal = processTerminal(!plain);
-  const status = await called(parsed, terminal);
+  const status = await dispatchCommand(parsed, terminal);
   // What could not be written says so on the next turn.
   await nextTurn();
   if (!terminal.lost.aborted) return status;
@@ -33,7 +33,7 @@ export async function runCli(argv: readonly string[]): Promise<ExitCode> {
   return 1;
 }
 
-async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
+async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): Promise<ExitCode> {
   if (parsed.kind === "problem") {
     terminal.report([parsed.problem]);
     return 1;
@@ -51,7 +51,7 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
     terminal.report([unsafe]);
     return 1;
   }
-  if (directory !== undefined && !enter(directory)) {
+  if (directory !== undefined && !tryChangeDirectory(directory)) {
     const detail = `The directory in -chdir=${directory} does not exist or is not accessible. Check the path and its permissions.`;
     terminal.report([errorDiagnostic("directory-not-found", "Failed to change directory", detail)]);
     return 1;
@@ -62,7 +62,7 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
   const refused =
     limitPrograms(command, options, engine) ??
     confineCommand(command, options, args) ??
-    environmentArgumentsProblem(command, options, engine, process.env);
+    checkEnvironmentArguments(command, options, engine, process.env);
   if (refused !== undefined) {
     terminal.report([refused]);
     return 1;
@@ -80,7 +80,7 @@ async function called(parsed: Parsed, terminal: Terminal): Promise<ExitCode> {
   return run(context);
 }
 
-function enter(directory: string): boolean {
+function tryChangeDirectory(directory: string): boolean {
   try {
     process.chdir(directory);
     return true;

@@ -57,7 +57,7 @@ export interface Command {
 }
 
 /** What counts of a declaration: its kind and its name. Nothing of one whose type has lost the name. */
-type Declared<Spec extends OptionSpec> = string extends Spec["name"]
+type DeclaredOption<Spec extends OptionSpec> = string extends Spec["name"]
   ? never
   : Spec extends FlagSpec<infer Name>
     ? FlagSpec<Name>
@@ -71,7 +71,9 @@ type Declared<Spec extends OptionSpec> = string extends Spec["name"]
 export const command = <const Spec extends OptionSpec>(
   declared: Omit<Command, "options" | "load"> & {
     readonly options: readonly Spec[];
-    readonly load: () => Promise<(context: Context<Declared<Spec> | GlobalOption>) => Promise<ExitCode>>;
+    readonly load: () => Promise<
+      (context: Context<DeclaredOption<Spec> | GlobalOption>) => Promise<ExitCode>
+    >;
   },
 ): Command => declared;
 
@@ -89,7 +91,7 @@ export interface CommandSet {
 }
 
 /** `[options] ADDRESS [NAME...]`: what comes after the command's name. */
-export function usageOf({ args = [] }: Pick<Command, "args">): string {
+export function formatUsage({ args = [] }: Pick<Command, "args">): string {
   const words = args.map(({ name, required = false, many = false }) => {
     const word = `${name}${many ? "..." : ""}`;
     return required ? word : `[${word}]`;

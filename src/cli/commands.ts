@@ -14,14 +14,14 @@ import {
   input,
   json,
   lockOptions,
-  shownPlanOptions,
+  planDisplayOptions,
   state,
   stateEngine,
   variableOptions,
 } from "./command-line/shared-options.ts";
 import { hostCommands } from "./host-commands.ts";
 import { pluginCommands } from "./plugins/plugin-commands.ts";
-import { namesInstance } from "./state/instance-name.ts";
+import { instanceNameParser } from "./state/instance-name.ts";
 import { stateCommands } from "./state/state-commands.ts";
 
 /** The commands that work on a configuration without asking any host. */
@@ -126,7 +126,7 @@ const configurationCommands: readonly Command[] = [
 ];
 
 /** The commands that work on what is stored. */
-const storedCommands: readonly Command[] = [
+const stateAccessCommands: readonly Command[] = [
   command({
     name: "show",
     summary: "Show the state or a saved plan",
@@ -134,7 +134,7 @@ const storedCommands: readonly Command[] = [
     options: [
       state,
       stateEngine,
-      ...shownPlanOptions,
+      ...planDisplayOptions,
       flag("json", "Print JSON in the format of tofu show -json, including sensitive values"),
     ],
     load: async () => (await import("./commands/show.ts")).runShow,
@@ -167,7 +167,7 @@ const storedCommands: readonly Command[] = [
         name: "ADDRESS",
         description: 'Address to import the object to, such as conn3x_file.web__config["web1"]',
         required: true,
-        ...namesInstance,
+        ...instanceNameParser,
       },
       {
         name: "ID",
@@ -289,7 +289,7 @@ export const commandSet: CommandSet = {
   commands: [
     ...configurationCommands,
     ...hostCommands,
-    ...storedCommands,
+    ...stateAccessCommands,
     ...pluginCommands,
     ...otherCommands,
   ],

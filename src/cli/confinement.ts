@@ -9,9 +9,9 @@ import { findWorkingTree, isProtected } from "../platform/files/checkout.ts";
 import { isInside, resolvePath } from "../platform/files/resolve-path.ts";
 import { mayStartPrograms } from "../platform/process/start.ts";
 import type { Command } from "./command.ts";
-import { selectedAnalyzers } from "./command-line/analyzer-options.ts";
+import { getSelectedAnalyzers } from "./command-line/analyzer-options.ts";
 import type { OptionSpec, Options } from "./command-line/option.ts";
-import { noExecFlag } from "./programs.ts";
+import { getNoExecFlag } from "./programs.ts";
 
 /** The commands that change neither a host nor the state. Any other one, also a new one, is refused with `-untrusted`. */
 const untrustedCommands = [
@@ -47,7 +47,7 @@ export function checkDirectoryChange(
   try {
     const { links, target } = resolvePath(directory);
     const leaves = (link: string): boolean => {
-      const isSuspect = noExecFlag(options) !== undefined && isInside(link, start);
+      const isSuspect = getNoExecFlag(options) !== undefined && isInside(link, start);
       const checkout = findWorkingTree(dirname(link)) ?? (isSuspect ? start : undefined);
       return checkout !== undefined && (!isInside(target, checkout) || isProtected(target, checkout));
     };
@@ -79,7 +79,7 @@ export function confineCommand(
   if (refusal !== undefined || (mayStartPrograms() && name !== "lint")) return refusal;
   // Compiled files belong beside their circuits, and modules are commonly siblings of the configuration directory.
   confineFiles({ isUntrusted, writesInCheckout: name === "compile" && !isUntrusted });
-  for (const [path, access, extent] of namedPaths(name, options, args)) {
+  for (const [path, access, extent] of listNamedPaths(name, options, args)) {
     try {
       if (path) grantAccess(path, access, extent);
     } catch (error) {
@@ -107,7 +107,7 @@ function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diag
 }
 
 /** `fmt` grants its arguments itself, because it skips a link instead of failing. */
-function namedPaths(
+function listNamedPaths(
   command: string,
   options: Options<OptionSpec>,
   args: readonly string[],
@@ -117,7 +117,7 @@ function namedPaths(
   const { TF_DATA_DIR: dataDirectory } = process.env;
   const read = [
     ...["var-file", "backend-config"].flatMap((name) => declared(name)?.list(name) ?? []),
-    ...(declared("analyzer") ? selectedAnalyzers(options).names : []),
+    ...(declared("analyzer") ? getSelectedAnalyzers(options).names : []),
     command === "plan" ? value("diff") : undefined,
     command === "show" ? args[0] : undefined,
     dataDirectory && join(dataDirectory, "environment"),

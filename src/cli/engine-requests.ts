@@ -12,14 +12,14 @@ import {
 import type { Context, ExitCode } from "./command.ts";
 import { type Options, parseDuration } from "./command-line/option.ts";
 import type { LockOption, SelectionOption, StateOption } from "./command-line/shared-options.ts";
-import { type ReadConfiguration, readConfiguration } from "./configuration/configuration.ts";
+import { type ConfigurationWithVariables, readConfiguration } from "./configuration/configuration.ts";
 import { withSessions } from "./sessions.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
 /** Combines a configuration and its variables with `-state` and the variable options. */
 export const toProject = (
   options: Options<StateOption>,
-  { configuration, variables }: Pick<ReadConfiguration, "configuration" | "variables">,
+  { configuration, variables }: Pick<ConfigurationWithVariables, "configuration" | "variables">,
 ): Project => ({
   configuration,
   variables,
@@ -28,7 +28,7 @@ export const toProject = (
 });
 
 /** Returns `-lock-timeout` in milliseconds. The default is 0, which means that the command does not wait. */
-export const lockTimeoutOf = (options: Options<LockOption>): number =>
+export const getLockTimeout = (options: Options<LockOption>): number =>
   parseDuration(options.value("lock-timeout") ?? "0s") ?? 0;
 
 /** Returns the part of the configuration that the options select. Options that the command lacks select everything. */
@@ -52,16 +52,16 @@ export function selectionOf(options: Options<never>): SelectionNames {
  *
  * @param report receives warnings about the SSH settings
  */
-export const connector =
+export const createConnector =
   (terminal: Terminal, report: Terminal["report"] = terminal.report): Connect =>
   (work) =>
     withSessions({ terminal, report }, work);
 
 /** Returns the members that the requests of all state operations share. */
-export const stateRequest = ({ terminal, options }: Context<StateOption>) => ({
+export const createStateRequest = ({ terminal, options }: Context<StateOption>) => ({
   statePath: options.value("state"),
   loadConfiguration: async () => (await readConfiguration({ lists: [] })).configuration,
-  connect: connector(terminal),
+  connect: createConnector(terminal),
 });
 
 /** Prints the output and the diagnostics of a state operation, and returns the exit code. */

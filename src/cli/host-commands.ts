@@ -4,20 +4,20 @@
 import { type Command, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
-  approval,
   askBecomePass,
+  autoApprove,
+  driftDisplayOptions,
   engine,
   flag,
   hostLogOptions,
+  htmlOutOption,
   json,
   limit,
-  pageFile,
   parallelism,
   planModes,
   runOptions,
   selectionOptions,
   sessionOptions,
-  shownDriftOptions,
   state,
   variableOptions,
 } from "./command-line/shared-options.ts";
@@ -30,7 +30,7 @@ export const hostCommands: readonly Command[] = [
     description:
       "A plan is a dry run. It reads the hosts and compares them with the configuration, but does not change them.",
     options: [
-      ...runOptions.filter((option) => option !== pageFile),
+      ...runOptions.filter((option) => option !== htmlOutOption),
       ...planModes,
       ...analyzerOptions,
       {
@@ -71,7 +71,7 @@ export const hostCommands: readonly Command[] = [
         description: "Plan file created by plan -out. A saved plan is applied without a prompt",
       },
     ],
-    options: [...runOptions, ...planModes, ...analyzerOptions, approval],
+    options: [...runOptions, ...planModes, ...analyzerOptions, autoApprove],
     load: async () => (await import("./commands/apply.ts")).runApply,
   }),
   command({
@@ -79,7 +79,7 @@ export const hostCommands: readonly Command[] = [
     summary: "Destroy the managed objects on the hosts",
     description:
       'By default, objects that existed before Conn3x managed them stay on the hosts. Objects with on_remove = "keep" also stay.',
-    options: [...runOptions, ...analyzerOptions, approval],
+    options: [...runOptions, ...analyzerOptions, autoApprove],
     load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({
@@ -93,7 +93,7 @@ export const hostCommands: readonly Command[] = [
       ...selectionOptions,
       state,
       engine("Engine that detects the drift"),
-      ...shownDriftOptions,
+      ...driftDisplayOptions,
       askBecomePass,
       ...hostLogOptions,
       json,

@@ -4,7 +4,7 @@
 
 import { join } from "node:path";
 import { versionText } from "./commands/version.ts";
-import { unexpectedText } from "./terminal/unexpected.ts";
+import { formatUnexpectedError } from "./terminal/unexpected.ts";
 
 void main(process.argv.slice(2));
 
@@ -32,5 +32,5 @@ async function main(argv: readonly string[]): Promise<void> {
 }
 
 function reportDefect(error: unknown): void {
-  process.stderr.write(unexpectedText(error, process.env.CONN3X_TRACE === "1"));
+  process.stderr.write(formatUnexpectedError(error, process.env.CONN3X_TRACE === "1"));
 }

@@ -11,10 +11,10 @@ import type { Options } from "./command-line/option.ts";
 import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
 
 /** Its throw-away host is a process of this machine. */
-const runsItsOwn = ["demo"];
+const localHostCommands = ["demo"];
 
 /** Returns the flag that forbids programs and plug-ins, if one was given. */
-export function noExecFlag(options: Options<never>): "-untrusted" | "-no-exec" | undefined {
+export function getNoExecFlag(options: Options<never>): "-untrusted" | "-no-exec" | undefined {
   if (options.declaring<GlobalOption>("untrusted")?.flag("untrusted")) return "-untrusted";
   return options.declaring<HostLogOption>("no-exec")?.flag("no-exec") ? "-no-exec" : undefined;
 }
@@ -26,7 +26,7 @@ export function limitPrograms(
   engine: Engine,
 ): Diagnostic | undefined {
   const { startsPrograms } = engine.capabilities;
-  const flag = noExecFlag(options);
+  const flag = getNoExecFlag(options);
   const [logsIn, isRefused] = [options.declaring<HostLogOption>("no-exec") !== undefined, flag !== undefined];
   if (isRefused && startsPrograms)
     return errorDiagnostic(
@@ -34,6 +34,7 @@ export function limitPrograms(
       "Conflicting options",
       `The ${flag} option cannot be used with the engine ${engine.name}, which is an external program that starts providers and any commands in the configuration. Use -engine=embedded instead.`,
     );
-  if (isRefused || (!logsIn && !startsPrograms && !runsItsOwn.includes(name))) disableProgramExecution();
+  if (isRefused || (!logsIn && !startsPrograms && !localHostCommands.includes(name)))
+    disableProgramExecution();
   return undefined;
 }

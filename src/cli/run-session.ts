@@ -9,19 +9,19 @@ import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { Plan, PlanFile, PlanPart, Project, Run } from "../engine/index.ts";
 import { createUrnResolver } from "../values/urn.ts";
 import type { Context, ExitCode } from "./command.ts";
-import { analyzingOptions } from "./command-line/analyzer-options.ts";
+import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
 import type { FlagSpec } from "./command-line/option.ts";
 import type { RunOption, SessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
-import { lockTimeoutOf, selectionOf, toProject } from "./engine-requests.ts";
-import { poolOptions, withSessions } from "./sessions.ts";
+import { getLockTimeout, selectionOf, toProject } from "./engine-requests.ts";
+import { preparePoolOptions, withSessions } from "./sessions.ts";
 import { withDocument } from "./terminal/document.ts";
 import { concealVariables } from "./terminal/host-log.ts";
 import type { Interrupts } from "./terminal/interrupts.ts";
 import { openView, type View } from "./terminal/view.ts";
 
 /** A plan was made: what can be done with it. */
-export interface Planned {
+export interface PlannedRun {
   readonly run: Run;
   readonly plan: Plan;
   readonly configuration: Configuration;
@@ -30,7 +30,7 @@ export interface Planned {
 }
 
 /** The kind of plan to make. */
-export interface Planning {
+export interface PlanSettings {
   readonly mode: Plan["mode"];
   /** For those who find the state locked, in OpenTofu's words. */
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
@@ -48,18 +48,18 @@ type PlanningOption = SessionOption | FlagSpec<"refresh">;
 /** Plans, shows what was found wrong, and hands over when there is a plan. */
 export async function withPlan(
   context: Context<PlanningOption>,
-  planning: Planning,
-  act: (planned: Planned) => Promise<ExitCode>,
+  planning: PlanSettings,
+  act: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
-  const documented = {
+  const documentContext = {
     ...context,
     acts: planning.operation === "OperationTypeApply",
     saves: planning.saves ?? false,
   };
-  return withDocument(documented, async (terminal, publish) => {
+  return withDocument(documentContext, async (terminal, publish) => {
     const view = openView({ ...context, terminal }, publish);
     try {
-      return await inView(context, planning, view, act);
+      return await planWithAnalyzers(context, planning, view, act);
     } finally {
       view.close();
     }
@@ -67,18 +67,18 @@ export async function withPlan(
 }
 
 /** The code of analyzers is loaded only when some are chosen. */
-async function inView(
+async function planWithAnalyzers(
   context: Context<PlanningOption>,
-  planning: Planning,
+  planning: PlanSettings,
   view: View,
-  act: (planned: Planned) => Promise<ExitCode>,
+  act: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { options, engine } = context;
   const read = await readConfiguration(options);
   view.report(read.diagnostics);
-  const run = (how: Planning, then: typeof act) =>
-    inSessions(context, toProject(options, read), how, view, then);
-  const analyzing = analyzingOptions(options, read.configuration, planning.mode);
+  const run = (settings: PlanSettings, then: typeof act) =>
+    planWithSessions(context, toProject(options, read), settings, view, then);
+  const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
   if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, act);
   const { withAnalyzers } = await import("./analysis/with-analyzers.ts");
   return withAnalyzers(
@@ -90,16 +90,16 @@ async function inView(
   );
 }
 
-async function inSessions(
+async function planWithSessions(
   { options, engine }: Context<PlanningOption>,
   project: Project,
-  { saved, ...planning }: Planning,
+  { saved, ...planning }: PlanSettings,
   view: View,
-  act: (planned: Planned) => Promise<ExitCode>,
+  act: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { configuration, variables } = project;
   const { terminal, report, events } = view;
-  const opened = await poolOptions({ options, engine, terminal }, project, report);
+  const opened = await preparePoolOptions({ options, engine, terminal }, project, report);
   if ("problem" in opened) {
     report([opened.problem]);
     return 1;
@@ -116,42 +116,42 @@ async function inSessions(
       selection: selectionOf(options),
       refresh: options.flag("refresh"),
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
-      lockTimeout: lockTimeoutOf(options),
+      lockTimeout: getLockTimeout(options),
       parallelism: parallelism === undefined ? undefined : Number(parallelism),
       events,
     });
     const { interrupts } = connections;
-    return closing(run, view, () => decide(run, { configuration, view, interrupts }, act));
+    return withRunCleanup(run, view, () => handlePlanResult(run, { configuration, view, interrupts }, act));
   });
 }
 
-async function decide(
+async function handlePlanResult(
   run: Run,
-  around: Pick<Planned, "configuration" | "view" | "interrupts">,
-  act: (planned: Planned) => Promise<ExitCode>,
+  context: Pick<PlannedRun, "configuration" | "view" | "interrupts">,
+  act: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { plan } = run;
-  if (around.interrupts.signal.aborted) {
-    around.view.report(run.diagnostics.filter(isNoneOfStopping));
+  if (context.interrupts.signal.aborted) {
+    context.view.report(run.diagnostics.filter(isErrorUnrelatedToInterrupt));
     return 1;
   }
-  around.view.report([...run.diagnostics, ...(plan?.diagnostics ?? [])]);
-  return plan === undefined ? 1 : act({ run, plan, ...around });
+  context.view.report([...run.diagnostics, ...(plan?.diagnostics ?? [])]);
+  return plan === undefined ? 1 : act({ run, plan, ...context });
 }
 
 /** Errors, without those about hosts: nothing is wrong with a host whose reading was interrupted. */
-const isNoneOfStopping = (diagnostic: Diagnostic): boolean =>
+const isErrorUnrelatedToInterrupt = (diagnostic: Diagnostic): boolean =>
   diagnostic.severity === "error" && !isHostLevelDiagnostic(diagnostic);
 
 /** Closes the run in any case. A lock that could not be released is an error. */
-async function closing(run: Run, view: View, act: () => Promise<ExitCode>): Promise<ExitCode> {
-  let left: readonly Diagnostic[] = [];
+async function withRunCleanup(run: Run, view: View, act: () => Promise<ExitCode>): Promise<ExitCode> {
+  let closeDiagnostics: readonly Diagnostic[] = [];
   let code: ExitCode;
   try {
     code = await act();
   } finally {
-    left = await run.close();
-    view.report(left);
+    closeDiagnostics = await run.close();
+    view.report(closeDiagnostics);
   }
-  return hasErrors(left) ? 1 : code;
+  return hasErrors(closeDiagnostics) ? 1 : code;
 }

@@ -9,7 +9,7 @@ import type { Connections, Project } from "../engine/index.ts";
 import { createSessionPool, type LoginWarning, type SessionPoolOptions } from "../host/ssh/index.ts";
 import type { Context } from "./command.ts";
 import type { LoginOption } from "./command-line/shared-options.ts";
-import { type AskedSecrets, askedSecrets, isUnanswered } from "./terminal/asked-secrets.ts";
+import { isPromptError, type PromptedSecrets, promptForSecrets } from "./terminal/asked-secrets.ts";
 import { type HostLog, isLogProblem, openHostLog } from "./terminal/host-log.ts";
 import { type Interrupts, listenForInterrupts } from "./terminal/interrupts.ts";
 import type { Terminal } from "./terminal/terminal.ts";
@@ -19,7 +19,7 @@ export interface Sessions extends Connections {
   readonly interrupts: Interrupts;
 }
 
-export interface SessionsUse {
+export interface SessionsOptions {
   readonly terminal: Terminal;
   /** Gets the problems found in the settings of ssh. */
   report(diagnostics: readonly Diagnostic[]): void;
@@ -28,10 +28,10 @@ export interface SessionsUse {
 }
 
 export async function withSessions<T>(
-  { terminal, report, pool = {} }: SessionsUse,
+  { terminal, report, pool = {} }: SessionsOptions,
   act: (open: Sessions) => Promise<T>,
 ): Promise<T> {
-  const sessions = createSessionPool({ ...sshWarnings(report), ...pool });
+  const sessions = createSessionPool({ ...createWarningHandler(report), ...pool });
   const provider = createProvider({ sessions });
   const hurry = new AbortController();
   const interrupts = listenForInterrupts(terminal, async () => {
@@ -60,13 +60,13 @@ export async function withSessions<T>(
  * @param report receives later warnings about the log
  * @returns the options, or an unreported error if a prompt is not answered or the log cannot be opened
  */
-export async function poolOptions(
+export async function preparePoolOptions(
   { options, terminal, engine }: Pick<Context<LoginOption>, "options" | "terminal" | "engine">,
   { configuration, variables }: Pick<Project, "configuration" | "variables">,
   report: (diagnostics: readonly Diagnostic[]) => void,
-): Promise<{ readonly pool: AskedSecrets & HostLog } | { readonly problem: Diagnostic }> {
-  const secrets = await askedSecrets(options);
-  if (isUnanswered(secrets)) return { problem: secrets };
+): Promise<{ readonly pool: PromptedSecrets & HostLog } | { readonly problem: Diagnostic }> {
+  const secrets = await promptForSecrets(options);
+  if (isPromptError(secrets)) return { problem: secrets };
   await engine.registerSecrets({ configuration, variables });
   const hidesCommands = !engine.capabilities.reportsSensitiveValues;
   const log = openHostLog(options, { configuration, variables, report, err: terminal.err, hidesCommands });
@@ -74,18 +74,18 @@ export async function poolOptions(
 }
 
 /** Returns the pool option that reports login warnings as diagnostics. */
-export function sshWarnings(report: (diagnostics: readonly Diagnostic[]) => void): {
+export function createWarningHandler(report: (diagnostics: readonly Diagnostic[]) => void): {
   readonly warn: (warning: LoginWarning) => void;
 } {
   return {
     warn({ about, text }) {
-      const { code, summary } = titles[about];
+      const { code, summary } = warningTitles[about];
       report([warningDiagnostic(code, summary, text)]);
     },
   };
 }
 
-const titles: Readonly<Record<LoginWarning["about"], DiagnosticTitle>> = {
+const warningTitles: Readonly<Record<LoginWarning["about"], DiagnosticTitle>> = {
   ssh_config: { code: "ssh-config-setting-ignored", summary: "Ignored ssh_config setting" },
   algorithms: { code: "weak-ssh-algorithms", summary: "Weak SSH algorithms are enabled" },
 };

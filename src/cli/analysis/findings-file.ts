@@ -12,7 +12,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 
-export function findingsText(
+export function formatFindings(
   analysis: Analysis,
   format: "json" | "sarif",
   { circuits, files: [file] }: Configuration,
@@ -21,7 +21,7 @@ export function findingsText(
   const document =
     format === "json"
       ? findingsJson(analysis)
-      : buildSarifLog(analysis, { version, root: repositoryRoot(), fallback });
+      : buildSarifLog(analysis, { version, root: findRepositoryRoot(), fallback });
   return `${JSON.stringify(document, undefined, 2)}\n`;
 }
 
@@ -32,7 +32,7 @@ export async function writeFindings(
   configuration: Configuration,
 ): Promise<readonly Diagnostic[]> {
   if (file === undefined) return [];
-  const text = findingsText(analysis, /\.sarif(?:\.json)?$/i.test(file) ? "sarif" : "json", configuration);
+  const text = formatFindings(analysis, /\.sarif(?:\.json)?$/i.test(file) ? "sarif" : "json", configuration);
   try {
     await replaceFile(file, text);
     return [];
@@ -48,7 +48,7 @@ export async function writeFindings(
 }
 
 /** The working directory where there is no repository. */
-function repositoryRoot(directory = process.cwd()): string {
+function findRepositoryRoot(directory = process.cwd()): string {
   if (existsSync(join(directory, ".git"))) return directory;
-  return dirname(directory) === directory ? process.cwd() : repositoryRoot(dirname(directory));
+  return dirname(directory) === directory ? process.cwd() : findRepositoryRoot(dirname(directory));
 }

@@ -11,10 +11,13 @@ import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import type { ReadConfiguration } from "../configuration/configuration.ts";
+import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 
 /** @param selection analyzers besides the shipped ones and those of the configuration */
-export async function lint(source: ReadConfiguration, selection: AnalyzerSelection): Promise<Analysis> {
+export async function lint(
+  source: ConfigurationWithVariables,
+  selection: AnalyzerSelection,
+): Promise<Analysis> {
   if (hasErrors(source.diagnostics)) return invalid(source.diagnostics);
   // Sessions that nobody asks anything open no connection.
   const { plan, diagnostics } = buildStaticPlan({
@@ -29,7 +32,7 @@ export async function lint(source: ReadConfiguration, selection: AnalyzerSelecti
   try {
     const analysis = await analyzers.analyze(plan);
     const isEnforced = selection.names.length > 0 && selection.allowsOverrides !== true;
-    const skipped = isEnforced ? skippedBlocks(source.configuration) : [];
+    const skipped = isEnforced ? warnAboutSkippedBlocks(source.configuration) : [];
     return { ...analysis, problems: [...analyzers.problems, ...analysis.problems, ...skipped] };
   } finally {
     await analyzers.close();
@@ -37,7 +40,7 @@ export async function lint(source: ReadConfiguration, selection: AnalyzerSelecti
 }
 
 /** Warns about the modules and Conn3x resources that only another engine can evaluate, because they escape the analyzers. */
-function skippedBlocks(root: Configuration): readonly Diagnostic[] {
+function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
   const warn = (subject: string, range: SourceRange): Diagnostic =>
     warningDiagnostic(
       "analysis-skipped",

@@ -10,9 +10,9 @@ import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Plan } from "../../engine/index.ts";
 import type { ExitCode } from "../command.ts";
-import { type AnalyzerOption, selectedAnalyzers } from "../command-line/analyzer-options.ts";
+import { type AnalyzerOption, getSelectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { Options } from "../command-line/option.ts";
-import type { ReadConfiguration } from "../configuration/configuration.ts";
+import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import type { Interrupts } from "../terminal/interrupts.ts";
 import type { View } from "../terminal/view.ts";
 import { writeFindings } from "./findings-file.ts";
@@ -20,7 +20,7 @@ import { writeFindings } from "./findings-file.ts";
 /** @param run plans, and acts only on a plan that `accepts` has passed; one that fails has been shown with its errors */
 export async function withAnalyzers(
   options: Options<AnalyzerOption>,
-  source: PlanSource & ReadConfiguration,
+  source: PlanSource & ConfigurationWithVariables,
   view: View,
   run: (
     accepts: (planned: { readonly plan: Plan; readonly interrupts: Interrupts }) => Promise<boolean>,
@@ -28,15 +28,17 @@ export async function withAnalyzers(
   ) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { configuration } = source;
-  const selection = selectedAnalyzers(options);
+  const selection = getSelectedAnalyzers(options);
   const write = (analysis: Analysis) => writeFindings(options.value("findings"), analysis, configuration);
   // The file of an earlier run must not pass for this one's, however this one ends.
-  const refusals = [...(await write(createFailedAnalysis([noPlan])))];
+  const refusals = [...(await write(createFailedAnalysis([noPlanError])))];
   if (hasErrors(source.diagnostics)) return 1;
   const analyzers = await openAnalyzers(source, selection);
   try {
     refusals.push(
-      ...(selection.names.length + configuration.analyzers.length === 0 ? [noAnalyzer] : analyzers.problems),
+      ...(selection.names.length + configuration.analyzers.length === 0
+        ? [missingAnalyzerError]
+        : analyzers.problems),
     );
     view.report(refusals);
     if (hasErrors(refusals)) return 1;
@@ -46,7 +48,7 @@ export async function withAnalyzers(
       if (signal.aborted) return false;
       const diagnostics = [...analysisDiagnostics(analysis), ...(await write(analysis))];
       if (hasErrors(diagnostics) && !revealsSecret(analysis)) view.planned(plan);
-      view.report(hasErrors(diagnostics) ? [...diagnostics, refused(selection)] : diagnostics);
+      view.report(hasErrors(diagnostics) ? [...diagnostics, planRejectedError(selection)] : diagnostics);
       return !hasErrors(diagnostics);
     }, analyzers.onPlanned);
   } finally {
@@ -58,19 +60,19 @@ export async function withAnalyzers(
 const revealsSecret = (analysis: Analysis): boolean =>
   getUnallowedFindings(analysis).some(({ rule }) => rule.id === "security/plain-secret");
 
-const noPlan = errorDiagnostic(
+const noPlanError = errorDiagnostic(
   "analysis-skipped",
   "Analysis skipped",
   "The run ended before a plan was created.",
 );
 
-const noAnalyzer = errorDiagnostic(
+const missingAnalyzerError = errorDiagnostic(
   "missing-analyzer",
   "Missing analyzer",
   "The -findings option requires at least one analyzer. Pass -analyzer=NAME, or add an analyzer block to the configuration.",
 );
 
-function refused({ names, allowsOverrides }: AnalyzerSelection): Diagnostic {
+function planRejectedError({ names, allowsOverrides }: AnalyzerSelection): Diagnostic {
   const enforced =
     names.length > 0 && !allowsOverrides
       ? " If the analyzer was selected with -analyzer, also pass -allow-analyzer-overrides."

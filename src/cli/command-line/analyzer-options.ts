@@ -37,18 +37,18 @@ export const analyzerOptions = [
 export type AnalyzerOption = (typeof analyzerOptions)[number];
 
 /** Returns the analyzers that the command line selects. */
-export const selectedAnalyzers = (options: Options<AnalyzerOption>): AnalyzerSelection => ({
+export const getSelectedAnalyzers = (options: Options<AnalyzerOption>): AnalyzerSelection => ({
   names: options.list("analyzer").flatMap((text) => text.split(",")),
   allowsOverrides: options.flag("allow-analyzer-overrides"),
 });
 
 /** Undefined for a run without analyzers. One that only refreshes changes no host: blocks alone do not hold it up. */
-export function analyzingOptions(
+export function getActiveAnalyzerOptions(
   all: Options<never>,
   { analyzers }: Configuration,
   mode: Plan["mode"],
 ): Options<AnalyzerOption> | undefined {
   const options = all.declaring<AnalyzerOption>("analyzer");
-  const isAsked = (options?.list("analyzer")[0] ?? options?.value("findings")) !== undefined;
-  return isAsked || (analyzers.length > 0 && mode !== "refresh-only") ? options : undefined;
+  const isRequested = (options?.list("analyzer")[0] ?? options?.value("findings")) !== undefined;
+  return isRequested || (analyzers.length > 0 && mode !== "refresh-only") ? options : undefined;
 }

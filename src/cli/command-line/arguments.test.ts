@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { normalizeArguments } from "./arguments.ts";
 
-const spellings = {
+const optionNames = {
   flags: new Set(["auto-approve", "refresh", "json"]),
   values: new Set(["var", "state", "chdir"]),
 };
-const normal = (...argv: string[]) => normalizeArguments(argv, spellings);
+const normalize = (...argv: string[]) => normalizeArguments(argv, optionNames);
 
 describe("normalizeArguments", () => {
   it.each<[string[], string[]]>([
@@ -46,7 +46,7 @@ describe("normalizeArguments", () => {
       ["a-b", "-1"],
     ],
   ])("%j → %j", (given, expected) => {
-    expect(normal(...given)).toEqual(expected);
+    expect(normalize(...given)).toEqual(expected);
   });
 
   it("leaves alone what is normal already, and never loses an argument's text", () => {
@@ -56,8 +56,8 @@ describe("normalizeArguments", () => {
     );
     fc.assert(
       fc.property(fc.array(argument), (argv) => {
-        const once = normal(...argv);
-        expect(normal(...once)).toEqual(once);
+        const once = normalize(...argv);
+        expect(normalize(...once)).toEqual(once);
         const bare = (all: readonly string[]) => all.join("").replaceAll(/=true|[-=]/g, "");
         expect(bare(once)).toBe(bare(argv));
       }),

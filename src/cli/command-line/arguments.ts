@@ -4,7 +4,7 @@
  */
 
 /** What is needed to distinguish values of options from arguments. Names are without dashes. */
-export interface Spellings {
+export interface OptionNames {
   /** Options that are given alone or with `=true` or `=false`. */
   readonly flags: ReadonlySet<string>;
   /** Options that take the next argument as their value when they have no `=`. */
@@ -15,25 +15,25 @@ export interface Spellings {
 const shortNames: ReadonlyMap<string, string> = new Map([["K", "ask-become-pass"]]);
 
 /** An option of one or two dashes: its name, and its value when it is given with `=`. */
-const option = /^--?(?<name>[A-Za-z][A-Za-z0-9-]*)(?:=(?<value>[\s\S]*))?$/;
+const optionPattern = /^--?(?<name>[A-Za-z][A-Za-z0-9-]*)(?:=(?<value>[\s\S]*))?$/;
 
 /**
  * Single and double dashes mean the same, as for Go programs. An option's own value is never looked at, whatever it
  * looks like. Options that are not known keep their name, so that the parser can complain about them. What follows
  * `--` is left alone.
  */
-export function normalizeArguments(argv: readonly string[], { flags, values }: Spellings): string[] {
-  const normal: string[] = [];
+export function normalizeArguments(argv: readonly string[], { flags, values }: OptionNames): string[] {
+  const normalized: string[] = [];
   for (let i = 0; i < argv.length; i++) {
     const argument = argv[i]!;
-    if (argument === "--") return [...normal, ...argv.slice(i)];
-    const { name: written, value } = option.exec(argument)?.groups ?? {};
+    if (argument === "--") return [...normalized, ...argv.slice(i)];
+    const { name: written, value } = optionPattern.exec(argument)?.groups ?? {};
     const name = written === undefined ? undefined : (shortNames.get(written) ?? written);
-    if (name === undefined || name === "h") normal.push(argument);
-    else if (flags.has(name)) normal.push(`--${name}=${value ?? "true"}`);
-    else if (value !== undefined) normal.push(`--${name}=${value}`);
-    else if (values.has(name) && i + 1 < argv.length) normal.push(`--${name}=${argv[++i]}`);
-    else normal.push(`--${name}`);
+    if (name === undefined || name === "h") normalized.push(argument);
+    else if (flags.has(name)) normalized.push(`--${name}=${value ?? "true"}`);
+    else if (value !== undefined) normalized.push(`--${name}=${value}`);
+    else if (values.has(name) && i + 1 < argv.length) normalized.push(`--${name}=${argv[++i]}`);
+    else normalized.push(`--${name}`);
   }
-  return normal;
+  return normalized;
 }

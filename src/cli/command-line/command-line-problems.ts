@@ -4,31 +4,36 @@
 import type { CommanderError } from "commander";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
-import { type Command, type CommandSet, usageOf } from "../command.ts";
+import { type Command, type CommandSet, formatUsage } from "../command.ts";
 
 /** @param argv as typed; `normal` the same in the parser's spelling */
-export function problemOf(
+export function translateParserError(
   error: CommanderError,
   argv: readonly string[],
-  normal: readonly string[],
+  normalized: readonly string[],
   set: CommandSet,
 ): Diagnostic {
-  const command = commandIn(normal, set);
+  const command = findCommand(normalized, set);
   const quoted = /'(?<quoted>[^']*)'/.exec(error.message)?.groups?.quoted ?? "";
   const option = quoted.replace(/^-{1,2}/, "").replace(/[= <].*$/s, "");
   const help = `Run "conn3x help${command === undefined ? "" : ` ${command.name.split(" ")[0]}`}" for usage.`;
   switch (error.code) {
     case "commander.unknownCommand":
-      return unknownCommand(quoted, normal, set);
+      return unknownCommandError(quoted, normalized, set);
     case "commander.unknownOption":
-      return unknownOption(typed(option, argv), option, [...set.globals, ...(command?.options ?? [])], help);
+      return unknownOptionError(
+        findTypedOption(option, argv),
+        option,
+        [...set.globals, ...(command?.options ?? [])],
+        help,
+      );
     case "commander.optionMissingArgument":
       return errorDiagnostic("missing-option-value", `Missing value for option -${option}`, help);
     case "commander.missingArgument":
       return errorDiagnostic(
         "missing-command-argument",
         `Missing required argument ${quoted}`.trimEnd(),
-        `${calledAs(command)} ${help}`,
+        `${describeSyntax(command)} ${help}`,
       );
     case "commander.invalidArgument":
       return errorDiagnostic(
@@ -40,7 +45,7 @@ export function problemOf(
       return errorDiagnostic(
         "too-many-command-arguments",
         "Too many arguments",
-        `${excess(command)} ${help}`,
+        `${describeExcessArguments(command)} ${help}`,
       );
     default:
       return errorDiagnostic(
@@ -52,17 +57,17 @@ export function problemOf(
 }
 
 /** `conn3x help nope`: the parser would show its general help. */
-export function unknownHelp(normal: readonly string[], set: CommandSet): Diagnostic | undefined {
-  const [first, name, ...more] = normal.filter((argument) => !argument.startsWith("-"));
+export function checkHelpTopic(normalized: readonly string[], set: CommandSet): Diagnostic | undefined {
+  const [first, name, ...more] = normalized.filter((argument) => !argument.startsWith("-"));
   if (first !== "help" || name === undefined || name === "help" || more.length > 1) return undefined;
-  return firstWords(set).includes(name) ? undefined : unknownCommand(name, [], set);
+  return listTopLevelNames(set).includes(name) ? undefined : unknownCommandError(name, [], set);
 }
 
 /** No command, because an option took it for its value: `conn3x -chdir plan`. */
-export function noCommand(argv: readonly string[], set: CommandSet): Diagnostic | undefined {
+export function checkConsumedCommand(argv: readonly string[], set: CommandSet): Diagnostic | undefined {
   const swallowed = argv.findIndex((argument, i) => {
     const option = set.globals.find(({ name }) => argument === `-${name}` || argument === `--${name}`);
-    return option?.kind === "value" && firstWords(set).includes(argv[i + 1] ?? "");
+    return option?.kind === "value" && listTopLevelNames(set).includes(argv[i + 1] ?? "");
   });
   const [option, value] = argv.slice(swallowed);
   if (swallowed === -1) return undefined;
@@ -73,13 +78,13 @@ export function noCommand(argv: readonly string[], set: CommandSet): Diagnostic 
   );
 }
 
-function unknownOption(
+function unknownOptionError(
   shown: string,
   option: string,
   known: readonly { readonly name: string }[],
   help: string,
 ): Diagnostic {
-  const absent = absentOptions[option];
+  const absent = unsupportedOptionAdvice[option];
   if (absent !== undefined) {
     return errorDiagnostic(
       "unsupported-option",
@@ -87,54 +92,54 @@ function unknownOption(
       `Conn3x does not support this OpenTofu option. ${absent} ${help}`,
     );
   }
-  const instead = ansibleOptions.get(option);
-  const advice = instead === undefined ? guess(option, known, "-") : `${instead} `;
+  const instead = ansibleOptionAdvice.get(option);
+  const advice = instead === undefined ? suggestClosest(option, known, "-") : `${instead} `;
   return errorDiagnostic("unknown-option", `Unknown option ${shown}`, `${advice}${help}`);
 }
 
 /** The option as it was typed, without its value. */
-const typed = (option: string, argv: readonly string[]): string =>
+const findTypedOption = (option: string, argv: readonly string[]): string =>
   argv
     .map((argument) => argument.replace(/=.*$/s, ""))
     .find((argument) => argument.replace(/^--?/, "") === option) ?? `-${option}`;
 
-function unknownCommand(name: string, normal: readonly string[], set: CommandSet): Diagnostic {
-  const [group] = normal.filter((argument) => !argument.startsWith("-"));
+function unknownCommandError(name: string, normalized: readonly string[], set: CommandSet): Diagnostic {
+  const [group] = normalized.filter((argument) => !argument.startsWith("-"));
   const inGroup = group !== name && set.groups.some((one) => one.name === group);
   const known = inGroup
     ? set.commands.flatMap((one) => (one.name.startsWith(`${group} `) ? [one.name.split(" ")[1]!] : []))
-    : firstWords(set);
+    : listTopLevelNames(set);
   const words = known.map((word) => ({ name: word }));
   return errorDiagnostic(
     "unknown-command",
     `Unknown command "${inGroup ? `${group} ` : ""}${name}"`,
-    `${guess(name, words)}Run "conn3x help${inGroup ? ` ${group}` : ""}" to list the available commands.`,
+    `${suggestClosest(name, words)}Run "conn3x help${inGroup ? ` ${group}` : ""}" to list the available commands.`,
   );
 }
 
-const excess = (command: Command | undefined): string =>
+const describeExcessArguments = (command: Command | undefined): string =>
   (command?.args ?? []).length === 0
     ? `conn3x ${command?.name ?? ""} does not accept positional arguments.`
-    : calledAs(command);
+    : describeSyntax(command);
 
 /** What may be given again ends in dots already. */
-const calledAs = (command: Command | undefined): string =>
-  `The syntax is: conn3x ${command === undefined ? "" : `${command.name} ${usageOf(command)}`}.`.replace(
+const describeSyntax = (command: Command | undefined): string =>
+  `The syntax is: conn3x ${command === undefined ? "" : `${command.name} ${formatUsage(command)}`}.`.replace(
     /\.{4}$/,
     "...",
   );
 
-const firstWords = ({ commands }: CommandSet): readonly string[] => [
+const listTopLevelNames = ({ commands }: CommandSet): readonly string[] => [
   ...new Set(commands.map(({ name }) => name.split(" ")[0]!)),
 ];
 
 /** The command that the first words name. */
-function commandIn(normal: readonly string[], { commands }: CommandSet): Command | undefined {
-  const [first, second] = normal.filter((argument) => !argument.startsWith("-"));
+function findCommand(normalized: readonly string[], { commands }: CommandSet): Command | undefined {
+  const [first, second] = normalized.filter((argument) => !argument.startsWith("-"));
   return commands.find(({ name }) => name === first || name === `${first} ${second}`);
 }
 
-function guess(name: string, known: readonly { readonly name: string }[], dash = ""): string {
+function suggestClosest(name: string, known: readonly { readonly name: string }[], dash = ""): string {
   const near = findClosestName(
     name,
     known.map((each) => each.name),
@@ -143,7 +148,7 @@ function guess(name: string, known: readonly { readonly name: string }[], dash =
 }
 
 /** Source: `tofu plan -help`, `tofu apply -help`, `tofu show -help` of 1.12. */
-const absentOptions: Readonly<Record<string, string>> = {
+const unsupportedOptionAdvice: Readonly<Record<string, string>> = {
   "state-out":
     "The state is always written to the file that it was read from, which you can set with -state=PATH.",
   backup: "The previous state is always kept next to the state file, with the extension .backup.",
@@ -152,18 +157,19 @@ const absentOptions: Readonly<Record<string, string>> = {
   "show-sensitive": "To print a sensitive output, run conn3x output -raw NAME.",
 };
 
-const preview = "Use conn3x plan for a dry run that shows the changes as diffs.";
-const inventory = 'Set the inventory in the circuit: hosts = provider::conn3x::ansible_inventory("PATH").';
-const variables = "Set variables with -var NAME=VALUE or -var-file FILE.";
+const dryRunAdvice = "Use conn3x plan for a dry run that shows the changes as diffs.";
+const inventoryAdvice =
+  'Set the inventory in the circuit: hosts = provider::conn3x::ansible_inventory("PATH").';
+const variablesAdvice = "Set variables with -var NAME=VALUE or -var-file FILE.";
 
 /** Source: ansible-playbook(1). */
-const ansibleOptions: ReadonlyMap<string, string> = new Map([
-  ["check", preview],
-  ["diff", preview],
-  ["i", inventory],
-  ["inventory", inventory],
-  ["e", variables],
-  ["extra-vars", variables],
+const ansibleOptionAdvice: ReadonlyMap<string, string> = new Map([
+  ["check", dryRunAdvice],
+  ["diff", dryRunAdvice],
+  ["i", inventoryAdvice],
+  ["inventory", inventoryAdvice],
+  ["e", variablesAdvice],
+  ["extra-vars", variablesAdvice],
   ["forks", "Use -parallelism=N to limit the number of concurrent operations."],
   ["syntax-check", "Use conn3x validate to check the configuration without connecting to hosts."],
   ["start-at-task", "An apply continues where the previous one stopped. Use -step to select specific steps."],

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Command, type Context, command } from "../command.ts";
 import { commandSet } from "../commands.ts";
-import { namesInstance } from "../state/instance-name.ts";
+import { instanceNameParser } from "../state/instance-name.ts";
 import { parseCommandLine } from "./command-line.ts";
 import { type FlagSpec, oneOf, parseDuration, type ValueSpec } from "./option.ts";
 import { flag } from "./shared-options.ts";
@@ -35,7 +35,7 @@ const commands: readonly Command[] = [
 ];
 
 /** What the command gets of `argv`, or what is wrong with it. */
-function named(...argv: string[]): readonly string[] | string {
+function parseAddresses(...argv: string[]): readonly string[] | string {
   const parsed = parseCommandLine(argv, {
     ...commandSet,
     groups: [],
@@ -44,8 +44,10 @@ function named(...argv: string[]): readonly string[] | string {
         name: "look",
         summary: "Look",
         load,
-        options: [{ kind: "list", name: "target", value: "ADDRESS", description: "Which", ...namesInstance }],
-        args: [{ name: "ADDRESS", description: "Which", many: true, ...namesInstance }],
+        options: [
+          { kind: "list", name: "target", value: "ADDRESS", description: "Which", ...instanceNameParser },
+        ],
+        args: [{ name: "ADDRESS", description: "Which", many: true, ...instanceNameParser }],
       },
     ],
   });
@@ -54,7 +56,7 @@ function named(...argv: string[]): readonly string[] | string {
 }
 
 describe("options that OpenTofu has", () => {
-  const called = (...argv: string[]) => parseCommandLine(argv, commandSet);
+  const parseBuiltIn = (...argv: string[]) => parseCommandLine(argv, commandSet);
 
   it.each([
     ["plan", "-input=false"],
@@ -67,11 +69,11 @@ describe("options that OpenTofu has", () => {
     ["init", "-input=false"],
     ["state", "rm", "-lock=true", "conn3x_file.web__config"],
   ])("%s takes %s", (...argv) => {
-    expect(called(...argv).kind).toBe("command");
+    expect(parseBuiltIn(...argv).kind).toBe("command");
   });
 
   it("refuses to leave out the lock, and says what there is instead", () => {
-    const parsed = called("plan", "-lock=false");
+    const parsed = parseBuiltIn("plan", "-lock=false");
     expect(parsed).toMatchObject({
       kind: "problem",
       problem: { summary: "Invalid value for option -lock" },
@@ -80,12 +82,12 @@ describe("options that OpenTofu has", () => {
   });
 
   it("describes plan as a dry run", () => {
-    const help = called("plan", "-help");
+    const help = parseBuiltIn("plan", "-help");
     expect(help.kind === "help" && help.text).toContain("dry run");
   });
 
   it("shows in its help what can be chosen only", () => {
-    const help = called("plan", "-help");
+    const help = parseBuiltIn("plan", "-help");
     expect(help.kind === "help" && help.text).toContain("-lock-timeout");
     expect(help.kind === "help" && help.text).not.toMatch(/-lock[ =]/);
   });
@@ -124,7 +126,7 @@ describe("names of instances", () => {
       'Invalid command line: ADDRESS must refer to the workspace default, but "urn:conn3x:eu::.::conn3x_file::a" is in the workspace eu.',
     ],
   ])("%j", (argv, expected) => {
-    expect(named("look", ...argv)).toEqual(expected);
+    expect(parseAddresses("look", ...argv)).toEqual(expected);
   });
 });
 
@@ -137,7 +139,7 @@ function options(...argv: string[]) {
   return parsed.options;
 }
 
-function problem(...argv: string[]): string {
+function parseError(...argv: string[]): string {
   const parsed = parse(...argv);
   if (parsed.kind !== "problem") throw new Error(`no problem: ${parsed.kind}`);
   return `${parsed.problem.summary}. ${parsed.problem.detail}`;
@@ -170,41 +172,43 @@ describe("parseCommandLine", () => {
   });
 
   it("suggests what was meant", () => {
-    expect(problem("paln")).toBe(
+    expect(parseError("paln")).toBe(
       'Unknown command "paln". Did you mean "plan"? Run "conn3x help" to list the available commands.',
     );
-    expect(problem("plan", "-detailed-exitcod")).toBe(
+    expect(parseError("plan", "-detailed-exitcod")).toBe(
       'Unknown option -detailed-exitcod. Did you mean "-detailed-exitcode"? Run "conn3x help plan" for usage.',
     );
-    expect(problem("plan", "-refesh=false")).toContain('Did you mean "-refresh"?');
+    expect(parseError("plan", "-refesh=false")).toContain('Did you mean "-refresh"?');
   });
 
   it("refuses what does not exist", () => {
-    expect(problem("plan", "-nothing=x")).toBe('Unknown option -nothing. Run "conn3x help plan" for usage.');
-    expect(problem("plan", "-v")).toContain("Unknown option -v.");
-    expect(problem("plan", "--v=1")).toContain("Unknown option --v.");
-    expect(problem("version", "-refresh=false")).toContain("Unknown option -refresh");
-    expect(problem("plan", "x")).toContain("Too many arguments");
+    expect(parseError("plan", "-nothing=x")).toBe(
+      'Unknown option -nothing. Run "conn3x help plan" for usage.',
+    );
+    expect(parseError("plan", "-v")).toContain("Unknown option -v.");
+    expect(parseError("plan", "--v=1")).toContain("Unknown option --v.");
+    expect(parseError("version", "-refresh=false")).toContain("Unknown option -refresh");
+    expect(parseError("plan", "x")).toContain("Too many arguments");
   });
 
   it("knows what OpenTofu has", () => {
-    expect(problem("plan", "-state-out=x")).toBe(
+    expect(parseError("plan", "-state-out=x")).toBe(
       "Unsupported option -state-out. Conn3x does not support this OpenTofu option. The state is always written to the file that it was read from, which you can set with -state=PATH. " +
         'Run "conn3x help plan" for usage.',
     );
   });
 
   it("knows what Ansible has", () => {
-    expect(problem("plan", "--check")).toContain("Unknown option --check. Use conn3x plan for a dry run");
-    expect(problem("plan", "-i", "hosts")).toContain("ansible_inventory");
+    expect(parseError("plan", "--check")).toContain("Unknown option --check. Use conn3x plan for a dry run");
+    expect(parseError("plan", "-i", "hosts")).toContain("ansible_inventory");
   });
 
   it("says when an option took the command for its value", () => {
-    expect(problem("-chdir", "plan")).toBe(
+    expect(parseError("-chdir", "plan")).toBe(
       'Missing command. The -chdir option requires a value, so "plan" was parsed as that value. Use -chdir=VALUE, followed by the command.',
     );
-    expect(problem("help", "nope")).toContain('Unknown command "nope"');
-    expect(problem("help", "paln")).toContain('Did you mean "plan"?');
+    expect(parseError("help", "nope")).toContain('Unknown command "nope"');
+    expect(parseError("help", "paln")).toContain('Did you mean "plan"?');
   });
 
   it("gives arguments, also such as look like options after --", () => {
@@ -212,8 +216,8 @@ describe("parseCommandLine", () => {
     expect(parse("box", "open", "a", "b", "--", "-c", "--d=e")).toMatchObject({
       args: ["a", "b", "-c", "--d=e"],
     });
-    expect(problem("box", "open")).toContain("The syntax is: conn3x box open [options] WHAT [MORE...].");
-    expect(problem("box", "opne")).toBe(
+    expect(parseError("box", "open")).toContain("The syntax is: conn3x box open [options] WHAT [MORE...].");
+    expect(parseError("box", "opne")).toBe(
       'Unknown command "box opne". Did you mean "open"? Run "conn3x help box" to list the available commands.',
     );
     expect(parse("help", "box")).toMatchObject({ kind: "help", asked: true });
@@ -225,13 +229,13 @@ describe("parseCommandLine", () => {
   });
 
   it("says what is wrong with a value", () => {
-    expect(problem("plan", "-format=yaml")).toBe(
+    expect(parseError("plan", "-format=yaml")).toBe(
       'Invalid value for option -format. The value must be hcl or json, not "yaml".',
     );
-    expect(problem("plan", "-refresh=maybe")).toBe(
+    expect(parseError("plan", "-refresh=maybe")).toBe(
       'Invalid value for option -refresh. The value must be true or false, not "maybe".',
     );
-    expect(problem("plan", "-var")).toContain("Missing value for option -var");
+    expect(parseError("plan", "-var")).toContain("Missing value for option -var");
   });
 
   it.each([["-help"], ["--help"], ["help"], ["help", "plan"], ["plan", "-help"]])(

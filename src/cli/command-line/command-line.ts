@@ -4,12 +4,12 @@
 
 import { CommanderError, InvalidArgumentError, Option, Command as Parser } from "commander";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { type ArgumentSpec, type Command, type CommandSet, usageOf } from "../command.ts";
-import { normalizeArguments, type Spellings } from "./arguments.ts";
-import { noCommand, problemOf, unknownHelp } from "./command-line-problems.ts";
-import type { GivenLists, OptionSpec, Options } from "./option.ts";
+import { type ArgumentSpec, type Command, type CommandSet, formatUsage } from "../command.ts";
+import { normalizeArguments, type OptionNames } from "./arguments.ts";
+import { checkConsumedCommand, checkHelpTopic, translateParserError } from "./command-line-problems.ts";
+import type { ListOptionValues, OptionSpec, Options } from "./option.ts";
 
-export type Parsed =
+export type ParsedCommandLine =
   | {
       readonly kind: "command";
       readonly command: Command;
@@ -20,28 +20,28 @@ export type Parsed =
   | { readonly kind: "problem"; readonly problem: Diagnostic };
 
 /** @param argv without the names of interpreter and program */
-export function parseCommandLine(argv: readonly string[], set: CommandSet): Parsed {
-  const normal = normalizedFor(argv, set);
-  const wrongHelp = unknownHelp(normal, set);
+export function parseCommandLine(argv: readonly string[], set: CommandSet): ParsedCommandLine {
+  const normalized = normalizeForCommand(argv, set);
+  const wrongHelp = checkHelpTopic(normalized, set);
   if (wrongHelp !== undefined) return { kind: "problem", problem: wrongHelp };
-  let called: Omit<Extract<Parsed, { readonly kind: "command" }>, "kind"> | undefined;
+  let called: Omit<Extract<ParsedCommandLine, { readonly kind: "command" }>, "kind"> | undefined;
   let help = "";
-  const lists: Given[] = [];
+  const lists: ListValue[] = [];
   const program = createParser(set, lists, {
     write: (text) => {
       help += text;
     },
-    call: (command, given, args) => {
-      called = { command, options: optionsOf(command, set.globals, given, lists), args };
+    call: (command, values, args) => {
+      called = { command, options: createOptions(command, set.globals, values, lists), args };
     },
   });
   try {
-    program.parse(helpInGroup(normal), { from: "user" });
+    program.parse(rewriteGroupHelp(normalized), { from: "user" });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (!error.code.startsWith("commander.help"))
-      return { kind: "problem", problem: problemOf(error, argv, normal, set) };
-    const problem = error.exitCode === 0 ? undefined : noCommand(argv, set);
+      return { kind: "problem", problem: translateParserError(error, argv, normalized, set) };
+    const problem = error.exitCode === 0 ? undefined : checkConsumedCommand(argv, set);
     return problem === undefined
       ? { kind: "help", text: help, asked: error.exitCode === 0 }
       : { kind: "problem", problem };
@@ -50,15 +50,15 @@ export function parseCommandLine(argv: readonly string[], set: CommandSet): Pars
 }
 
 /** An option is read as the called command declares it: `-diff` is a flag of `fmt`, and takes a file in `plan`. */
-function normalizedFor(argv: readonly string[], { globals, commands }: CommandSet): readonly string[] {
+function normalizeForCommand(argv: readonly string[], { globals, commands }: CommandSet): readonly string[] {
   const all = [...globals, ...commands.flatMap(({ options }) => options)];
-  const words = normalizeArguments(argv, spellingsOf(all)).filter((word) => !word.startsWith("-"));
+  const words = normalizeArguments(argv, classifyOptionNames(all)).filter((word) => !word.startsWith("-"));
   const called = commands.find(({ name }) => name.split(" ").every((word, i) => word === words[i]));
-  return normalizeArguments(argv, spellingsOf([...all, ...(called?.options ?? [])]));
+  return normalizeArguments(argv, classifyOptionNames([...all, ...(called?.options ?? [])]));
 }
 
 /** Of options with one name the last counts. */
-function spellingsOf(specs: readonly OptionSpec[]): Spellings {
+function classifyOptionNames(specs: readonly OptionSpec[]): OptionNames {
   const last = [...new Map(specs.map((spec) => [spec.name, spec])).values()];
   return {
     flags: new Set(last.filter(({ kind }) => kind === "flag").map(({ name }) => name)),
@@ -67,34 +67,38 @@ function spellingsOf(specs: readonly OptionSpec[]): Spellings {
 }
 
 /** `help state list` is what the parser knows as `state help list`. */
-function helpInGroup(normal: readonly string[]): readonly string[] {
-  const [first, group, name, ...rest] = normal;
+function rewriteGroupHelp(normalized: readonly string[]): readonly string[] {
+  const [first, group, name, ...rest] = normalized;
   return first === "help" && group !== undefined && name !== undefined && !name.startsWith("-")
     ? [group, "help", name, ...rest]
-    : normal;
+    : normalized;
 }
 
-interface Given {
+interface ListValue {
   readonly name: string;
   readonly value: string;
 }
 
-interface Hooks {
+interface ParserHooks {
   readonly write: (text: string) => void;
   readonly call: (
     command: Command,
-    given: Readonly<Record<string, unknown>>,
+    values: Readonly<Record<string, unknown>>,
     args: readonly string[],
   ) => void;
 }
 
-function createParser({ commands, groups, globals }: CommandSet, lists: Given[], hooks: Hooks): Parser {
+function createParser(
+  { commands, groups, globals }: CommandSet,
+  lists: ListValue[],
+  hooks: ParserHooks,
+): Parser {
   const program = new Parser("conn3x")
     .usage("[-chdir=DIR] COMMAND [options]")
     .description("Configure Linux hosts over SSH with a plan and apply workflow.")
     .exitOverride()
     .configureOutput({ writeOut: hooks.write, writeErr: hooks.write, outputError: () => {} })
-    .configureHelp({ optionTerm: optionTerm(globals), subcommandTerm: (sub) => sub.name() })
+    .configureHelp({ optionTerm: createTermFormatter(globals), subcommandTerm: (sub) => sub.name() })
     .helpOption("-h, --help", "Show help")
     .helpCommand("help [COMMAND]", "Show help for a command");
   addOptions(program, globals, lists);
@@ -123,16 +127,19 @@ function addCommand(
   name: string,
   command: Command,
   globals: readonly OptionSpec[],
-  lists: Given[],
-  { call }: Hooks,
+  lists: ListValue[],
+  { call }: ParserHooks,
 ): void {
   const { summary, description, args = [] } = command;
   const sub = parent
     .command(name)
     .summary(summary)
     .description(description === undefined ? `${summary}.` : `${summary}.\n\n${description}`)
-    .usage(usageOf(command))
-    .configureHelp({ optionTerm: optionTerm([...globals, ...command.options]), showGlobalOptions: true });
+    .usage(formatUsage(command))
+    .configureHelp({
+      optionTerm: createTermFormatter([...globals, ...command.options]),
+      showGlobalOptions: true,
+    });
   for (const { name: argument, description: text, required = false, many = false } of args) {
     const word = `${argument}${many ? "..." : ""}`;
     sub.argument(required ? `<${word}>` : `[${word}]`, text);
@@ -141,7 +148,7 @@ function addCommand(
   addOptions(sub, command.options, lists);
 }
 
-function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: Given[]): void {
+function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: ListValue[]): void {
   for (const spec of specs) {
     const option = new Option(`--${spec.name} <value>`, spec.description);
     // Values keep the option's own name: `no-color` is a flag here, not the negation of `color`.
@@ -149,8 +156,8 @@ function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: Given[]
     option.attributeName = () => spec.name;
     if (spec.hidden) option.hideHelp();
     option.argParser((text: string) => {
-      if (spec.kind === "flag") return flagValue(spec, text);
-      const value = checkedValue(spec, text);
+      if (spec.kind === "flag") return parseFlagValue(spec, text);
+      const value = parseOptionValue(spec, text);
       if (spec.kind === "list") lists.push({ name: spec.name, value });
       return value;
     });
@@ -158,53 +165,53 @@ function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: Given[]
   }
 }
 
-function flagValue({ check }: Extract<OptionSpec, { readonly kind: "flag" }>, text: string): boolean {
+function parseFlagValue({ check }: Extract<OptionSpec, { readonly kind: "flag" }>, text: string): boolean {
   const value = { true: true, 1: true, false: false, 0: false }[text];
   if (value === undefined) throw new InvalidArgumentError(`The value must be true or false, not "${text}".`);
-  const wrong = check?.(value);
-  if (wrong !== undefined) throw new InvalidArgumentError(wrong);
+  const problem = check?.(value);
+  if (problem !== undefined) throw new InvalidArgumentError(problem);
   return value;
 }
 
-function checkedValue(spec: Exclude<OptionSpec, { readonly kind: "flag" }>, text: string): string {
-  const wrong = spec.check?.(text);
-  if (wrong !== undefined) throw new InvalidArgumentError(`The value ${wrong}.`);
+function parseOptionValue(spec: Exclude<OptionSpec, { readonly kind: "flag" }>, text: string): string {
+  const problem = spec.check?.(text);
+  if (problem !== undefined) throw new InvalidArgumentError(`The value ${problem}.`);
   return spec.read?.(text) ?? text;
 }
 
 /** The last one declared is for all that is left. */
-function readArguments(specs: readonly ArgumentSpec[], given: readonly string[]): readonly string[] {
-  return given.map((text, i) => {
+function readArguments(specs: readonly ArgumentSpec[], values: readonly string[]): readonly string[] {
+  return values.map((text, i) => {
     const spec = specs[i] ?? specs.at(-1);
-    const wrong = spec?.check?.(text);
-    if (wrong !== undefined) throw new CommanderError(1, "conn3x.argument", `${spec?.name} ${wrong}.`);
+    const problem = spec?.check?.(text);
+    if (problem !== undefined) throw new CommanderError(1, "conn3x.argument", `${spec?.name} ${problem}.`);
     return spec?.read?.(text) ?? text;
   });
 }
 
-function optionsOf(
+function createOptions(
   command: Command,
   globals: readonly OptionSpec[],
-  given: Readonly<Record<string, unknown>>,
-  lists: GivenLists["lists"],
+  values: Readonly<Record<string, unknown>>,
+  lists: ListOptionValues["lists"],
 ): Options<OptionSpec> {
   const specs = new Map([...globals, ...command.options].map((spec) => [spec.name, spec]));
-  const specOf = (name: string, kind: OptionSpec["kind"]): OptionSpec => {
+  const getSpec = (name: string, kind: OptionSpec["kind"]): OptionSpec => {
     const spec = specs.get(name);
     if (spec?.kind === kind) return spec;
     throw new RangeError(`The command "${command.name}" does not declare the ${kind} option -${name}.`);
   };
   const options: Options<OptionSpec> = {
     flag(name) {
-      const spec = specOf(name, "flag");
-      return typeof given[name] === "boolean" ? given[name] : spec.kind === "flag" && spec.initial;
+      const spec = getSpec(name, "flag");
+      return typeof values[name] === "boolean" ? values[name] : spec.kind === "flag" && spec.initial;
     },
     value(name) {
-      specOf(name, "value");
-      return typeof given[name] === "string" ? given[name] : undefined;
+      getSpec(name, "value");
+      return typeof values[name] === "string" ? values[name] : undefined;
     },
     list(name) {
-      specOf(name, "list");
+      getSpec(name, "list");
       return lists.filter((one) => one.name === name).map(({ value }) => value);
     },
     declaring: (name) => (specs.has(name) ? options : undefined),
@@ -214,14 +221,14 @@ function optionsOf(
 }
 
 /** `-auto-approve`, `-state=PATH`, `-var NAME=VALUE`: as OpenTofu's help has them. */
-export function optionTermOf(spec: OptionSpec): string {
+export function formatOptionTerm(spec: OptionSpec): string {
   if (spec.kind === "flag") return `-${spec.name}${spec.initial ? "=false" : ""}`;
   return spec.kind === "value" ? `-${spec.name}=${spec.value}` : `-${spec.name} ${spec.value}`;
 }
 
 /** The terms of the options for the help; its own (`-help`) have none declared. */
-function optionTerm(specs: readonly OptionSpec[]): (option: Option) => string {
-  const terms = new Map(specs.map((spec) => [spec.name, optionTermOf(spec)]));
+function createTermFormatter(specs: readonly OptionSpec[]): (option: Option) => string {
+  const terms = new Map(specs.map((spec) => [spec.name, formatOptionTerm(spec)]));
   return (option) => {
     const name = option.long?.slice(2) ?? option.flags;
     return terms.get(name) ?? `-${name}`;

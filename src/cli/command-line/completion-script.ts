@@ -3,7 +3,7 @@
  * Source: bash(1) "Programmable Completion", zshcompsys(1), fish-completions(1).
  */
 import type { Command, CommandSet } from "../command.ts";
-import { shownOptions } from "./option.ts";
+import { filterVisibleOptions } from "./option.ts";
 
 const shells = ["bash", "zsh", "fish"] as const;
 
@@ -11,30 +11,30 @@ export type Shell = (typeof shells)[number];
 
 export const isShell = (word: string): word is Shell => (shells as readonly string[]).includes(word);
 
-export function completionScript(shell: Shell, set: CommandSet): string {
+export function generateCompletionScript(shell: Shell, set: CommandSet): string {
   switch (shell) {
     case "bash":
-      return bash(set);
+      return generateBashScript(set);
     case "zsh":
-      return `#compdef conn3x\nautoload -U +X bashcompinit && bashcompinit\n${bash(set)}`;
+      return `#compdef conn3x\nautoload -U +X bashcompinit && bashcompinit\n${generateBashScript(set)}`;
     case "fish":
-      return fish(set);
+      return generateFishScript(set);
   }
 }
 
-const firstWords = ({ commands }: CommandSet): readonly string[] => [
+const listTopLevelNames = ({ commands }: CommandSet): readonly string[] => [
   ...new Set([...commands.map(({ name }) => name.split(" ")[0]!), "help"]),
 ];
 
 /** `-json`, `-state=`: an option with a value goes on after its equals sign. */
-const optionWords = (command: Command, { globals }: CommandSet): readonly string[] =>
-  shownOptions([...command.options, ...globals]).map(
+const listOptionWords = (command: Command, { globals }: CommandSet): readonly string[] =>
+  filterVisibleOptions([...command.options, ...globals]).map(
     ({ name, kind }) => `-${name}${kind === "flag" ? "" : "="}`,
   );
 
-function bash(set: CommandSet): string {
+function generateBashScript(set: CommandSet): string {
   const cases = set.commands.map(
-    (command) => `    "${command.name}") words="${optionWords(command, set).join(" ")}" ;;\n`,
+    (command) => `    "${command.name}") words="${listOptionWords(command, set).join(" ")}" ;;\n`,
   );
   const groups = set.groups.map(({ name }) => {
     const inner = set.commands.flatMap((one) =>
@@ -51,8 +51,8 @@ function bash(set: CommandSet): string {
     esac
   done
   case "$command" in
-    "") words="${firstWords(set).join(" ")} -chdir=" ;;
-${groups.join("")}${cases.join("")}    help) words="${firstWords(set).join(" ")}" ;;
+    "") words="${listTopLevelNames(set).join(" ")} -chdir=" ;;
+${groups.join("")}${cases.join("")}    help) words="${listTopLevelNames(set).join(" ")}" ;;
   esac
   COMPREPLY=($(compgen -W "$words" -- "$current"))
   if [ \${#COMPREPLY[@]} -eq 0 ]; then
@@ -65,10 +65,10 @@ complete -F _conn3x conn3x
 `;
 }
 
-function fish(set: CommandSet): string {
+function generateFishScript(set: CommandSet): string {
   const quoted = (text: string): string => `'${text.replace(/['\\]/g, "\\$&")}'`;
   const lines = ["complete -c conn3x -n __fish_use_subcommand -f"];
-  for (const word of firstWords(set)) {
+  for (const word of listTopLevelNames(set)) {
     const summary =
       set.commands.find(({ name }) => name === word)?.summary ??
       set.groups.find(({ name }) => name === word)?.summary ??
@@ -83,7 +83,7 @@ function fish(set: CommandSet): string {
       );
     }
     const condition = `'__fish_seen_subcommand_from ${second ?? first}'`;
-    for (const { name, kind, description } of shownOptions([...command.options, ...set.globals])) {
+    for (const { name, kind, description } of filterVisibleOptions([...command.options, ...set.globals])) {
       const value = kind === "flag" ? "" : " -r";
       lines.push(`complete -c conn3x -n ${condition} -o ${name}${value} -d ${quoted(description)}`);
     }

@@ -32,13 +32,13 @@ const harmlessOptions: ReadonlySet<string> = new Set([
  * @returns an error that names the first such option without its value, or undefined if there is none, the
  *   command uses no engine, or the engine honors these variables
  */
-export function environmentArgumentsProblem(
+export function checkEnvironmentArguments(
   command: Pick<Command, "name">,
-  given: Options<never>,
+  commandOptions: Options<never>,
   engine: Engine,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {
-  const usesEngine = given.declaring<EngineOption>("engine") !== undefined;
+  const usesEngine = commandOptions.declaring<EngineOption>("engine") !== undefined;
   if (!usesEngine || engine.capabilities.readsEnvironmentArguments) return undefined;
   for (const variable of ["TF_CLI_ARGS", `TF_CLI_ARGS_${command.name.replace(/[ -]/g, "_")}`]) {
     const options = [...(environment[variable] ?? "").matchAll(/(?:^|\s)["']?--?([a-z][a-z-]*)/g)];

@@ -41,15 +41,15 @@ export interface ListSpec<Name extends string = string> extends TextSpec<Name> {
 export type OptionSpec = FlagSpec | ValueSpec | ListSpec;
 
 /** The options that the help shows. */
-export const shownOptions = (specs: readonly OptionSpec[]): readonly OptionSpec[] =>
+export const filterVisibleOptions = (specs: readonly OptionSpec[]): readonly OptionSpec[] =>
   specs.filter(({ hidden = false }) => !hidden);
 
 /** Every option of kind `list`, in the order given: `-var` and `-var-file` have one order. */
-export interface GivenLists {
+export interface ListOptionValues {
   readonly lists: readonly { readonly name: string; readonly value: string }[];
 }
 
-type NameOf<Spec extends OptionSpec, Kind extends OptionSpec["kind"]> = Extract<
+type OptionName<Spec extends OptionSpec, Kind extends OptionSpec["kind"]> = Extract<
   Spec,
   { readonly kind: Kind }
 >["name"];
@@ -60,12 +60,12 @@ type NameOf<Spec extends OptionSpec, Kind extends OptionSpec["kind"]> = Extract<
  * @typeParam Spec what is declared: the type of a command's options has no other names. Options with more names than a
  * function needs can be given to it.
  */
-export interface Options<Spec extends OptionSpec> extends GivenLists {
+export interface Options<Spec extends OptionSpec> extends ListOptionValues {
   /** Also the declared default. */
-  readonly flag: (name: NameOf<Spec, "flag">) => boolean;
-  readonly value: (name: NameOf<Spec, "value">) => string | undefined;
+  readonly flag: (name: OptionName<Spec, "flag">) => boolean;
+  readonly value: (name: OptionName<Spec, "value">) => string | undefined;
   /** The values of an option of kind `list`, in the order given. */
-  readonly list: (name: NameOf<Spec, "list">) => readonly string[];
+  readonly list: (name: OptionName<Spec, "list">) => readonly string[];
   /** For what commands share of which not all have the option: undefined where the command does not declare it. */
   readonly declaring: <Other extends OptionSpec>(name: Other["name"]) => Options<Other> | undefined;
 }
@@ -76,7 +76,7 @@ export const oneOf =
   (text: string): string | undefined =>
     words.includes(text) ? undefined : `must be ${words.join(" or ")}, not "${text}"`;
 
-export const positiveInteger = (text: string): string | undefined =>
+export const checkPositiveInteger = (text: string): string | undefined =>
   /^[1-9]\d{0,8}$/.test(text) ? undefined : `must be a whole number of at least 1, not "${text}"`;
 
 /** `30s`, `5m`, `1h`; a bare number is seconds. Milliseconds; undefined for anything else. */
@@ -87,5 +87,5 @@ export function parseDuration(text: string): number | undefined {
   return Number(parts.amount) * unit;
 }
 
-export const duration = (text: string): string | undefined =>
+export const checkDuration = (text: string): string | undefined =>
   parseDuration(text) === undefined ? `must be a duration such as 30s or 5m, not "${text}"` : undefined;

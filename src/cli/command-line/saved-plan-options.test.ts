@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
 import { commandSet } from "../commands.ts";
 import { parseCommandLine } from "./command-line.ts";
-import { optionsOfPlanning, variablesOfPlanning } from "./saved-plan-options.ts";
+import { checkSavedPlanOptions, checkSavedPlanVariables } from "./saved-plan-options.ts";
 
 const inputs = {
   variables: [{ name: "a", text: "old", source: "-var" }],
   ephemeral: ["secret"],
 };
 
-function refused(...args: readonly string[]): string | undefined {
+function getErrorSummary(...args: readonly string[]): string | undefined {
   const parsed = parseCommandLine(["apply", ...args, "p"], commandSet);
   if (parsed.kind !== "command") throw new Error(JSON.stringify(parsed));
   const { options } = parsed;
-  return (optionsOfPlanning(options, "p") ?? variablesOfPlanning(options, { inputs }, "p"))?.summary;
+  return (checkSavedPlanOptions(options, "p") ?? checkSavedPlanVariables(options, { inputs }, "p"))?.summary;
 }
 
 test.each([
@@ -26,11 +26,11 @@ test.each([
   ["-refresh-only"],
   ["-refresh=false"],
 ])("%s says what is planned", (option) => {
-  expect(refused(option)).toBe(`Cannot use ${option.replace(/=(?!false).*/, "")} with a saved plan`);
+  expect(getErrorSummary(option)).toBe(`Cannot use ${option.replace(/=(?!false).*/, "")} with a saved plan`);
 });
 
 test("all of them are named at once", () => {
-  expect(refused("-destroy", "-limit=a")).toBe("Cannot use -limit, -destroy with a saved plan");
+  expect(getErrorSummary("-destroy", "-limit=a")).toBe("Cannot use -limit, -destroy with a saved plan");
 });
 
 test("how it is applied may be said", () => {
@@ -42,10 +42,10 @@ test("how it is applied may be said", () => {
     "-lock-timeout=5m",
     "-lock=true",
   ];
-  expect(refused(...options, "-state=s", "-refresh=true", "-compact-warnings")).toBe(undefined);
+  expect(getErrorSummary(...options, "-state=s", "-refresh=true", "-compact-warnings")).toBe(undefined);
 });
 
 test("what no plan has is given again, and the rest as it is in the plan", () => {
-  expect(refused("-var=secret=b", "-var=a=old")).toBe(undefined);
-  expect(refused("-var=secret=b", "-var=a=new")).toBe("Cannot use -var with a saved plan");
+  expect(getErrorSummary("-var=secret=b", "-var=a=old")).toBe(undefined);
+  expect(getErrorSummary("-var=secret=b", "-var=a=new")).toBe("Cannot use -var with a saved plan");
 });

@@ -4,28 +4,37 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlanFile } from "../../engine/index.ts";
-import { readOption } from "../configuration/variables.ts";
-import type { GivenLists, Options } from "./option.ts";
+import { readVariableOption } from "../configuration/variables.ts";
+import type { ListOptionValues, Options } from "./option.ts";
 import type { PlanModeOption, RunOption } from "./shared-options.ts";
 
-const lists = ["target", "circuit", "step", "tags", "skip-tags", "exclude", "limit", "replace"] as const;
-const modes = ["destroy", "refresh-only", "with-earlier"] as const;
+const planningLists = [
+  "target",
+  "circuit",
+  "step",
+  "tags",
+  "skip-tags",
+  "exclude",
+  "limit",
+  "replace",
+] as const;
+const planningFlags = ["destroy", "refresh-only", "with-earlier"] as const;
 
 /**
- * {@link variablesOfPlanning} reports variables, and so do other engines.
+ * {@link checkSavedPlanVariables} reports variables, and so do other engines.
  *
  * @returns undefined when nothing of the kind was given
  */
-export function optionsOfPlanning(
+export function checkSavedPlanOptions(
   options: Options<RunOption | PlanModeOption>,
   path: string,
 ): Diagnostic | undefined {
   const given = [
-    ...lists.filter((name) => options.list(name).length > 0),
-    ...modes.filter((name) => options.flag(name)),
+    ...planningLists.filter((name) => options.list(name).length > 0),
+    ...planningFlags.filter((name) => options.flag(name)),
     ...(options.flag("refresh") ? [] : ["refresh=false"]),
   ];
-  return refusal(given, path);
+  return createConflictError(given, path);
 }
 
 /**
@@ -34,23 +43,23 @@ export function optionsOfPlanning(
  *
  * @returns undefined when nothing else was given
  */
-export function variablesOfPlanning(
-  { lists: given }: GivenLists,
+export function checkSavedPlanVariables(
+  { lists: given }: ListOptionValues,
   { inputs }: Pick<PlanFile, "inputs">,
   path: string,
 ): Diagnostic | undefined {
   if (inputs === undefined) return undefined;
   const { ephemeral, variables } = inputs;
   const planned = new Map(variables.map(({ name, text }) => [name, text]));
-  const counts = given.filter((option) =>
-    readOption(option)?.inputs.some(
+  const conflicting = given.filter((option) =>
+    readVariableOption(option)?.inputs.some(
       ({ name, text }) => !ephemeral.includes(name) && planned.get(name) !== text,
     ),
   );
-  return refusal([...new Set(counts.map(({ name }) => name))], path);
+  return createConflictError([...new Set(conflicting.map(({ name }) => name))], path);
 }
 
-function refusal(names: readonly string[], path: string): Diagnostic | undefined {
+function createConflictError(names: readonly string[], path: string): Diagnostic | undefined {
   if (names.length === 0) return undefined;
   const given = names.map((name) => `-${name}`).join(", ");
   const options = names.length === 1 ? "this option" : "these options";

@@ -3,14 +3,14 @@
  */
 import { splitPatterns, validateLimit } from "../../engine/index.ts";
 import { planFormats } from "../render/plan.ts";
-import { namesInstance } from "../state/instance-name.ts";
+import { instanceNameParser } from "../state/instance-name.ts";
 import {
-  duration,
+  checkDuration,
+  checkPositiveInteger,
   type FlagSpec,
   type ListSpec,
   type OptionSpec,
   oneOf,
-  positiveInteger,
   type ValueSpec,
 } from "./option.ts";
 
@@ -81,27 +81,27 @@ export const lockOptions = [
     kind: "value",
     name: "lock-timeout",
     value: "DURATION",
-    check: duration,
+    check: checkDuration,
     description: "Maximum time to wait for the state lock (default 0s)",
   },
 ] as const satisfies readonly OptionSpec[];
 
 export const input = flag("input", "Disable interactive prompts", true);
 
-export const parallelism = (what: string): ValueSpec<"parallelism"> => ({
+export const parallelism = (noun: string): ValueSpec<"parallelism"> => ({
   kind: "value",
   name: "parallelism",
   value: "N",
-  check: positiveInteger,
-  description: `Maximum number of ${what} to process concurrently (default 64)`,
+  check: checkPositiveInteger,
+  description: `Maximum number of ${noun} to process concurrently (default 64)`,
 });
 
-/** @param does what it is for */
-export const engine = (does: string): ValueSpec<"engine"> => ({
+/** @param purpose what it is for */
+export const engine = (purpose: string): ValueSpec<"engine"> => ({
   kind: "value",
   name: "engine",
   value: "tofu|terraform|PATH",
-  description: `${does} (default: CONN3X_ENGINE, or the embedded engine)`,
+  description: `${purpose} (default: CONN3X_ENGINE, or the embedded engine)`,
 });
 
 /** Option of commands that only read the state. */
@@ -142,7 +142,7 @@ const planFormat: ValueSpec<"format"> = {
 };
 
 /** `plan` has an option of this name that does more. */
-export const pageFile: ValueSpec<"out"> = {
+export const htmlOutOption: ValueSpec<"out"> = {
   kind: "value",
   name: "out",
   value: "FILE",
@@ -152,7 +152,7 @@ export const pageFile: ValueSpec<"out"> = {
 const expand = flag("expand", "List each host separately instead of grouping identical changes");
 
 /** How drift is shown. */
-export const shownDriftOptions: readonly (typeof planFormat | typeof pageFile | typeof expand)[] = [
+export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOption | typeof expand)[] = [
   {
     ...planFormat,
     value: "circuits|markdown|html",
@@ -160,15 +160,15 @@ export const shownDriftOptions: readonly (typeof planFormat | typeof pageFile | 
     description:
       "Output format of the drift report: circuit steps (default), Markdown for a pull request comment, or an HTML page",
   },
-  pageFile,
+  htmlOutOption,
   expand,
 ];
 
 /** Options that `show` has, too. */
-export const shownPlanOptions = [
+export const planDisplayOptions = [
   planFormat,
   flag("verbose", "Show resource addresses, revisions and hashes (same as -format=resources)"),
-  pageFile,
+  htmlOutOption,
   expand,
   flag("show-replace-steps", "Show the create, update and delete operations of each replacement in order"),
 ] as const satisfies readonly OptionSpec[];
@@ -183,7 +183,7 @@ export const sessionOptions = [
   ...lockOptions,
   parallelism("instances"),
   engine("Engine that plans and applies with the Conn3x provider"),
-  ...shownPlanOptions,
+  ...planDisplayOptions,
   flag("compact-warnings", "Show only the summary and location of each warning"),
   flag("json", "Print JSON lines in the format of OpenTofu's machine-readable UI"),
 ] as const satisfies readonly OptionSpec[];
@@ -199,11 +199,11 @@ export const limit: ListSpec<"limit"> = {
 };
 
 /** An empty name, as from a variable of a shell that is not set, must not pass for everything. */
-const noneEmpty =
-  (what: string) =>
+const rejectEmptyNames =
+  (noun: string) =>
   (text: string): string | undefined =>
     splitPatterns([text]).includes("")
-      ? `must not contain an empty ${what}, but is ${JSON.stringify(text)}`
+      ? `must not contain an empty ${noun}, but is ${JSON.stringify(text)}`
       : undefined;
 
 /** What a command is about, where that is not everything. */
@@ -213,7 +213,7 @@ export const selectionOptions = [
     name: "target",
     value: "ADDRESS",
     description: "Select only this resource or instance and its dependencies. Can be repeated",
-    ...namesInstance,
+    ...instanceNameParser,
   },
   {
     kind: "list",
@@ -225,7 +225,7 @@ export const selectionOptions = [
     kind: "list",
     name: "step",
     value: "PATTERN",
-    check: noneEmpty("step name"),
+    check: rejectEmptyNames("step name"),
     description:
       "Select only the matching steps (config, conf*, web/nginx/site), the steps and resources that they reference, and the handlers that they notify. Can be repeated",
   },
@@ -233,14 +233,14 @@ export const selectionOptions = [
     kind: "list",
     name: "tags",
     value: "TAG,TAG",
-    check: noneEmpty("tag"),
+    check: rejectEmptyNames("tag"),
     description: "Select only the steps that have one of these tags, in the same way as -step",
   },
   {
     kind: "list",
     name: "skip-tags",
     value: "TAG,TAG",
-    check: noneEmpty("tag"),
+    check: rejectEmptyNames("tag"),
     description: "Skip the steps that have one of these tags",
   },
   {
@@ -248,10 +248,10 @@ export const selectionOptions = [
     name: "exclude",
     value: "ADDRESS|STEP|HOST",
     description: "Skip this resource, step or host and everything that references it. Can be repeated",
-    read: namesInstance.read,
+    read: instanceNameParser.read,
     check: (text) =>
-      namesInstance.check(text) ??
-      noneEmpty("name")(text) ??
+      instanceNameParser.check(text) ??
+      rejectEmptyNames("name")(text) ??
       (splitPatterns([text]).some((name) => /^[!&]/.test(name))
         ? "must not start with ! or &. Only -limit supports these prefixes"
         : undefined),
@@ -273,7 +273,7 @@ export const runOptions = [
     name: "replace",
     value: "ADDRESS",
     description: "Force the replacement of this instance. Can be repeated",
-    ...namesInstance,
+    ...instanceNameParser,
   },
 ] as const satisfies readonly OptionSpec[];
 
@@ -282,7 +282,7 @@ export const planModes = [
   flag("refresh-only", "Update the state to match the hosts, without changing them"),
 ] as const satisfies readonly OptionSpec[];
 
-export const approval = flag("auto-approve", "Skip the approval prompt");
+export const autoApprove = flag("auto-approve", "Skip the approval prompt");
 
 export type GlobalOption = (typeof globalOptions)[number];
 export type StateOption = typeof state;
@@ -293,7 +293,7 @@ export type EngineOption = typeof stateEngine;
 export type LoginOption = typeof askBecomePass | HostLogOption;
 export type HostLogOption = (typeof hostLogOptions)[number];
 export type SessionOption = (typeof sessionOptions)[number];
-export type ShownPlanOption = (typeof shownPlanOptions)[number];
+export type PlanDisplayOption = (typeof planDisplayOptions)[number];
 export type SelectionOption = (typeof selectionOptions)[number];
 export type RunOption = (typeof runOptions)[number];
 export type PlanModeOption = (typeof planModes)[number];

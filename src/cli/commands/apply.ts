@@ -2,25 +2,30 @@
  * @module `conn3x apply`, and its variants `conn3x destroy` and `conn3x refresh`.
  */
 
-import { applySaved, type PlanQuestion, planAndApply } from "../act.ts";
+import { applySavedPlan, type PlanPrompt, planAndApply } from "../act.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
-import type { approval, PlanModeOption, RunOption, SessionOption } from "../command-line/shared-options.ts";
-import { bothModes, modeOf } from "./plan.ts";
+import type {
+  autoApprove,
+  PlanModeOption,
+  RunOption,
+  SessionOption,
+} from "../command-line/shared-options.ts";
+import { conflictingModesError, getPlanMode } from "./plan.ts";
 
 export async function runApply(
-  context: Context<RunOption | PlanModeOption | typeof approval>,
+  context: Context<RunOption | PlanModeOption | typeof autoApprove>,
 ): Promise<ExitCode> {
   const [path] = context.args;
-  if (path !== undefined) return applySaved(context, path);
-  switch (modeOf(context.options)) {
+  if (path !== undefined) return applySavedPlan(context, path);
+  switch (getPlanMode(context.options)) {
     case undefined:
-      context.terminal.report([bothModes]);
+      context.terminal.report([conflictingModesError]);
       return 1;
     case "destroy":
       return runDestroy(context);
     case "refresh-only":
-      return planAndApply(context, "refresh-only", keepingQuestion);
+      return planAndApply(context, "refresh-only", refreshPrompt);
     case "normal":
       return planAndApply(context, "normal", {
         command: "Apply",
@@ -31,7 +36,7 @@ export async function runApply(
 }
 
 /** Runs `conn3x destroy`. */
-export const runDestroy = (context: Context<RunOption | typeof approval>): Promise<ExitCode> =>
+export const runDestroy = (context: Context<RunOption | typeof autoApprove>): Promise<ExitCode> =>
   planAndApply(context, "destroy", {
     command: "Destroy",
     question: "Do you really want to destroy all of these objects?",
@@ -39,7 +44,7 @@ export const runDestroy = (context: Context<RunOption | typeof approval>): Promi
       "Conn3x will remove the objects that it created on the hosts, as shown above. There is no undo.",
   });
 
-const keepingQuestion: PlanQuestion = {
+const refreshPrompt: PlanPrompt = {
   command: "Refresh",
   question: "Would you like to update the state to reflect the detected changes?",
   explanation: "Conn3x will write these changes to the state without modifying any host.",
@@ -51,5 +56,5 @@ export function runRefresh(context: Context<SessionOption>): Promise<ExitCode> {
     ...context.options,
     flag: (name) => name === "auto-approve" || name === "refresh" || context.options.flag(name),
   };
-  return planAndApply({ ...context, options }, "refresh-only", keepingQuestion);
+  return planAndApply({ ...context, options }, "refresh-only", refreshPrompt);
 }

@@ -17,14 +17,14 @@ import { readRegular } from "../../platform/files/read-regular.ts";
 import { writeFile } from "../../platform/files/write.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Context, ExitCode } from "../command.ts";
-import { circuitList, circuitText } from "../reference/circuit-text.ts";
+import { formatCircuit, formatCircuitList } from "../reference/circuit-text.ts";
 
 const readPage = async (name: string): Promise<string> =>
   (await readRegular(join(readyMadeDirectory(name), "README.md"))).toString("utf8");
 
 export async function runCircuitsList({ terminal }: Context): Promise<ExitCode> {
   const pages = (await readyMadeNames()).map(async (name) => [name, await readPage(name)] as const);
-  terminal.out(circuitList(await Promise.all(pages), terminal.width));
+  terminal.out(formatCircuitList(await Promise.all(pages), terminal.width));
   terminal.out('\nRun "conn3x circuits show NAME" to see the usage and variables of a circuit.\n');
   return 0;
 }
@@ -36,13 +36,13 @@ export async function runCircuitsShow({ terminal, args: [name = ""] }: Context):
     return 1;
   }
   const configuration = await loadConfiguration(readyMadeDirectory(name), { kinds });
-  terminal.out(circuitText(await readPage(name), configuration, terminal.width));
+  terminal.out(formatCircuit(await readPage(name), configuration, terminal.width));
   return 0;
 }
 
 export async function runCircuitsCopy({ terminal, args }: Context): Promise<ExitCode> {
   const [name = "", target = join("modules", name)] = args;
-  const problem = (await checkReadyMade(name)) ?? (await copy(readyMadeDirectory(name), target));
+  const problem = (await checkReadyMade(name)) ?? (await copyCircuit(readyMadeDirectory(name), target));
   if (problem !== undefined) {
     terminal.report([problem]);
     return 1;
@@ -54,7 +54,7 @@ export async function runCircuitsCopy({ terminal, args }: Context): Promise<Exit
 }
 
 /** Copies contents and not modes: those of a read-only installation would keep the copy from being edited. */
-async function copy(from: string, to: string) {
+async function copyCircuit(from: string, to: string) {
   if (existsSync(to))
     return errorDiagnostic(
       "destination-exists",

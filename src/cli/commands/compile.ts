@@ -38,9 +38,9 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   // Of a compiled file that was changed by hand the writing says what it means here.
   terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));
   if (hasErrors(configuration.diagnostics)) return 1;
-  const ofHosts = problemsWithHosts(configuration);
-  terminal.report(ofHosts);
-  if (hasErrors(ofHosts)) return 1;
+  const hostDiagnostics = validateCircuitHosts(configuration);
+  terminal.report(hostDiagnostics);
+  if (hasErrors(hostDiagnostics)) return 1;
   terminal.report(collectConfigurations(configuration).flatMap(findEmbeddedOnlyFeatures));
 
   const check = options.flag("check");
@@ -51,22 +51,23 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   let changed = false;
   const report = ({ diagnostics, actions }: OutputPlan, directory: string): void => {
     terminal.report(diagnostics);
-    for (const action of actions) terminal.out(`${actionText(action, directory, check)}\n`);
+    for (const action of actions) terminal.out(`${describeFileAction(action, directory, check)}\n`);
     failed ||= hasErrors(diagnostics);
     changed ||= actions.length > 0;
   };
-  for (const one of outputs) report(await putOutputs(one, base, check), join(base, one.directory));
+  for (const one of outputs) report(await writeOrCheckOutputs(one, base, check), join(base, one.directory));
   const compiled = new Set(outputs.map(({ directory }) => directory));
   // A directory without a configuration may be anything: a home.
-  const left =
+  const orphaned =
     base === "." && configuration.files.length > 0 ? await removeOrphanedOutputs(base, compiled, check) : [];
-  for (const one of left) report(one, one.directory);
-  if (!failed && !changed) terminal.out(upToDate(outputs.reduce((sum, one) => sum + one.outputs.size, 0)));
+  for (const one of orphaned) report(one, one.directory);
+  if (!failed && !changed)
+    terminal.out(describeUpToDate(outputs.reduce((sum, one) => sum + one.outputs.size, 0)));
   return failed || (check && changed) ? 1 : 0;
 }
 
 /** As far as the text says what they are: what variables will be is not known when compiling, but for their defaults. */
-function problemsWithHosts(configuration: Configuration): readonly Diagnostic[] {
+function validateCircuitHosts(configuration: Configuration): readonly Diagnostic[] {
   if (collectConfigurations(configuration).every(({ circuits }) => circuits.length === 0)) return [];
   // Sessions that nobody asks anything open no connection.
   const provider = createProvider({ sessions: createSessionPool() });
@@ -90,7 +91,7 @@ function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): vo
 }
 
 /** @param base what stands for the configuration's directory */
-async function putOutputs(
+async function writeOrCheckOutputs(
   { directory, outputs }: DirectoryOutputs,
   base: string,
   check: boolean,
@@ -102,20 +103,21 @@ async function putOutputs(
       base === "." ? text : relocateHeaderSource(relative(target, directory), text),
     ]),
   );
-  const obstacle = base !== "." && directory.startsWith("..") ? outside(directory, base) : undefined;
-  if (obstacle !== undefined) return { actions: [], diagnostics: [obstacle] };
+  const problem =
+    base !== "." && directory.startsWith("..") ? moduleOutsideError(directory, base) : undefined;
+  if (problem !== undefined) return { actions: [], diagnostics: [problem] };
   if (check) return existsSync(target) ? checkOutputs(target, written) : planOutputs(written, new Map());
   return writeOutputs(target, written);
 }
 
-const outside = (directory: string, base: string): Diagnostic =>
+const moduleOutsideError = (directory: string, base: string): Diagnostic =>
   errorDiagnostic(
     "invalid-output-directory",
     "Cannot compile module into the output directory",
     `The module ${directory} is outside the configuration directory, so its compiled files would be written outside ${base}. Compile without -out.`,
   );
 
-function actionText({ action, name }: FileAction, directory: string, check: boolean): string {
+function describeFileAction({ action, name }: FileAction, directory: string, check: boolean): string {
   const path = join(directory, name);
   if (!check) return `${action === "write" ? "Wrote" : "Removed"} ${path}`;
   return action === "write"
@@ -123,5 +125,5 @@ function actionText({ action, name }: FileAction, directory: string, check: bool
     : `${path} is obsolete because its circuit file no longer exists`;
 }
 
-const upToDate = (count: number): string =>
+const describeUpToDate = (count: number): string =>
   count === 0 ? "No circuits to compile.\n" : "The compiled files are up to date.\n";

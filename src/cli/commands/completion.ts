@@ -4,7 +4,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Context, ExitCode } from "../command.ts";
-import { completionScript, isShell } from "../command-line/completion-script.ts";
+import { generateCompletionScript, isShell } from "../command-line/completion-script.ts";
 
 export async function runCompletion({ terminal, args, cli }: Context): Promise<ExitCode> {
   const [shell = ""] = args;
@@ -18,6 +18,6 @@ export async function runCompletion({ terminal, args, cli }: Context): Promise<E
     ]);
     return 1;
   }
-  terminal.data(completionScript(shell, cli.commandSet));
+  terminal.data(generateCompletionScript(shell, cli.commandSet));
   return 0;
 }

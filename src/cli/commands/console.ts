@@ -19,13 +19,13 @@ export async function runConsole(context: Context<ConsoleOption>): Promise<ExitC
     project: toProject(options, source),
     diagnostics: source.diagnostics,
     report: terminal.report,
-    prompt: async (console) => (await answerLines(context, console)) === 0,
+    prompt: async (console) => (await evaluateLines(context, console)) === 0,
   });
   return succeeded ? 0 : 1;
 }
 
 /** On a terminal until ^D, `exit` or `quit`; of a pipe every line, up to the first that fails. */
-async function answerLines({ terminal }: Context<ConsoleOption>, console: Console): Promise<ExitCode> {
+async function evaluateLines({ terminal }: Context<ConsoleOption>, console: Console): Promise<ExitCode> {
   const live = process.stdin.isTTY === true;
   const lines = createInterface({
     input: process.stdin,
@@ -36,7 +36,7 @@ async function answerLines({ terminal }: Context<ConsoleOption>, console: Consol
   try {
     for await (const line of lines) {
       if (line.trim() === "exit" || line.trim() === "quit") return 0;
-      if (line.trim() !== "" && !answer(terminal, console, line) && !live) return 1;
+      if (line.trim() !== "" && !evaluateLine(terminal, console, line) && !live) return 1;
       if (live) lines.prompt();
     }
   } finally {
@@ -45,7 +45,7 @@ async function answerLines({ terminal }: Context<ConsoleOption>, console: Consol
   return 0;
 }
 
-function answer(terminal: Context["terminal"], console: Console, line: string): boolean {
+function evaluateLine(terminal: Context["terminal"], console: Console, line: string): boolean {
   const { value, type, diagnostics } = console.evaluate(line);
   terminal.report(diagnostics);
   if (value === undefined) return false;

@@ -4,9 +4,9 @@
 
 import type { Context, ExitCode } from "../command.ts";
 import type { GlobalOption } from "../command-line/shared-options.ts";
-import { playDemo } from "../demo/demo.ts";
+import { runWalkthrough } from "../demo/demo.ts";
 
 export function runDemo({ terminal, options, cli }: Context<GlobalOption>): Promise<ExitCode> {
-  const looks = options.flag("no-color") ? ["-no-color"] : [];
-  return playDemo({ ...terminal, conn3x: (args) => cli.run([...args, ...looks]) });
+  const colorOptions = options.flag("no-color") ? ["-no-color"] : [];
+  return runWalkthrough({ ...terminal, conn3x: (args) => cli.run([...args, ...colorOptions]) });
 }

@@ -9,20 +9,20 @@ import { formatPath } from "../../values/path.ts";
 import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type {
+  driftDisplayOptions,
   EngineOption,
   json,
   LoginOption,
   SelectionOption,
   StateOption,
-  shownDriftOptions,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { selectionOf, toProject } from "../engine-requests.ts";
-import { shownJson } from "../json/value-json.ts";
+import { toRedactedJson } from "../json/value-json.ts";
 import { type DriftedInstance, findDriftedInstances, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
 import { wereAllHostsReached } from "../render/unread-hosts.ts";
-import { poolOptions, withSessions } from "../sessions.ts";
+import { preparePoolOptions, withSessions } from "../sessions.ts";
 import { type Publish, withDocument } from "../terminal/document.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { createReporter } from "../terminal/reporter.ts";
@@ -33,7 +33,7 @@ type DriftOption =
   | LoginOption
   | SelectionOption
   | typeof json
-  | (typeof shownDriftOptions)[number];
+  | (typeof driftDisplayOptions)[number];
 
 /** 0: no drift; 2: some; 3: none in what was read, and not every host was read; 1: an error. */
 export const runDrift = (context: Context<DriftOption>): Promise<ExitCode> =>
@@ -45,24 +45,25 @@ async function showDrift(context: Context<DriftOption>, publish: Publish): Promi
   const report = createReporter(json ? { report: () => {} } : terminal);
   const { configuration, variables, diagnostics } = await readConfiguration(options);
   report(diagnostics);
-  if (hasErrors(diagnostics)) return failed(terminal, json, diagnostics);
+  if (hasErrors(diagnostics)) return reportFailure(terminal, json, diagnostics);
   const project = toProject(options, { configuration, variables });
-  const opened = await poolOptions(context, project, report);
+  const opened = await preparePoolOptions(context, project, report);
   if ("problem" in opened) {
     report([opened.problem]);
-    return failed(terminal, json, [opened.problem]);
+    return reportFailure(terminal, json, [opened.problem]);
   }
   const use = { terminal, report, pool: opened.pool };
   return withSessions(use, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
     const found = await engine.detectDrift({ project, connections, selection: selectionOf(options) });
     const all = [...diagnostics, ...found.diagnostics];
-    if (connections.interrupts.signal.aborted) return failed(terminal, json, all);
+    if (connections.interrupts.signal.aborted) return reportFailure(terminal, json, all);
     report(found.diagnostics);
     const { plan } = found;
-    if (plan === undefined) return failed(terminal, json, all);
+    if (plan === undefined) return reportFailure(terminal, json, all);
     const drifted = findDriftedInstances(plan.changes);
-    if (json) terminal.json(`${driftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
+    if (json)
+      terminal.json(`${formatDriftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
     if (drifted.length > 0) return 2;
@@ -70,12 +71,16 @@ async function showDrift(context: Context<DriftOption>, publish: Publish): Promi
   });
 }
 
-function failed(terminal: Context["terminal"], json: boolean, diagnostics: Plan["diagnostics"]): ExitCode {
-  if (json) terminal.json(`${driftJson(undefined, [], diagnostics, createUrnResolver())}\n`);
+function reportFailure(
+  terminal: Context["terminal"],
+  json: boolean,
+  diagnostics: Plan["diagnostics"],
+): ExitCode {
+  if (json) terminal.json(`${formatDriftJson(undefined, [], diagnostics, createUrnResolver())}\n`);
   return 1;
 }
 
-function driftJson(
+function formatDriftJson(
   plan: Plan | undefined,
   drifted: readonly DriftedInstance[],
   diagnostics: Plan["diagnostics"],
@@ -98,8 +103,8 @@ function driftJson(
         changes: changes.map(({ path, before, after }) => ({
           path: formatPath(path),
           owner: mode === "warn" ? "host" : "configuration",
-          expected: shownJson(before),
-          found: shownJson(after),
+          expected: toRedactedJson(before),
+          found: toRedactedJson(after),
         })),
       })),
       unread_hosts: [...new Set(unread)],

@@ -7,18 +7,20 @@ import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Context, ExitCode } from "../command.ts";
 import { diagnosticCodes } from "../explain/diagnostic-codes.generated.ts";
-import { explanationList, explanationText, ruleText } from "../explain/explanation-text.ts";
+import { formatExplanation, formatExplanationList, formatRule } from "../explain/explanation-text.ts";
 import { topics } from "../explain/topics.ts";
 
 export async function runExplain({ terminal, args: [code] }: Context): Promise<ExitCode> {
   const { width } = terminal;
   if (code === undefined) {
-    terminal.out(`${explanationList(topics, width)}\nRun "conn3x explain CODE" to read an explanation.\n`);
+    terminal.out(
+      `${formatExplanationList(topics, width)}\nRun "conn3x explain CODE" to read an explanation.\n`,
+    );
     return 0;
   }
   const text = explain(code, width);
   if (text === undefined) {
-    terminal.report([unknownCode(code)]);
+    terminal.report([unknownCodeError(code)]);
     return 1;
   }
   terminal.out(text);
@@ -34,14 +36,14 @@ function explain(code: string, width: number): string | undefined {
   const explanation = topics
     .flatMap(({ explanations }) => explanations)
     .find(({ codes }) => codes.some((candidate) => candidate === code));
-  if (explanation !== undefined) return explanationText(code, explanation, width);
+  if (explanation !== undefined) return formatExplanation(code, explanation, width);
   if (diagnosticCodes.includes(code))
     return `${wrapToString(`${code} is a valid diagnostic code, but it has no explanation beyond its message.`, width)}\n`;
   const found = rules.find(({ id, rule }) => id === code || rule.id === code);
-  return found && ruleText(found.id, found.rule, width);
+  return found && formatRule(found.id, found.rule, width);
 }
 
-function unknownCode(code: string) {
+function unknownCodeError(code: string) {
   const names = [...diagnosticCodes, ...rules.flatMap(({ id, rule }) => [id, rule.id])];
   return errorDiagnostic(
     "unknown-diagnostic-code",

@@ -25,9 +25,9 @@ import type { FlagSpec } from "../command-line/option.ts";
 type FmtOption = FlagSpec<"check" | "diff" | "list" | "recursive" | "write">;
 
 /** The files that `tofu fmt` formats, and circuits. */
-const formatted = /\.(?:circuit\.hcl|tf|tofu|tfvars|tftest\.hcl|tofutest\.hcl)$/;
+const formattableFilePattern = /\.(?:circuit\.hcl|tf|tofu|tfvars|tftest\.hcl|tofutest\.hcl)$/;
 
-interface Work {
+interface FormatRun {
   readonly context: Context<FmtOption>;
   readonly problems: Diagnostic[];
   changed: boolean;
@@ -35,11 +35,12 @@ interface Work {
 
 export async function runFmt(context: Context<FmtOption>): Promise<ExitCode> {
   const { terminal, options, args } = context;
-  const work: Work = { context, problems: [], changed: false };
+  const work: FormatRun = { context, problems: [], changed: false };
   for (const path of args.length === 0 ? ["."] : args) {
     if (path === "-") formatInput(work);
     else if (isPermitted(path, work, () => grantAccess(path, "write", "directory")))
-      for (const file of filesOf(path, options.flag("recursive"), work.problems)) formatFile(file, work);
+      for (const file of listFormattableFiles(path, options.flag("recursive"), work.problems))
+        formatFile(file, work);
   }
   terminal.report(work.problems);
   if (hasErrors(work.problems)) return 1;
@@ -47,7 +48,7 @@ export async function runFmt(context: Context<FmtOption>): Promise<ExitCode> {
 }
 
 /** Runs a boundary check. A refusal is only a warning, because linking a shared file into several directories is common. */
-function isPermitted(path: string, { problems }: Work, check: () => void): boolean {
+function isPermitted(path: string, { problems }: FormatRun, check: () => void): boolean {
   try {
     check();
     return true;
@@ -69,7 +70,7 @@ function isPermitted(path: string, { problems }: Work, check: () => void): boole
   }
 }
 
-function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): readonly string[] {
+function listFormattableFiles(path: string, recursive: boolean, problems: Diagnostic[]): readonly string[] {
   try {
     if (!statSync(path).isDirectory()) return [path];
     return readdirSync(path, { withFileTypes: true })
@@ -78,10 +79,10 @@ function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): read
         const inner = path === "." ? entry.name : join(path, entry.name);
         if (entry.isDirectory()) {
           return recursive && !entry.name.startsWith(".") && entry.name !== "node_modules"
-            ? filesOf(inner, true, problems)
+            ? listFormattableFiles(inner, true, problems)
             : [];
         }
-        return formatted.test(entry.name) && !entry.name.startsWith(".") ? [inner] : [];
+        return formattableFilePattern.test(entry.name) && !entry.name.startsWith(".") ? [inner] : [];
       });
   } catch (error) {
     problems.push(
@@ -95,19 +96,19 @@ function filesOf(path: string, recursive: boolean, problems: Diagnostic[]): read
   }
 }
 
-function formatFile(path: string, work: Work): void {
+function formatFile(path: string, work: FormatRun): void {
   const { terminal, options } = work.context;
   // Checked before reading, because -diff and syntax errors print the content. Reading anything but a file fails.
   const check = () => statSync(path).isFile() && checkAccess(path, "write");
   if (!isPermitted(path, work, check)) return;
-  const text = read(path, work);
+  const text = readUtf8(path, work);
   // What the compiler wrote is its own affair, and bears a checksum.
   if (text === undefined || readHeader(text) !== undefined) return;
-  const canonical = canonicalText(path, text, work);
+  const canonical = formatIfValid(path, text, work);
   if (canonical === undefined || canonical === text) return;
   work.changed = true;
   if (options.flag("list")) terminal.out(`${path}\n`);
-  if (options.flag("diff")) terminal.out(diffText(path, text, canonical));
+  if (options.flag("diff")) terminal.out(formatDiff(path, text, canonical));
   if (options.flag("check") || !options.flag("write")) return;
   try {
     writeFileSync(path, canonical);
@@ -123,17 +124,17 @@ function formatFile(path: string, work: Work): void {
 }
 
 /** Standard input in its canonical form on standard output. */
-function formatInput(work: Work): void {
+function formatInput(work: FormatRun): void {
   const { terminal, options } = work.context;
-  const text = read(0, work);
-  const canonical = text === undefined ? undefined : canonicalText("<stdin>", text, work);
+  const text = readUtf8(0, work);
+  const canonical = text === undefined ? undefined : formatIfValid("<stdin>", text, work);
   if (text === undefined || canonical === undefined) return;
   work.changed ||= canonical !== text;
-  if (options.flag("diff") && canonical !== text) terminal.out(diffText("<stdin>", text, canonical));
+  if (options.flag("diff") && canonical !== text) terminal.out(formatDiff("<stdin>", text, canonical));
   else if (!options.flag("check")) terminal.data(canonical);
 }
 
-function canonicalText(name: string, text: string, { problems }: Work): string | undefined {
+function formatIfValid(name: string, text: string, { problems }: FormatRun): string | undefined {
   const { diagnostics } = parseFile(new SourceFile(name, text));
   if (!hasErrors(diagnostics)) return formatText(text);
   problems.push(...diagnostics);
@@ -143,21 +144,21 @@ function canonicalText(name: string, text: string, { problems }: Work): string |
 /** Refuses text that is not UTF-8, because writing it back would change it. Keeps a byte order mark. */
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-function read(path: string | 0, { problems }: Work): string | undefined {
+function readUtf8(path: string | 0, { problems }: FormatRun): string | undefined {
   try {
     return strictUtf8.decode(path === 0 ? readFileSync(path) : readRegularSync(path));
   } catch (error) {
-    const why = error instanceof TypeError ? "the content is not valid UTF-8" : systemErrorText(error);
+    const reason = error instanceof TypeError ? "the content is not valid UTF-8" : systemErrorText(error);
     problems.push(
       errorDiagnostic(
         "file-read-failed",
         "Failed to read file",
-        `Could not read ${path === 0 ? "standard input" : path}: ${why}.`,
+        `Could not read ${path === 0 ? "standard input" : path}: ${reason}.`,
       ),
     );
     return undefined;
   }
 }
 
-const diffText = (path: string, before: string, after: string): string =>
+const formatDiff = (path: string, before: string, after: string): string =>
   createTwoFilesPatch(`old/${path}`, `new/${path}`, before, after, "", "").replace(/^=+\n/, "");

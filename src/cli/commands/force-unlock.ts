@@ -5,22 +5,22 @@
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
-import { reportStateResult, stateRequest } from "../engine-requests.ts";
-import { isApproved, nobodyToAsk } from "../terminal/approval.ts";
+import { createStateRequest, reportStateResult } from "../engine-requests.ts";
+import { approvalRequiredError, promptForApproval } from "../terminal/approval.ts";
 
 type UnlockOption = StateOption | EngineOption | FlagSpec<"force">;
 
 export async function runForceUnlock(context: Context<UnlockOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const [lockId = ""] = args;
-  const confirm = (stateName: string) => isWanted(context, stateName);
-  const result = await engine.forceUnlock({ ...stateRequest(context), lockId, confirm });
+  const confirm = (stateName: string) => confirmUnlock(context, stateName);
+  const result = await engine.forceUnlock({ ...createStateRequest(context), lockId, confirm });
   if (result === undefined) return 1;
   if (result.unlocked !== undefined) terminal.out(`Unlocked the state: ${result.unlocked}.\n`);
   return reportStateResult(terminal, result);
 }
 
-async function isWanted({ terminal, options }: Context<UnlockOption>, name: string): Promise<boolean> {
+async function confirmUnlock({ terminal, options }: Context<UnlockOption>, name: string): Promise<boolean> {
   if (options.flag("force")) return true;
   const question = {
     command: "Force-unlock",
@@ -28,7 +28,7 @@ async function isWanted({ terminal, options }: Context<UnlockOption>, name: stri
     explanation: `Conn3x will remove the lock on ${name}. If a run is still in progress, two runs could then write the state at the same time.`,
     unasked: "-force",
   } as const;
-  if (terminal.interactive) return isApproved(terminal, question);
-  terminal.report([nobodyToAsk(question)]);
+  if (terminal.interactive) return promptForApproval(terminal, question);
+  terminal.report([approvalRequiredError(question)]);
   return false;
 }

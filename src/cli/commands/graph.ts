@@ -14,19 +14,19 @@ export async function runGraph({ terminal }: Context): Promise<ExitCode> {
   const diagnostics = hasErrors(configuration.diagnostics) ? configuration.diagnostics : found.diagnostics;
   terminal.report(diagnostics.filter(({ severity }) => severity === "error"));
   if (hasErrors(diagnostics)) return 1;
-  terminal.data(dotText(found.graph));
+  terminal.data(formatDot(found.graph));
   return 0;
 }
 
 /** In the language of Graphviz, each arrow from a resource to one that it waits for. */
-function dotText(graph: ReadonlyMap<string, GraphNode>): string {
+function formatDot(graph: ReadonlyMap<string, GraphNode>): string {
   const nodes = [...graph].map(
-    ([address, { subject }]) => `  ${quoted(address)} [label=${quoted(displayName(subject))}];\n`,
+    ([address, { subject }]) => `  ${quoteDotId(address)} [label=${quoteDotId(displayName(subject))}];\n`,
   );
   const arrows = [...graph].flatMap(([address, { after }]) =>
-    after.map((other) => `  ${quoted(address)} -> ${quoted(other)};\n`),
+    after.map((other) => `  ${quoteDotId(address)} -> ${quoteDotId(other)};\n`),
   );
   return `digraph G {\n  rankdir = "RL";\n  node [shape = rect, fontname = "sans-serif"];\n${nodes.join("")}${arrows.join("")}}\n`;
 }
 
-const quoted = (text: string): string => `"${text.replace(/["\\]/g, "\\$&")}"`;
+const quoteDotId = (text: string): string => `"${text.replace(/["\\]/g, "\\$&")}"`;

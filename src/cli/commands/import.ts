@@ -12,8 +12,8 @@ import type {
   StateOption,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
-import { lockTimeoutOf, toProject } from "../engine-requests.ts";
-import { poolOptions, withSessions } from "../sessions.ts";
+import { getLockTimeout, toProject } from "../engine-requests.ts";
+import { preparePoolOptions, withSessions } from "../sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { createReporter } from "../terminal/reporter.ts";
 
@@ -27,7 +27,7 @@ export async function runImport(context: Context<ImportOption>): Promise<ExitCod
   report(diagnostics);
   if (hasErrors(diagnostics)) return 1;
   const project = toProject(options, { configuration, variables });
-  const opened = await poolOptions(context, project, report);
+  const opened = await preparePoolOptions(context, project, report);
   if ("problem" in opened) {
     report([opened.problem]);
     return 1;
@@ -36,7 +36,7 @@ export async function runImport(context: Context<ImportOption>): Promise<ExitCod
   return withSessions(use, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
     terminal.out(`${address}: Importing from ${JSON.stringify(id)}...\n`);
-    const lockTimeout = lockTimeoutOf(options);
+    const lockTimeout = getLockTimeout(options);
     const reported = await engine.importInstance({ project, connections, address, id, lockTimeout });
     report(reported);
     if (hasErrors(reported)) return 1;

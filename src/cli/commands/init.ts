@@ -11,7 +11,7 @@ import type { FlagSpec, ListSpec } from "../command-line/option.ts";
 import type { EngineOption, LockOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { exampleText } from "../configuration/example.ts";
-import { connector, lockTimeoutOf } from "../engine-requests.ts";
+import { createConnector, getLockTimeout } from "../engine-requests.ts";
 
 type InitOption =
   | LockOption
@@ -19,7 +19,7 @@ type InitOption =
   | ListSpec<"backend-config">
   | FlagSpec<"example" | "migrate-state" | "reconfigure" | "upgrade">;
 
-const example = "main.circuit.hcl";
+const exampleFileName = "main.circuit.hcl";
 
 /** Checks the configuration, or writes an example to start from, and initializes the engine. */
 export async function runInit({ terminal, options, engine }: Context<InitOption>): Promise<ExitCode> {
@@ -33,12 +33,12 @@ export async function runInit({ terminal, options, engine }: Context<InitOption>
     program,
   } = await engine.init({
     configuration,
-    connect: connector(terminal),
+    connect: createConnector(terminal),
     backendConfig: options.list("backend-config"),
     migrateState: options.flag("migrate-state"),
     reconfigure: options.flag("reconfigure"),
     upgrade: options.flag("upgrade"),
-    lockTimeout: options.value("lock-timeout") === undefined ? undefined : lockTimeoutOf(options),
+    lockTimeout: options.value("lock-timeout") === undefined ? undefined : getLockTimeout(options),
   });
   terminal.report(diagnostics);
   if (hasErrors(diagnostics)) return 1;
@@ -60,28 +60,28 @@ export async function runInit({ terminal, options, engine }: Context<InitOption>
 }
 
 function writeExample(terminal: Context["terminal"]): boolean {
-  if (existsSync(example)) {
+  if (existsSync(exampleFileName)) {
     terminal.report([
       errorDiagnostic(
         "destination-exists",
         "Destination already exists",
-        `The example was not created because ${example} already exists. Run the command in an empty directory.`,
+        `The example was not created because ${exampleFileName} already exists. Run the command in an empty directory.`,
       ),
     ]);
     return false;
   }
   try {
-    writeFileSync(example, exampleText, { flag: "wx" });
+    writeFileSync(exampleFileName, exampleText, { flag: "wx" });
   } catch (error) {
     terminal.report([
       errorDiagnostic(
         "file-write-failed",
         "Failed to write file",
-        `Could not write ${example}: ${systemErrorSentence(error)}`,
+        `Could not write ${exampleFileName}: ${systemErrorSentence(error)}`,
       ),
     ]);
     return false;
   }
-  terminal.out(`Created ${example}. Edit it to add your hosts.\n\n`);
+  terminal.out(`Created ${exampleFileName}. Edit it to add your hosts.\n\n`);
   return true;
 }

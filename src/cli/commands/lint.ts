@@ -5,10 +5,10 @@ import type { Analysis } from "../../analyzers/finding.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { countFindings } from "../../analyzers/report/findings-json.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { findingsText, writeFindings } from "../analysis/findings-file.ts";
+import { formatFindings, writeFindings } from "../analysis/findings-file.ts";
 import { lint } from "../analysis/lint.ts";
 import type { Context, ExitCode } from "../command.ts";
-import { type AnalyzerOption, selectedAnalyzers } from "../command-line/analyzer-options.ts";
+import { type AnalyzerOption, getSelectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { FlagSpec, ValueSpec } from "../command-line/option.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 
@@ -16,15 +16,15 @@ type LintOption = AnalyzerOption | ValueSpec<"format"> | FlagSpec<"json" | "stri
 
 export async function runLint({ terminal, options }: Context<LintOption>): Promise<ExitCode> {
   const source = await readConfiguration(options);
-  const analysis = await lint(source, selectedAnalyzers(options));
+  const analysis = await lint(source, getSelectedAnalyzers(options));
   const diagnostics = analysisDiagnostics(analysis);
   const format = options.value("format") ?? (options.flag("json") ? "json" : "text");
   if (format === "json" || format === "sarif")
-    terminal.json(findingsText(analysis, format, source.configuration));
+    terminal.json(formatFindings(analysis, format, source.configuration));
   else {
     terminal.report(diagnostics);
     if (!hasErrors(analysis.problems))
-      terminal.out(`${diagnostics.length === 0 ? "" : "\n"}${summary(analysis)}\n`);
+      terminal.out(`${diagnostics.length === 0 ? "" : "\n"}${formatSummary(analysis)}\n`);
   }
   const unwritten = await writeFindings(options.value("findings"), analysis, source.configuration);
   terminal.report(unwritten);
@@ -33,9 +33,9 @@ export async function runLint({ terminal, options }: Context<LintOption>): Promi
     : 0;
 }
 
-function summary(analysis: Analysis): string {
+function formatSummary(analysis: Analysis): string {
   const { error_count: errors, warning_count: warnings, allowed_count: allowed } = countFindings(analysis);
-  const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
+  const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
   const found =
     errors + warnings === 0 ? "no findings" : `${counted(errors, "error")}, ${counted(warnings, "warning")}`;
   return `Checked ${counted(analysis.rules.length, "rule")}: ${found}${allowed === 0 ? "" : `; ${allowed} allowed`}.`;

@@ -14,14 +14,14 @@ import { stringType } from "../../values/type.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { EngineOption, StateOption } from "../command-line/shared-options.ts";
-import { stateRequest } from "../engine-requests.ts";
+import { createStateRequest } from "../engine-requests.ts";
 import { outputText } from "../render/state.ts";
 
 type OutputOption = StateOption | EngineOption | FlagSpec<"json" | "raw">;
 
 export async function runOutput(context: Context<OutputOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
-  const { file, problem } = await engine.readState(stateRequest(context));
+  const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
@@ -51,7 +51,7 @@ function showAll(
     return 1;
   }
   if (options.flag("json")) terminal.json(`${outputsJson(outputs)}\n`);
-  else if (outputs.size === 0) terminal.report([noOutputs]);
+  else if (outputs.size === 0) terminal.report([noOutputsWarning]);
   else terminal.out(outputText(outputValues(outputs)));
   return 0;
 }
@@ -93,7 +93,7 @@ function showOne({ terminal, options }: Context<OutputOption>, name: string, out
   return 0;
 }
 
-const noOutputs = warningDiagnostic(
+const noOutputsWarning = warningDiagnostic(
   "no-outputs",
   "No outputs found",
   "The state contains no outputs. Either the configuration does not declare any, or it has not been applied yet.",

@@ -22,9 +22,9 @@ type PlanOption =
 
 export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
   const { terminal, options, engine } = context;
-  const mode = modeOf(options);
+  const mode = getPlanMode(options);
   if (mode === undefined) {
-    terminal.report([bothModes]);
+    terminal.report([conflictingModesError]);
     return 1;
   }
   const snapshot = options.value("diff");
@@ -73,13 +73,13 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
 }
 
 /** Undefined when they exclude each other. */
-export function modeOf(options: Options<PlanModeOption>): Plan["mode"] | undefined {
-  const [destroys, looks] = [options.flag("destroy"), options.flag("refresh-only")];
-  if (destroys && looks) return undefined;
-  return destroys ? "destroy" : looks ? "refresh-only" : "normal";
+export function getPlanMode(options: Options<PlanModeOption>): Plan["mode"] | undefined {
+  const [destroys, refreshesOnly] = [options.flag("destroy"), options.flag("refresh-only")];
+  if (destroys && refreshesOnly) return undefined;
+  return destroys ? "destroy" : refreshesOnly ? "refresh-only" : "normal";
 }
 
-export const bothModes = errorDiagnostic(
+export const conflictingModesError = errorDiagnostic(
   "conflicting-options",
   "Conflicting options",
   "The -destroy and -refresh-only options are mutually exclusive. Use only one of them.",

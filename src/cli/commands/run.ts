@@ -11,7 +11,7 @@ import type { FlagSpec, ListSpec, ValueSpec } from "../command-line/option.ts";
 import type { LoginOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
-import { poolOptions, sshWarnings } from "../sessions.ts";
+import { createWarningHandler, preparePoolOptions } from "../sessions.ts";
 import { concealVariables } from "../terminal/host-log.ts";
 import { listenForInterrupts } from "../terminal/interrupts.ts";
 
@@ -40,29 +40,32 @@ export async function runRun(context: Context<HostCommandOption>): Promise<ExitC
   return failed ? 1 : 0;
 }
 
-interface RunOutput {
+interface OutputHandlers {
   report(found: readonly Diagnostic[]): void;
   /** A host is done with. */
   relay(output: HostOutput): void;
 }
 
-interface Ran {
+interface CommandResults {
   /** The output of all hosts, in the order of the configuration. */
   readonly outputs: readonly HostOutput[];
   /** Whether somebody ended it. */
   readonly stopped: boolean;
 }
 
-async function runOnHosts(context: Context<HostCommandOption>, { report, relay }: RunOutput): Promise<Ran> {
+async function runOnHosts(
+  context: Context<HostCommandOption>,
+  { report, relay }: OutputHandlers,
+): Promise<CommandResults> {
   const { terminal, options, args } = context;
-  const nothing: Ran = { outputs: [], stopped: false };
+  const nothing: CommandResults = { outputs: [], stopped: false };
   const { configuration, variables, diagnostics } = await readConfiguration(options);
-  const opened = await poolOptions(context, { configuration, variables }, report);
+  const opened = await preparePoolOptions(context, { configuration, variables }, report);
   if ("problem" in opened) {
     report([opened.problem]);
     return nothing;
   }
-  const sessions = createSessionPool({ ...sshWarnings(report), ...opened.pool });
+  const sessions = createSessionPool({ ...createWarningHandler(report), ...opened.pool });
   concealVariables(sessions, configuration, variables);
   const provider = createProvider({ sessions });
   const selection = { circuits: options.list("circuit"), limits: options.list("limit") };
@@ -75,13 +78,13 @@ async function runOnHosts(context: Context<HostCommandOption>, { report, relay }
 
   const interrupts = listenForInterrupts(terminal, () => sessions.close());
   interrupts.enter("acting");
-  const outputs = hosts.map(notRun);
+  const outputs = hosts.map(createEmptyOutput);
   const waiting = [...hosts.entries()];
   const worker = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       if (interrupts.signal.aborted) return;
       const [position, host] = next;
-      outputs[position] = await runOn(host, args.join(" "), sessions, { report, relay: relay });
+      outputs[position] = await runOnHost(host, args.join(" "), sessions, { report, relay: relay });
     }
   };
   const parallelism = Number(options.value("parallelism") ?? 64);
@@ -94,7 +97,7 @@ async function runOnHosts(context: Context<HostCommandOption>, { report, relay }
   return { outputs, stopped: interrupts.signal.aborted };
 }
 
-const notRun = ({ circuit, host }: TargetHost): HostOutput => ({
+const createEmptyOutput = ({ circuit, host }: TargetHost): HostOutput => ({
   circuit,
   host,
   status: undefined,
@@ -102,7 +105,7 @@ const notRun = ({ circuit, host }: TargetHost): HostOutput => ({
   stderr: Buffer.alloc(0),
 });
 
-const noLogin = (host: string): HostError =>
+const unknownLoginError = (host: string): HostError =>
   new HostError(
     "login_settings",
     host,
@@ -110,29 +113,33 @@ const noLogin = (host: string): HostError =>
     'They depend on a value that is known only after an apply. Run "conn3x apply" first.',
   );
 
-async function runOn(
-  to: TargetHost,
+async function runOnHost(
+  target: TargetHost,
   script: string,
   sessions: SessionPool,
-  { report, relay }: RunOutput,
+  { report, relay }: OutputHandlers,
 ): Promise<HostOutput> {
   try {
-    if (!("login" in to)) throw noLogin(to.host);
-    const { status, stdout, stderr } = await sessions.session({ ...to.login, host: to.host }).run({ script });
-    const output = { ...notRun(to), status, stdout, stderr };
+    if (!("login" in target)) throw unknownLoginError(target.host);
+    const { status, stdout, stderr } = await sessions
+      .session({ ...target.login, host: target.host })
+      .run({ script });
+    const output = { ...createEmptyOutput(target), status, stdout, stderr };
     relay(output);
     return output;
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    if (error.code === "unreachable" && "login" in to && to.isOptional) {
-      const skipped = { ...notRun(to), skipped: true };
+    if (error.code === "unreachable" && "login" in target && target.isOptional) {
+      const skipped = { ...createEmptyOutput(target), skipped: true };
       relay(skipped);
       return skipped;
     }
-    const output = { ...notRun(to), mayHaveBegun: error.started };
+    const output = { ...createEmptyOutput(target), mayHaveBegun: error.started };
     relay(output);
     const problem = hostError(error, true);
-    report([{ ...problem, detail: sessions.maskLogins?.(problem.detail) ?? problem.detail, host: to.host }]);
+    report([
+      { ...problem, detail: sessions.maskLogins?.(problem.detail) ?? problem.detail, host: target.host },
+    ]);
     return output;
   }
 }

@@ -18,28 +18,28 @@ import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
 import type {
   EngineOption,
+  PlanDisplayOption,
   SessionOption,
-  ShownPlanOption,
   StateOption,
 } from "../command-line/shared-options.ts";
-import { stateRequest } from "../engine-requests.ts";
+import { createStateRequest } from "../engine-requests.ts";
 import { type DisplayedInstance, renderState } from "../render/state.ts";
-import { type Planning, withPlan } from "../run-session.ts";
+import { type PlanSettings, withPlan } from "../run-session.ts";
 import { isDocument } from "../terminal/document.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-type ShowOption = StateOption | EngineOption | ShownPlanOption | FlagSpec<"json">;
+type ShowOption = StateOption | EngineOption | PlanDisplayOption | FlagSpec<"json">;
 
 export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
   const [path] = args;
   const asDocument = isDocument(options.value("format")) || options.value("out") !== undefined;
   if (asDocument && (path === undefined || options.flag("json"))) {
-    terminal.report([onlyPlans]);
+    terminal.report([savedPlanRequiredError]);
     return 1;
   }
   if (path !== undefined) return showPlan(context, path);
-  const { file, problem } = await engine.readState(stateRequest(context));
+  const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
@@ -51,7 +51,7 @@ export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
   return showInstances(terminal, storedInstances(file), file);
 }
 
-const onlyPlans = errorDiagnostic(
+const savedPlanRequiredError = errorDiagnostic(
   "format-requires-saved-plan",
   "Markdown and HTML output require a saved plan",
   "Pass a plan file that was created by conn3x plan -out, and do not use -json. For example: conn3x show -format=html -out=plan.html PLANFILE.",
@@ -64,12 +64,12 @@ async function showPlan(context: Context<ShowOption>, path: string): Promise<Exi
     context.terminal.report([saved.problem]);
     return 1;
   }
-  return showMade(context, { mode: saved.mode, operation: "OperationTypePlan", saved });
+  return renderSavedPlan(context, { mode: saved.mode, operation: "OperationTypePlan", saved });
 }
 
-async function showMade(context: Context<ShowOption>, planning: Planning): Promise<ExitCode> {
+async function renderSavedPlan(context: Context<ShowOption>, planning: PlanSettings): Promise<ExitCode> {
   const { terminal, options, engine } = context;
-  const asSaved: Options<SessionOption | FlagSpec<"refresh">> = {
+  const displayOptions: Options<SessionOption | FlagSpec<"refresh">> = {
     flag: (name) =>
       name === "refresh" ||
       (name === "expand" || name === "verbose" || name === "show-replace-steps" ? options.flag(name) : false),
@@ -80,7 +80,11 @@ async function showMade(context: Context<ShowOption>, planning: Planning): Promi
     lists: [],
   };
   const json = options.flag("json");
-  const shown = { ...context, options: asSaved, terminal: json ? withoutWarnings(terminal) : terminal };
+  const shown = {
+    ...context,
+    options: displayOptions,
+    terminal: json ? withoutWarnings(terminal) : terminal,
+  };
   return withPlan(shown, planning, async ({ plan, configuration, view }) => {
     if (json) terminal.json(`${planJson(plan, configuration, createUrnResolver(engine.workspace()))}\n`);
     else view.planned(plan);

@@ -9,7 +9,7 @@ import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { LockOption, StateOption } from "../command-line/shared-options.ts";
-import { lockTimeoutOf, reportStateResult, stateRequest } from "../engine-requests.ts";
+import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 import { showInstances } from "./show.ts";
 
 type EditOption = StateOption | LockOption | FlagSpec<"dry-run">;
@@ -17,7 +17,7 @@ type EditOption = StateOption | LockOption | FlagSpec<"dry-run">;
 /** Prints the addresses of the instances that the arguments select, or of all instances. */
 export async function runStateList(context: Context<StateOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
-  const { file, problem } = await engine.readState(stateRequest(context));
+  const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
@@ -37,7 +37,7 @@ export async function runStateList(context: Context<StateOption>): Promise<ExitC
 /** Prints the selected instances. As in OpenTofu, deposed objects appear only in `conn3x show`. */
 export async function runStateShow(context: Context<StateOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
-  const { file, problem } = await engine.readState(stateRequest(context));
+  const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
@@ -54,7 +54,7 @@ export async function runStateShow(context: Context<StateOption>): Promise<ExitC
 /** Prints the state as JSON. As in OpenTofu, the output is empty if there is no state. */
 export async function runStatePull(context: Context<StateOption>): Promise<ExitCode> {
   const { terminal, engine } = context;
-  const { file, problem } = await engine.readState(stateRequest(context));
+  const { file, problem } = await engine.readState(createStateRequest(context));
   if (file === undefined) {
     terminal.report([problem]);
     return 1;
@@ -82,14 +82,14 @@ export async function runStatePush(
     ]);
     return 1;
   }
-  const request = { ...stateRequest(context), lockTimeout: lockTimeoutOf(options) };
+  const request = { ...createStateRequest(context), lockTimeout: getLockTimeout(options) };
   return reportStateResult(terminal, await engine.pushState(request, text, options.flag("force")));
 }
 
 /** Removes instances from the state and leaves their objects on the hosts. */
 export async function runStateRm(context: Context<EditOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
-  const request = editRequest(context);
+  const request = createEditRequest(context);
   const { dryRun } = request;
   const { edits, ...result } = await engine.removeInstances(request, args);
   const exitCode = reportStateResult(terminal, result);
@@ -108,7 +108,7 @@ export async function runStateRm(context: Context<EditOption>): Promise<ExitCode
 export async function runStateMv(context: Context<EditOption>): Promise<ExitCode> {
   const { terminal, args, engine } = context;
   const [source = "", destination = ""] = args;
-  const request = editRequest(context);
+  const request = createEditRequest(context);
   const { edits = [], ...result } = await engine.moveInstances(request, source, destination);
   const exitCode = reportStateResult(terminal, result);
   for (const { address, movedTo } of edits)
@@ -116,8 +116,8 @@ export async function runStateMv(context: Context<EditOption>): Promise<ExitCode
   return exitCode;
 }
 
-const editRequest = (context: Context<EditOption>) => ({
-  ...stateRequest(context),
-  lockTimeout: lockTimeoutOf(context.options),
+const createEditRequest = (context: Context<EditOption>) => ({
+  ...createStateRequest(context),
+  lockTimeout: getLockTimeout(context.options),
   dryRun: context.options.flag("dry-run"),
 });

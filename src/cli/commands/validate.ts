@@ -10,7 +10,7 @@ import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
 import type { EngineOption } from "../command-line/shared-options.ts";
 import { collectVariables } from "../configuration/variables.ts";
-import { connector } from "../engine-requests.ts";
+import { createConnector } from "../engine-requests.ts";
 
 type ValidateOption = EngineOption | FlagSpec<"json">;
 
@@ -20,7 +20,7 @@ export async function runValidate({ terminal, options, engine }: Context<Validat
   const configuration = await loadConfiguration(directory, { kinds });
   const variables = collectVariables(directory, process.env, options.lists);
   // Warnings about SSH settings are dropped, because the output may have to be a single JSON document.
-  const connect = connector(terminal, () => undefined);
+  const connect = createConnector(terminal, () => undefined);
   const found = await engine.validate({ configuration, variables, connect });
   const files = collectConfigurations(configuration).flatMap((one) => one.files);
   const diagnostics = sortByLocation(

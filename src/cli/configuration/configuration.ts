@@ -6,20 +6,20 @@ import { type Configuration, loadConfiguration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { VariableInput } from "../../engine/index.ts";
 import { kinds } from "../../resources/index.ts";
-import type { GivenLists } from "../command-line/option.ts";
+import type { ListOptionValues } from "../command-line/option.ts";
 import { collectVariables } from "./variables.ts";
 
 /** The directory of the configuration: `-chdir` has changed to it. */
 const directory = ".";
 
-export interface ReadConfiguration {
+export interface ConfigurationWithVariables {
   readonly configuration: Configuration;
   /** Lowest precedence first. */
   readonly variables: readonly VariableInput[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
-export async function readConfiguration({ lists }: GivenLists): Promise<ReadConfiguration> {
+export async function readConfiguration({ lists }: ListOptionValues): Promise<ConfigurationWithVariables> {
   const configuration = await loadConfiguration(directory, { kinds });
   const variables = collectVariables(directory, process.env, lists);
   return {

@@ -11,7 +11,7 @@ import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 
 /** Values of variables from one source, or from all. */
-export interface ReadVariables {
+export interface CollectedVariables {
   /** Lowest precedence first. */
   readonly inputs: readonly VariableInput[];
   readonly diagnostics: readonly Diagnostic[];
@@ -21,25 +21,25 @@ export interface ReadVariables {
 
 /**
  * @param path what ends in `.json` is JSON
- * @param named whether the user named it, who may mean a pipe
+ * @param allowsPipe whether the user named it, who may mean a pipe
  */
-export function readVariablesFile(path: string, named = false): ReadVariables {
+export function readVariablesFile(path: string, allowsPipe = false): CollectedVariables {
   let file: SourceFile;
   try {
-    file = decodeSourceFile(path, readRegularSync(path, { pipes: named }), "values");
+    file = decodeSourceFile(path, readRegularSync(path, { pipes: allowsPipe }), "values");
   } catch (error) {
-    return nothingRead(unreadableFileError(path, error));
+    return createFailedResult(unreadableFileError(path, error));
   }
-  return path.endsWith(".json") ? fromJson(file) : fromNative(file);
+  return path.endsWith(".json") ? parseJsonVariables(file) : parseHclVariables(file);
 }
 
-export const nothingRead = (problem: Diagnostic): ReadVariables => ({
+export const createFailedResult = (problem: Diagnostic): CollectedVariables => ({
   inputs: [],
   diagnostics: [problem],
   incomplete: true,
 });
 
-function fromNative(file: SourceFile): ReadVariables {
+function parseHclVariables(file: SourceFile): CollectedVariables {
   const { body, diagnostics } = parseFile(file);
   const blocks = body.items.filter((item) => item.kind === "block");
   const misplaced = blocks.map((block) =>
@@ -63,13 +63,13 @@ function fromNative(file: SourceFile): ReadVariables {
   return { inputs, diagnostics: [...diagnostics, ...misplaced], incomplete: diagnostics.length > 0 };
 }
 
-function fromJson(file: SourceFile): ReadVariables {
+function parseJsonVariables(file: SourceFile): CollectedVariables {
   const parsed = parseJson(file);
-  if ("problem" in parsed) return nothingRead(parsed.problem);
+  if ("problem" in parsed) return createFailedResult(parsed.problem);
   const { node } = parsed;
   if (node.kind !== "object") {
     const detail = "A JSON variables file must contain an object that maps variable names to values.";
-    return nothingRead(
+    return createFailedResult(
       errorDiagnostic("invalid-variables-file", "Invalid variables file", detail, {
         range: node,
       }),

@@ -12,7 +12,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true }));
 
-const put = (name: string, text: string): string => {
+const writeTestFile = (name: string, text: string): string => {
   const path = join(directory, name);
   writeFileSync(path, text);
   return path;
@@ -26,18 +26,18 @@ const collect = (lists: readonly (readonly ["var" | "var-file", string])[] = [],
   );
 
 /** Name and text of each, in order. */
-const texts = (given: ReturnType<typeof collect>): string[] =>
-  given.inputs.map(({ name, text }) => `${name}: ${text}`);
+const formatInputs = (result: ReturnType<typeof collect>): string[] =>
+  result.inputs.map(({ name, text }) => `${name}: ${text}`);
 
 describe("collectVariables", () => {
   it("takes OpenTofu's places in OpenTofu's order", () => {
-    put("b.auto.tfvars", "x = 5\n");
-    put("a.auto.tfvars.json", '{"x": 4}');
-    put("terraform.tfvars", "x = 2\n");
-    put("terraform.tfvars.json", '{"x": 3}');
-    put("other.tfvars", "x = 99\n");
-    const file = put("given.tfvars", "x = 7\n");
-    const given = collect(
+    writeTestFile("b.auto.tfvars", "x = 5\n");
+    writeTestFile("a.auto.tfvars.json", '{"x": 4}');
+    writeTestFile("terraform.tfvars", "x = 2\n");
+    writeTestFile("terraform.tfvars.json", '{"x": 3}');
+    writeTestFile("other.tfvars", "x = 99\n");
+    const file = writeTestFile("given.tfvars", "x = 7\n");
+    const result = collect(
       [
         ["var", "x=6"],
         ["var-file", file],
@@ -45,12 +45,12 @@ describe("collectVariables", () => {
       ],
       { TF_VAR_x: "1", HOME: "/" },
     );
-    expect(texts(given)).toEqual(["x: 1", "x: 2", "x: 3", "x: 4", "x: 5", "x: 6", "x: 7", "x: 8"]);
-    expect(given.diagnostics).toEqual([]);
+    expect(formatInputs(result)).toEqual(["x: 1", "x: 2", "x: 3", "x: 4", "x: 5", "x: 6", "x: 7", "x: 8"]);
+    expect(result.diagnostics).toEqual([]);
   });
 
   it("tells text from expressions", () => {
-    put("terraform.tfvars", 'name = "a"\nlist = [\n  1, # one\n  2,\n]\n');
+    writeTestFile("terraform.tfvars", 'name = "a"\nlist = [\n  1, # one\n  2,\n]\n');
     const { inputs } = collect([["var", "name=b = c"]]);
     expect(inputs.map(({ name, text, form }) => [name, text, form])).toEqual([
       ["name", '"a"', "expression"],
@@ -60,8 +60,11 @@ describe("collectVariables", () => {
   });
 
   it("makes HCL of JSON", () => {
-    put("terraform.tfvars.json", String.raw`{"a": "x\b\f\\b\"${"$"}{y}", "b": {"c": [1, null, true]}}`);
-    expect(texts(collect())).toEqual([
+    writeTestFile(
+      "terraform.tfvars.json",
+      String.raw`{"a": "x\b\f\\b\"${"$"}{y}", "b": {"c": [1, null, true]}}`,
+    );
+    expect(formatInputs(collect())).toEqual([
       String.raw`a: "x\u0008\u000c\\b\"$${"$"}{y}"`,
       'b: {"c"=[1,null,true]}',
     ]);
@@ -73,18 +76,18 @@ describe("collectVariables", () => {
     ["terraform.tfvars.json", "{", "Invalid JSON"],
     ["terraform.tfvars.json", '{"x": 1, "x": 2}', "Duplicate attribute"],
   ])("complains about %s with %j", (name, text, summary) => {
-    put(name, text);
+    writeTestFile(name, text);
     expect(collect().diagnostics.map((diagnostic) => diagnostic.summary)).toEqual([summary]);
   });
 
   it("keeps all digits of JSON's numbers, and leaves its comments out", () => {
-    put("terraform.tfvars.json", '{"//": "why", "x": 12345678901234567890.5, "y": 1e400}');
-    expect(texts(collect())).toEqual(["x: 12345678901234567890.5", "y: 1e400"]);
+    writeTestFile("terraform.tfvars.json", '{"//": "why", "x": 12345678901234567890.5, "y": 1e400}');
+    expect(formatInputs(collect())).toEqual(["x: 12345678901234567890.5", "y: 1e400"]);
   });
 
   it("knows where in its file a value is written", () => {
-    put("terraform.tfvars", "\uFEFFx = 1\ny = [\n  2\n]\n");
-    put("a.auto.tfvars.json", '{\n  "z": {"a": 1}\n}');
+    writeTestFile("terraform.tfvars", "\uFEFFx = 1\ny = [\n  2\n]\n");
+    writeTestFile("a.auto.tfvars.json", '{\n  "z": {"a": 1}\n}');
     const places = collect().inputs.map(({ name, range }) => [
       name,
       range?.file.position(range.start),
@@ -98,7 +101,7 @@ describe("collectVariables", () => {
   });
 
   it("keeps what it understands of a file with mistakes, and knows that there may be more", () => {
-    put("terraform.tfvars", "x = 1\ny = [,]\nblock {\n}\nz = 3\n");
+    writeTestFile("terraform.tfvars", "x = 1\ny = [,]\nblock {\n}\nz = 3\n");
     const { inputs, incomplete } = collect();
     expect(inputs.map(({ name, form }) => [name, form])).toEqual([
       ["x", "expression"],
@@ -106,9 +109,9 @@ describe("collectVariables", () => {
       ["z", "expression"],
     ]);
     expect(incomplete).toBe(true);
-    put("terraform.tfvars", "x = 1\nblock {\n}\n");
+    writeTestFile("terraform.tfvars", "x = 1\nblock {\n}\n");
     expect(collect().incomplete).toBe(false);
-    put("terraform.tfvars.json", "{");
+    writeTestFile("terraform.tfvars.json", "{");
     expect(collect().incomplete).toBe(true);
   });
 
@@ -126,13 +129,13 @@ describe("collectVariables", () => {
 
   it("takes no space around a name for a part of it, nor the one after the equals sign for none", () => {
     for (const argument of ["x = 1", " x=1", "x =1"]) {
-      const given = collect([["var", argument]]);
-      expect(given.inputs).toEqual([]);
-      expect(given.diagnostics.map(({ summary }) => summary)).toEqual([
+      const result = collect([["var", argument]]);
+      expect(result.inputs).toEqual([]);
+      expect(result.diagnostics.map(({ summary }) => summary)).toEqual([
         "Invalid variable name in -var option",
       ]);
     }
-    expect(texts(collect([["var", "x= 1=2"]]))).toEqual(["x:  1=2"]);
+    expect(formatInputs(collect([["var", "x= 1=2"]]))).toEqual(["x:  1=2"]);
   });
 
   it("complains about what is not there, without repeating what may be a secret", () => {

@@ -12,7 +12,7 @@ import { circuitText, configPath, files, templateText } from "./circuit.ts";
 import { type DemoHost, startDemoHost } from "./host/demo-host.ts";
 
 /** What the demo needs of the program around it. */
-export interface Stage {
+export interface DemoRuntime {
   out(text: string): void;
   readonly colors: Colors;
   /** Aborted when nobody reads what is shown any more. */
@@ -29,7 +29,7 @@ class DemoError extends Error {
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Plays it from start to end, and removes everything, also after ^C. */
-export async function playDemo(stage: Stage): Promise<0 | 1> {
+export async function runWalkthrough(stage: DemoRuntime): Promise<0 | 1> {
   const before = process.cwd();
   const host = await startDemoHost({ units: ["web.service"] });
   const directory = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-work-")));
@@ -50,7 +50,7 @@ export async function playDemo(stage: Stage): Promise<0 | 1> {
   stage.lost.addEventListener("abort", onLost);
   try {
     process.chdir(directory);
-    await play({ stage, host, directory, shell, stopped: stop.signal });
+    await runSections({ stage, host, directory, shell, stopped: stop.signal });
     return 0;
   } catch (error) {
     if (!(error instanceof DemoError)) throw error;
@@ -68,58 +68,58 @@ export async function playDemo(stage: Stage): Promise<0 | 1> {
   }
 }
 
-interface Scene {
-  readonly stage: Stage;
+interface DemoContext {
+  readonly stage: DemoRuntime;
   readonly host: DemoHost;
   readonly directory: string;
   readonly shell: Shell;
   readonly stopped: AbortSignal;
 }
 
-async function play(scene: Scene): Promise<void> {
-  await introduce(scene);
-  const started = await showHost(scene);
-  await showCircuit(scene);
+async function runSections(context: DemoContext): Promise<void> {
+  await introduce(context);
+  const started = await showHost(context);
+  await showCircuit(context);
 
-  heading(
-    scene,
+  printHeading(
+    context,
     3,
     "Preview the changes",
     "A plan is a dry run. It compares the host with the configuration and changes nothing.",
   );
-  await conn3x(scene, ["plan"], 0);
+  await runConn3x(context, ["plan"], 0);
 
-  heading(
-    scene,
+  printHeading(
+    context,
     4,
     "Apply the changes",
     "The config step changes a file and notifies the handler, which runs last.",
   );
-  await conn3x(scene, ["apply", "-auto-approve"], 0);
-  const applied = await showStart(scene, started);
+  await runConn3x(context, ["apply", "-auto-approve"], 0);
+  const applied = await showInvocationId(context, started);
 
-  heading(scene, 5, "Plan again", "The host is now up to date, so the plan contains no changes.");
-  await conn3x(scene, ["plan", "-detailed-exitcode"], 0);
+  printHeading(context, 5, "Plan again", "The host is now up to date, so the plan contains no changes.");
+  await runConn3x(context, ["plan", "-detailed-exitcode"], 0);
 
-  await editByHand(scene);
-  await conn3x(scene, ["plan", "-detailed-exitcode"], 2);
+  await editByHand(context);
+  await runConn3x(context, ["plan", "-detailed-exitcode"], 2);
 
-  heading(
-    scene,
+  printHeading(
+    context,
     7,
     "Revert the drift",
     "Conn3x restores the file and restarts the service so that it loads the restored version.",
   );
-  await conn3x(scene, ["apply", "-auto-approve"], 0);
-  await showStart(scene, applied);
+  await runConn3x(context, ["apply", "-auto-approve"], 0);
+  await showInvocationId(context, applied);
 
-  heading(scene, 8, "Clean up", "Conn3x removes only the objects that it created.");
-  await conn3x(scene, ["destroy", "-auto-approve"], 0);
-  await onHost(scene, `ls ${configPath(scene.host)}`);
-  conclude(scene);
+  printHeading(context, 8, "Clean up", "Conn3x removes only the objects that it created.");
+  await runConn3x(context, ["destroy", "-auto-approve"], 0);
+  await runOnHost(context, `ls ${configPath(context.host)}`);
+  conclude(context);
 }
 
-async function introduce({ stage, host, directory }: Scene): Promise<void> {
+async function introduce({ stage, host, directory }: DemoContext): Promise<void> {
   stage.out(`${stage.colors.bold("Conn3x configures Linux hosts over SSH. You review a plan, and then Conn3x applies it.")}
 
 This demo uses a temporary host, which is an SSH server on ${host.address}:${host.port} that runs inside this process.
@@ -131,48 +131,48 @@ No other host is changed, and all files are removed when the demo ends.
 `);
 }
 
-async function showHost(scene: Scene): Promise<string> {
-  heading(
-    scene,
+async function showHost(context: DemoContext): Promise<string> {
+  printHeading(
+    context,
     1,
     "The host",
     'The host runs a service named "web". systemd assigns a new invocation ID each time the service starts.',
   );
-  await scene.shell.run("systemctl start web");
-  return showStart(scene, undefined);
+  await context.shell.run("systemctl start web");
+  return showInvocationId(context, undefined);
 }
 
-async function showCircuit(scene: Scene): Promise<void> {
-  const { stage, host, directory } = scene;
+async function showCircuit(context: DemoContext): Promise<void> {
+  const { stage, host, directory } = context;
   const circuit = circuitText(host);
   await Promise.all([
     writeFile(join(directory, files.circuit), circuit),
     writeFile(join(directory, files.template), templateText),
     writeFile(join(directory, files.key), host.privateKey, { mode: 0o600 }),
   ]);
-  heading(
-    scene,
+  printHeading(
+    context,
     2,
     "The circuit",
     "A circuit lists hosts, ordered steps, and handlers. A handler runs when a step that notifies it makes a change.",
   );
   for (const name of [files.circuit, files.template]) {
-    prompt(stage, `cat ${name}`);
-    stage.out(indented(await readFile(join(directory, name), "utf8")));
+    printCommand(stage, `cat ${name}`);
+    stage.out(indent(await readFile(join(directory, name), "utf8")));
   }
 }
 
-async function editByHand(scene: Scene): Promise<void> {
-  heading(
-    scene,
+async function editByHand(context: DemoContext): Promise<void> {
+  printHeading(
+    context,
     6,
     "Edit the file manually on the host",
     "The next plan detects the drift and exits with code 2, which means that changes are pending.",
   );
-  await onHost(scene, `echo 'debug = on' >> ${configPath(scene.host)}`);
+  await runOnHost(context, `echo 'debug = on' >> ${configPath(context.host)}`);
 }
 
-function conclude({ stage }: Scene): void {
+function conclude({ stage }: DemoContext): void {
   const { bold } = stage.colors;
   stage.out(`
 ${bold("That is the core workflow.")} To get started, create a directory with a file such as web.circuit.hcl and add your
@@ -182,29 +182,38 @@ hosts. Then run "conn3x plan" and "conn3x apply". To use the same circuit with O
 }
 
 /** Shows the id of the service's present start, and says whether it is another one than before. */
-async function showStart(scene: Scene, before: string | undefined): Promise<string> {
-  const id = await onHost(scene, "systemctl show -p InvocationID --value web");
+async function showInvocationId(context: DemoContext, before: string | undefined): Promise<string> {
+  const id = await runOnHost(context, "systemctl show -p InvocationID --value web");
   if (before !== undefined) {
-    const { bold, green } = scene.stage.colors;
+    const { bold, green } = context.stage.colors;
     if (id === before)
       throw new DemoError("The service was not restarted, because its invocation ID is unchanged.");
-    scene.stage.out(`${bold(green("The invocation ID changed,"))} so the handler restarted the service.\n`);
+    context.stage.out(`${bold(green("The invocation ID changed,"))} so the handler restarted the service.\n`);
   }
   return id;
 }
 
-function heading({ stage, stopped }: Scene, number: number, title: string, explanation: string): void {
+function printHeading(
+  { stage, stopped }: DemoContext,
+  number: number,
+  title: string,
+  explanation: string,
+): void {
   if (stopped.aborted) throw new DemoError("Stopped.");
   stage.out(`\n${stage.colors.cyan(stage.colors.bold(`${number}. ${title}`))}\n   ${explanation}\n`);
 }
 
-const prompt = ({ out, colors }: Stage, command: string, where = ""): void =>
+const printCommand = ({ out, colors }: DemoRuntime, command: string, where = ""): void =>
   out(`\n${colors.dim(`${where}$`)} ${colors.bold(command)}\n`);
 
-const indented = (text: string): string => text.replace(/^(?=.)/gm, "  ");
+const indent = (text: string): string => text.replace(/^(?=.)/gm, "  ");
 
-async function conn3x({ stage, stopped }: Scene, args: readonly string[], expected: number): Promise<void> {
-  prompt(stage, `conn3x ${args.join(" ")}`);
+async function runConn3x(
+  { stage, stopped }: DemoContext,
+  args: readonly string[],
+  expected: number,
+): Promise<void> {
+  printCommand(stage, `conn3x ${args.join(" ")}`);
   const status = await stage.conn3x(args);
   if (stopped.aborted) throw new DemoError("Stopped.");
   if (status !== expected)
@@ -213,11 +222,11 @@ async function conn3x({ stage, stopped }: Scene, args: readonly string[], expect
 }
 
 /** Does on the host what a person does who is logged in to it, and shows it. */
-async function onHost({ stage, shell }: Scene, command: string): Promise<string> {
-  prompt(stage, command, "demo ");
-  const answer = await shell.run(command);
-  stage.out(answer);
-  return answer.trim();
+async function runOnHost({ stage, shell }: DemoContext, command: string): Promise<string> {
+  printCommand(stage, command, "demo ");
+  const output = await shell.run(command);
+  stage.out(output);
+  return output.trim();
 }
 
 interface Shell {

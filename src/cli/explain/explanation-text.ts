@@ -6,7 +6,7 @@ import { wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Explanation, Topic } from "./explanation.ts";
 
 /** Formats the explanation of `code`. Examples are not wrapped, so that they can be copied. */
-export function explanationText(
+export function formatExplanation(
   code: string,
   { title, cause, fix, example, notes = [], guide }: Explanation,
   width: number,
@@ -26,7 +26,7 @@ export function explanationText(
 }
 
 /** Formats the description of a built-in analyzer rule. */
-export const ruleText = (id: string, { description, help, example }: BuiltInRule, width: number): string =>
+export const formatRule = (id: string, { description, help, example }: BuiltInRule, width: number): string =>
   layOut(
     [
       `${id}: ${description}`,
@@ -41,7 +41,7 @@ export const ruleText = (id: string, { description, help, example }: BuiltInRule
   );
 
 /** Lists the explained codes with their titles, grouped by topic. */
-export function explanationList(topics: readonly Topic[], width: number): string {
+export function formatExplanationList(topics: readonly Topic[], width: number): string {
   const codes = topics.flatMap(({ explanations }) => explanations.flatMap(({ codes }) => codes));
   const column = Math.max(...codes.map(({ length }) => length)) + 2;
   const rows = ({ codes, title }: Explanation) =>

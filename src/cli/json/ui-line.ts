@@ -9,15 +9,15 @@ import type { UrnResolver } from "../../values/urn.ts";
 type Level = "info" | "warn" | "error";
 
 /** @param rest texts of JSON by name @returns the line with its end */
-export type Line = (
+export type LineFormatter = (
   level: Level,
   message: string,
   type: string,
   rest: Readonly<Record<string, string>>,
 ) => string;
 
-export const lineAt =
-  (now: () => Date): Line =>
+export const createLineFormatter =
+  (now: () => Date): LineFormatter =>
   (level, message, type, rest) =>
     `${objectJson({
       "@level": plainJson(level),
@@ -28,7 +28,7 @@ export const lineAt =
       type: plainJson(type),
     })}\n`;
 
-export function resourceData({ address, host, circuit, member }: EventSubject, urnOf: UrnResolver) {
+export function getResourceFields({ address, host, circuit, member }: EventSubject, urnOf: UrnResolver) {
   // Behind the address of what is only kept aside stands which one it is.
   const parsed = parseAddress(withoutDeposedKey(address));
   const resource = parsed === undefined ? address : formatAddress({ ...parsed, modules: [] });

@@ -8,10 +8,10 @@ import { diagnosticJson } from "../../diagnostics/json.ts";
 import type { ApplyOutcome, Plan } from "../../engine/index.ts";
 import { plainJson, reasonData } from "../../engine/json/index.ts";
 import type { UrnResolver } from "../../values/urn.ts";
-import { type EventLines, eventLines } from "./ui-event-lines.ts";
-import { lineAt } from "./ui-line.ts";
-import { outcomeLines } from "./ui-outcome-lines.ts";
-import { planLines } from "./ui-plan-lines.ts";
+import { createEventLines, type EventLines } from "./ui-event-lines.ts";
+import { createLineFormatter } from "./ui-line.ts";
+import { formatOutcomeLines } from "./ui-outcome-lines.ts";
+import { formatPlanLines } from "./ui-plan-lines.ts";
 
 /** Version of the form of these lines. */
 const uiVersion = "1.2";
@@ -26,11 +26,11 @@ export interface UiLines extends EventLines {
 }
 
 /** @param now tests replace it */
-export function uiLines(urnOf: UrnResolver, now: () => Date = () => new Date()): UiLines {
-  const line = lineAt(now);
-  const why = new Map<string, ReturnType<typeof reasonData>>();
+export function createUiLines(urnOf: UrnResolver, now: () => Date = () => new Date()): UiLines {
+  const line = createLineFormatter(now);
+  const reasons = new Map<string, ReturnType<typeof reasonData>>();
   return {
-    ...eventLines(line, urnOf, why),
+    ...createEventLines(line, urnOf, reasons),
     version: (version) =>
       line("info", `Conn3x ${version}`, "version", { conn3x: plainJson(version), ui: plainJson(uiVersion) }),
     diagnostic(diagnostic) {
@@ -40,10 +40,10 @@ export function uiLines(urnOf: UrnResolver, now: () => Date = () => new Date()):
     },
     plan(plan) {
       for (const one of plan.changes)
-        if (one.decision.action !== "none") why.set(one.address, reasonData(one));
-      return planLines(plan, line, urnOf);
+        if (one.decision.action !== "none") reasons.set(one.address, reasonData(one));
+      return formatPlanLines(plan, line, urnOf);
     },
-    outcome: (plan, outcome) => outcomeLines(plan, outcome, line),
+    outcome: (plan, outcome) => formatOutcomeLines(plan, outcome, line),
   };
 }
 

@@ -5,17 +5,22 @@ import { type ApplyOutcome, isComplete, type Plan } from "../../engine/index.ts"
 import { exactJson, objectJson, plainJson } from "../../engine/json/index.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import { isMarked, type Value } from "../../values/value.ts";
-import type { Line } from "./ui-line.ts";
+import type { LineFormatter } from "./ui-line.ts";
 
-export function outcomeLines(plan: Plan, outcome: ApplyOutcome, line: Line): string {
+export function formatOutcomeLines(plan: Plan, outcome: ApplyOutcome, line: LineFormatter): string {
   const operation = plan.mode === "destroy" ? "destroy" : "apply";
-  const summary = summaryLine(operation, plan, outcome, line);
+  const summary = formatSummaryLine(operation, plan, outcome, line);
   if (operation === "destroy" || !isComplete(outcome)) return summary;
   const { outputs } = outcome;
-  return `${summary}${line("info", `Outputs: ${outputs.size}`, "outputs", { outputs: storedOutputs(outputs) })}`;
+  return `${summary}${line("info", `Outputs: ${outputs.size}`, "outputs", { outputs: formatOutputs(outputs) })}`;
 }
 
-function summaryLine(operation: "apply" | "destroy", plan: Plan, outcome: ApplyOutcome, line: Line): string {
+function formatSummaryLine(
+  operation: "apply" | "destroy",
+  plan: Plan,
+  outcome: ApplyOutcome,
+  line: LineFormatter,
+): string {
   const { created, updated, replaced, deleted, kept = 0, imported = 0, failed, notDone } = outcome;
   const counts = {
     add: created + replaced,
@@ -41,7 +46,7 @@ function summaryLine(operation: "apply" | "destroy", plan: Plan, outcome: ApplyO
 }
 
 /** A sensitive one has no value here, as in OpenTofu's lines. */
-function storedOutputs(outputs: ReadonlyMap<string, Value>): string {
+function formatOutputs(outputs: ReadonlyMap<string, Value>): string {
   const members = [...outputs].map(([name, value]) => {
     const sensitive = isMarked(value, "sensitive");
     const type = plainJson(typeToJson(value.type));

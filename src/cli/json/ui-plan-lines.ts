@@ -6,42 +6,42 @@ import { getUiReason, plainJson, reasonData, uiActionNames } from "../../engine/
 import { valuesEqual } from "../../values/equal.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import type { Value } from "../../values/value.ts";
-import { type Line, resourceData } from "./ui-line.ts";
+import { getResourceFields, type LineFormatter } from "./ui-line.ts";
 
-export function planLines(plan: Plan, line: Line, urnOf: UrnResolver): string {
+export function formatPlanLines(plan: Plan, line: LineFormatter, urnOf: UrnResolver): string {
   return [
-    ...plan.changes.flatMap((one) => driftLine(one, line, urnOf)),
-    ...plan.changes.flatMap((one) => changeLine(one, line, urnOf)),
-    summaryLine(plan, line),
+    ...plan.changes.flatMap((one) => formatDriftLine(one, line, urnOf)),
+    ...plan.changes.flatMap((one) => formatChangeLine(one, line, urnOf)),
+    formatSummaryLine(plan, line),
     ...(plan.outputs.length === 0
       ? []
       : [
           line("info", `Outputs: ${plan.outputs.length}`, "outputs", {
-            outputs: plannedOutputs(plan.outputs),
+            outputs: formatOutputChanges(plan.outputs),
           }),
         ]),
   ].join("");
 }
 
-function driftLine(one: PlannedChange, line: Line, urnOf: UrnResolver): readonly string[] {
+function formatDriftLine(one: PlannedChange, line: LineFormatter, urnOf: UrnResolver): readonly string[] {
   const gone = one.decision.reasons.some(({ kind }) => kind === "gone");
   if (one.decision.drift.length === 0 && !gone) return [];
   const action = gone ? "delete" : "update";
-  const change = { resource: resourceData(one, urnOf), action, conn3x: reasonData(one) };
+  const change = { resource: getResourceFields(one, urnOf), action, conn3x: reasonData(one) };
   const message = `${one.address}: Drift detected (${action})`;
   return [line("info", message, "resource_drift", { change: plainJson(change) })];
 }
 
-function changeLine(one: PlannedChange, line: Line, urnOf: UrnResolver): readonly string[] {
-  const action = plannedWord(one);
+function formatChangeLine(one: PlannedChange, line: LineFormatter, urnOf: UrnResolver): readonly string[] {
+  const action = getActionName(one);
   if (action === undefined) return [];
   const { movedFrom, importing } = one;
   const reason = getUiReason(one);
   const change = {
-    resource: resourceData(one, urnOf),
+    resource: getResourceFields(one, urnOf),
     ...(movedFrom === undefined
       ? {}
-      : { previous_resource: resourceData({ ...one, address: movedFrom }, urnOf) }),
+      : { previous_resource: getResourceFields({ ...one, address: movedFrom }, urnOf) }),
     action,
     ...(reason === undefined ? {} : { reason }),
     ...(importing === undefined ? {} : { importing: { id: importing } }),
@@ -51,14 +51,14 @@ function changeLine(one: PlannedChange, line: Line, urnOf: UrnResolver): readonl
 }
 
 /** What a plan says of an instance; undefined for one that neither changes nor comes from elsewhere. */
-function plannedWord({ decision, movedFrom, importing }: PlannedChange): string | undefined {
+function getActionName({ decision, movedFrom, importing }: PlannedChange): string | undefined {
   if (decision.action !== "none") return uiActionNames[decision.action];
   if (importing !== undefined) return "import";
   return movedFrom === undefined ? undefined : "move";
 }
 
-function summaryLine(plan: Plan, line: Line): string {
-  const counts = plannedCounts(plan);
+function formatSummaryLine(plan: Plan, line: LineFormatter): string {
+  const counts = countChanges(plan);
   const imports = counts.import === 0 ? "" : `${counts.import} to import, `;
   const text = `Plan: ${imports}${counts.add} to add, ${counts.change} to change, ${counts.remove} to destroy.`;
   const skipped = plan.coverage?.skipped && { conn3x: { skipped_hosts: plan.coverage.skipped } };
@@ -67,7 +67,7 @@ function summaryLine(plan: Plan, line: Line): string {
   });
 }
 
-function plannedCounts({ changes }: Plan) {
+function countChanges({ changes }: Plan) {
   const count = (...actions: readonly string[]): number =>
     changes.filter(({ decision }) => actions.includes(decision.action)).length;
   const kept = changes.filter(
@@ -82,17 +82,17 @@ function plannedCounts({ changes }: Plan) {
   };
 }
 
-const plannedOutputs = (outputs: readonly OutputChange[]): string =>
+const formatOutputChanges = (outputs: readonly OutputChange[]): string =>
   plainJson(
     Object.fromEntries(
       outputs.map(({ name, before, after, sensitive }) => [
         name,
-        { sensitive, action: outputAction(before, after) },
+        { sensitive, action: getOutputAction(before, after) },
       ]),
     ),
   );
 
-function outputAction(before: Value | undefined, after: Value | undefined): string {
+function getOutputAction(before: Value | undefined, after: Value | undefined): string {
   if (before === undefined) return "create";
   if (after === undefined) return "delete";
   return before === after || valuesEqual(before, after) ? "noop" : "update";

@@ -8,7 +8,7 @@ import { isElements, isEntries } from "../../values/walk.ts";
 import { isHidden } from "../render/value-lines.ts";
 
 /** Sensitive parts are `"(sensitive value)"`; what is not known is null; numbers beyond doubles are texts. */
-export function shownJson(value: Value | undefined): Json {
+export function toRedactedJson(value: Value | undefined): Json {
   if (value === undefined || isUnknown(value)) return null;
   if (isHidden(value)) return "(sensitive value)";
   const { data } = value;
@@ -17,7 +17,7 @@ export function shownJson(value: Value | undefined): Json {
     const number = data.toNumber();
     return String(number) === data.toString() ? number : data.toString();
   }
-  if (isElements(data)) return data.map(shownJson);
+  if (isElements(data)) return data.map(toRedactedJson);
   if (!isEntries(data)) return null;
-  return Object.fromEntries([...data].map(([name, inner]) => [name, shownJson(inner)]));
+  return Object.fromEntries([...data].map(([name, inner]) => [name, toRedactedJson(inner)]));
 }

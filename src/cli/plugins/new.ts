@@ -26,7 +26,7 @@ export async function runPluginNew({
   const directory = prefix + args[0];
   try {
     const name = getPluginKindName(directory, prefix);
-    const files = templateFiles(language, isProgram);
+    const files = listTemplateFiles(language, isProgram);
     // Fails if it exists, so nothing is overwritten.
     mkdirSync(directory);
     for (const [path, source] of files) {
@@ -50,7 +50,7 @@ export async function runPluginNew({
 }
 
 /** Where the files are in the package, by their path in the new directory. */
-function templateFiles(language: string, isProgram: boolean): ReadonlyMap<string, string> {
+function listTemplateFiles(language: string, isProgram: boolean): ReadonlyMap<string, string> {
   const root = join(__dirname, "..");
   const template = join(root, "templates", language);
   const own = readdirSync(template, { recursive: true, encoding: "utf8" })

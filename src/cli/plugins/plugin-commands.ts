@@ -2,7 +2,7 @@
  * @module The commands for people who write plug-ins.
  */
 import { type Command, command } from "../command.ts";
-import { duration, oneOf } from "../command-line/option.ts";
+import { checkDuration, oneOf } from "../command-line/option.ts";
 
 export const pluginCommands: readonly Command[] = [
   command({
@@ -48,7 +48,7 @@ export const pluginCommands: readonly Command[] = [
         kind: "value",
         name: "silence",
         value: "DURATION",
-        check: duration,
+        check: checkDuration,
         description: "Time that the plug-in is left idle before it must respond again (default 60s)",
       },
     ],

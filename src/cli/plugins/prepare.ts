@@ -10,21 +10,23 @@ import { pinPrograms } from "../../plugins/program/pinning.ts";
 import { readSettings, settingsFile } from "../../plugins/settings-file.ts";
 import type { Context } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
-import { noExecFlag } from "../programs.ts";
+import { getNoExecFlag } from "../programs.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /** `init`, the command with `-upgrade`, pins them first. @returns what went wrong */
 export async function preparePlugins({ terminal, options }: Context): Promise<readonly Diagnostic[]> {
-  const flag = noExecFlag(options);
+  const flag = getNoExecFlag(options);
   const refused = flag && `${flag} is set`;
   const upgrade = options.declaring<FlagSpec<"upgrade">>("upgrade")?.flag("upgrade");
   const problem =
-    upgrade === undefined ? undefined : await pin(terminal, upgrade, refused).catch(internalErrorDiagnostic);
+    upgrade === undefined
+      ? undefined
+      : await pinAndReport(terminal, upgrade, refused).catch(internalErrorDiagnostic);
   if (problem !== undefined) return [problem];
   return (await loadPlugins(".", process.env, refused)).problems;
 }
 
-async function pin(
+async function pinAndReport(
   terminal: Terminal,
   upgrade: boolean,
   refused: string | undefined,
@@ -40,12 +42,16 @@ async function pin(
     terminal.out(`${name} ${version} is pinned in ${lockFile}.\n`);
     const allowed = settings.programs[name]!.environment ?? [];
     for (const variable of new Set([...environment, ...allowed]))
-      if (variable !== "PATH") terminal.out(`  ${variableText(variable, environment, allowed)}\n`);
+      if (variable !== "PATH") terminal.out(`  ${describeVariableAccess(variable, environment, allowed)}\n`);
   }
   return undefined;
 }
 
-function variableText(variable: string, declared: readonly string[], allowed: readonly string[]): string {
+function describeVariableAccess(
+  variable: string,
+  declared: readonly string[],
+  allowed: readonly string[],
+): string {
   if (!declared.includes(variable))
     return `${variable} is not passed to the plug-in, because the plug-in does not declare it.`;
   return allowed.includes(variable)

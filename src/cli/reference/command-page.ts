@@ -1,20 +1,20 @@
 /**
  * @module The page of a command.
  */
-import { type Command, usageOf } from "../command.ts";
-import { optionTermOf } from "../command-line/command-line.ts";
-import { type OptionSpec, shownOptions } from "../command-line/option.ts";
-import { code, fenced, page, table } from "./markdown.ts";
+import { type Command, formatUsage } from "../command.ts";
+import { formatOptionTerm } from "../command-line/command-line.ts";
+import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
+import { code, codeBlock, page, table } from "./markdown.ts";
 
-export const commandPath = ({ name }: Command): string => `commands/${name.replaceAll(" ", "-")}.md`;
+export const getCommandPagePath = ({ name }: Command): string => `commands/${name.replaceAll(" ", "-")}.md`;
 
-export function commandPage(command: Command, globals: readonly OptionSpec[]): string {
+export function renderCommandPage(command: Command, globals: readonly OptionSpec[]): string {
   const { name, summary, description = "", args = [], options } = command;
   return page(
     `# ${code(`conn3x ${name}`)}`,
     `${summary}.`,
     description,
-    fenced("text", `conn3x ${name} ${usageOf(command)}`),
+    codeBlock("text", `conn3x ${name} ${formatUsage(command)}`),
     table(
       ["Argument", "Description"],
       args.map((arg) => [code(arg.name), `${arg.description}.${arg.required ? "" : " Optional."}`]),
@@ -27,5 +27,5 @@ export function commandPage(command: Command, globals: readonly OptionSpec[]): s
 const optionTable = (title: string, options: readonly OptionSpec[]): string =>
   table(
     [title, "Description"],
-    shownOptions(options).map((option) => [code(optionTermOf(option)), `${option.description}.`]),
+    filterVisibleOptions(options).map((option) => [code(formatOptionTerm(option)), `${option.description}.`]),
   );

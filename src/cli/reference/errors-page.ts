@@ -3,13 +3,13 @@
  */
 import type { Explanation, Paragraphs } from "../explain/explanation.ts";
 import { topics } from "../explain/topics.ts";
-import { code, fenced, page } from "./markdown.ts";
+import { code, codeBlock, page } from "./markdown.ts";
 
 export const errorsPage = (): string =>
   page(
     "# Errors and warnings explained",
     "This page describes the causes of common errors and warnings, and how to fix them. To read an explanation in your terminal, pass its code to `conn3x explain`:",
-    fenced("sh", "conn3x explain host-key-changed"),
+    codeBlock("sh", "conn3x explain host-key-changed"),
     "[Diagnostic codes](diagnostics.md) lists all codes with their summaries. For problems without an error message, see [Troubleshooting](../guides/troubleshooting.md).",
     ...topics.flatMap(({ title, explanations }) => [`## ${title}`, ...explanations.flatMap(section)]),
   );
@@ -21,7 +21,7 @@ function section({ codes: [first, ...others], title, cause, fix, example, notes 
     markdown(cause),
     "**How to fix it**",
     markdown(fix),
-    fenced(example.language, example.text),
+    codeBlock(example.language, example.text),
     markdown(notes),
     guide === undefined ? "" : `See also [docs/${guide}](../${guide}).`,
   ];

@@ -2,33 +2,33 @@
  * @module The page of a step kind or handler kind.
  */
 import type { KindReference } from "../../resources/framework/kind.ts";
-import { code, fenced, page } from "./markdown.ts";
+import { code, codeBlock, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings.ts";
 
 /** Facts are no step: the compiler makes their resource where something in a circuit refers to them. */
 export const isFacts = ({ type }: KindReference): boolean => type === "conn3x_facts";
 
 /** What its page is called: a handler's kind by the block that is written. */
-export function kindTitle(kind: KindReference): string {
+export function formatKindTitle(kind: KindReference): string {
   if (isFacts(kind)) return `Facts: ${code("host.facts")}`;
   const { name, role } = kind;
-  return role === "action" ? `Handler ${code(handlerBlock(name))}` : `Step ${code(name)}`;
+  return role === "action" ? `Handler ${code(getHandlerBlockName(name))}` : `Step ${code(name)}`;
 }
 
 /** `service_action` is written as a `service` block in a handler. */
-export const handlerBlock = (name: string): string => name.replace(/_action$/, "");
+export const getHandlerBlockName = (name: string): string => name.replace(/_action$/, "");
 
 /** The first sentence of a description, for lists of kinds. */
 export const firstSentence = (text: string): string =>
   /^.*?[.:](?= |$)/s.exec(text)?.[0].replace(/:$/, ".") ?? text;
 
-export function kindPath(kind: KindReference): string {
+export function getKindPagePath(kind: KindReference): string {
   if (isFacts(kind)) return "facts.md";
   const { name, role } = kind;
-  return role === "action" ? `handlers/${handlerBlock(name)}.md` : `steps/${name}.md`;
+  return role === "action" ? `handlers/${getHandlerBlockName(name)}.md` : `steps/${name}.md`;
 }
 
-export function kindPage(kind: KindReference): string {
+export function renderKindPage(kind: KindReference): string {
   const { schema, example } = kind;
   const root = isFacts(kind) ? "" : "../";
   const shared = [
@@ -40,21 +40,21 @@ export function kindPage(kind: KindReference): string {
       : []),
   ];
   return page(
-    `# ${kindTitle(kind)}`,
+    `# ${formatKindTitle(kind)}`,
     schema.description,
-    example === undefined ? "" : fenced("hcl", example),
+    example === undefined ? "" : codeBlock("hcl", example),
     "## Settings",
     settingsTable(schema),
     shared.join(" "),
     "## Read-only attributes",
     attributesTable(schema),
-    origin(kind),
+    describeCompiledResource(kind),
   );
 }
 
-function origin(kind: KindReference): string {
+function describeCompiledResource(kind: KindReference): string {
   if (isFacts(kind))
     return `Facts do not need a step. If a circuit references ${code("host.facts")}, Conn3x adds a ${code(kind.type)} resource for its hosts. The settings above belong to that resource.`;
-  const what = kind.role === "action" ? "Each notified handler" : "This step";
-  return `${what} compiles to a ${code(kind.type)} resource ${kind.compiledAs ?? "with the same settings"}.`;
+  const subject = kind.role === "action" ? "Each notified handler" : "This step";
+  return `${subject} compiles to a ${code(kind.type)} resource ${kind.compiledAs ?? "with the same settings"}.`;
 }

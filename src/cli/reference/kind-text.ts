@@ -7,15 +7,15 @@ import type { KindReference } from "../../resources/framework/kind.ts";
 import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 import { friendlyConstraintName } from "../../values/type-text.ts";
-import { firstSentence, handlerBlock, isFacts } from "./kind-page.ts";
+import { firstSentence, getHandlerBlockName, isFacts } from "./kind-page.ts";
 
 /** Texts are wrapped at this width even where there is more room: longer lines are hard to read. */
-const widest = 100;
+const maxWidth = 100;
 
 /** What a user calls the kind: the block in a step, `handler NAME` for an action, `host.facts` for facts. */
-export function kindCall(kind: KindReference): string {
+export function getKindDisplayName(kind: KindReference): string {
   if (isFacts(kind)) return "host.facts";
-  return kind.role === "action" ? `handler ${handlerBlock(kind.name)}` : kind.name;
+  return kind.role === "action" ? `handler ${getHandlerBlockName(kind.name)}` : kind.name;
 }
 
 /**
@@ -23,16 +23,18 @@ export function kindCall(kind: KindReference): string {
  *
  * @param width columns
  */
-export const kindList = (all: readonly KindReference[], width: number): string =>
-  summaryList(
-    all.map((kind) => [kindCall(kind), firstSentence(kind.schema.description)]),
+export const formatKindList = (all: readonly KindReference[], width: number): string =>
+  formatSummaryList(
+    all.map((kind) => [getKindDisplayName(kind), firstSentence(kind.schema.description)]),
     width,
   );
 
 /** Names in one column, their summaries in the next. */
-export function summaryList(rows: readonly (readonly [string, string])[], width: number): string {
+export function formatSummaryList(rows: readonly (readonly [string, string])[], width: number): string {
   const column = Math.max(...rows.map(([name]) => name.length)) + 2;
-  return rows.map(([name, text]) => hanging(`${name.padEnd(column)}`, text, column, width)).join("");
+  return rows
+    .map(([name, text]) => formatHangingIndent(`${name.padEnd(column)}`, text, column, width))
+    .join("");
 }
 
 /**
@@ -40,20 +42,20 @@ export function summaryList(rows: readonly (readonly [string, string])[], width:
  *
  * @param width columns
  */
-export function kindText(kind: KindReference, width: number): string {
+export function formatKind(kind: KindReference, width: number): string {
   const { schema, type, example } = kind;
   const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
   const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
   return [
-    `${kindCall(kind)}\n\n${paragraph(schema.description, width)}`,
-    ...(example === undefined ? [] : [`Example\n\n${indented(example)}`]),
+    `${getKindDisplayName(kind)}\n\n${paragraph(schema.description, width)}`,
+    ...(example === undefined ? [] : [`Example\n\n${indentLines(example)}`]),
     ...(settings.length === 0
       ? []
-      : [`Settings\n\n${settings.map(([name, a]) => setting(schema, name, a, width)).join("")}`]),
+      : [`Settings\n\n${settings.map(([name, a]) => formatSetting(schema, name, a, width)).join("")}`]),
     ...(found.length === 0
       ? []
       : [
-          `Read-only attributes\n\n${found.map(([name, a]) => entry(name, typeName(a), a.description, width)).join("")}`,
+          `Read-only attributes\n\n${found.map(([name, a]) => formatEntry(name, typeName(a), a.description, width)).join("")}`,
         ]),
     kind.compiledAs
       ? `This kind compiles to a ${type} resource ${kind.compiledAs}.\n`
@@ -61,7 +63,12 @@ export function kindText(kind: KindReference, width: number): string {
   ].join("\n");
 }
 
-function setting(schema: ResourceSchema, name: string, attribute: AttributeSchema, width: number): string {
+function formatSetting(
+  schema: ResourceSchema,
+  name: string,
+  attribute: AttributeSchema,
+  width: number,
+): string {
   const notes = [
     typeName(attribute),
     ...(attribute.required ? ["required"] : []),
@@ -69,28 +76,28 @@ function setting(schema: ResourceSchema, name: string, attribute: AttributeSchem
     ...(attribute.sensitive ? ["sensitive"] : []),
     ...(attribute.observed && whyNotOwnable(schema, name) === undefined ? ["checked for drift"] : []),
   ];
-  return entry(name, notes.join(", "), attribute.description, width);
+  return formatEntry(name, notes.join(", "), attribute.description, width);
 }
 
-export const entry = (name: string, notes: string, description: string, width: number): string =>
-  `  ${name} (${notes})\n${wrapped(description, 6, width)}`;
+export const formatEntry = (name: string, notes: string, description: string, width: number): string =>
+  `  ${name} (${notes})\n${wrapMarkdown(description, 6, width)}`;
 
 const typeName = ({ type }: AttributeSchema): string =>
   type.kind === "dynamic" ? "any" : friendlyConstraintName(type);
 
-const paragraph = (text: string, width: number): string => wrapped(text, 0, width);
+const paragraph = (text: string, width: number): string => wrapMarkdown(text, 0, width);
 
-const wrapped = (text: string, indent: number, width: number): string =>
-  wrap(plain(text), Math.max(20, Math.min(width, widest) - indent))
+const wrapMarkdown = (text: string, indent: number, width: number): string =>
+  wrap(stripLinks(text), Math.max(20, Math.min(width, maxWidth) - indent))
     .map((line) => `${" ".repeat(indent)}${line}\n`)
     .join("");
 
-function hanging(head: string, text: string, indent: number, width: number): string {
-  const body = wrapped(text, indent, width);
+function formatHangingIndent(head: string, text: string, indent: number, width: number): string {
+  const body = wrapMarkdown(text, indent, width);
   return `${head}${body.slice(displayWidth(head))}`;
 }
 
 /** Descriptions are Markdown: of a link its text is shown; backquotes stay around what is written literally. */
-const plain = (markdown: string): string => markdown.replace(/\[([^\]]+)\]\([^)]+\)/g, "$1");
+const stripLinks = (markdown: string): string => markdown.replace(/\[([^\]]+)\]\([^)]+\)/g, "$1");
 
-const indented = (text: string): string => `${text.replace(/^(?=.)/gm, "  ")}\n`;
+const indentLines = (text: string): string => `${text.replace(/^(?=.)/gm, "  ")}\n`;

@@ -1,9 +1,9 @@
 /**
  * @module The manual page conn3x(1), in the macros of groff_man(7).
  */
-import { type Command, usageOf } from "../command.ts";
-import { optionTermOf } from "../command-line/command-line.ts";
-import { type OptionSpec, shownOptions } from "../command-line/option.ts";
+import { type Command, formatUsage } from "../command.ts";
+import { formatOptionTerm } from "../command-line/command-line.ts";
+import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
 import { commandSet } from "../commands.ts";
 
 export function manPage(version: string): string {
@@ -14,9 +14,9 @@ export function manPage(version: string): string {
     ".SH NAME",
     "conn3x \\- configure Linux hosts over SSH with a plan and apply workflow",
     ".SH SYNOPSIS",
-    roff("`conn3x` COMMAND [options] [ARGUMENT...]"),
+    toRoff("`conn3x` COMMAND [options] [ARGUMENT...]"),
     ".SH DESCRIPTION",
-    roff(
+    toRoff(
       "`conn3x` reads the circuits in the current directory (`*.circuit.hcl`), compares them with the hosts, and shows or applies the required changes. Run `conn3x kinds` to list the kinds of steps that a circuit can contain.",
     ),
     ".SH OPTIONS",
@@ -33,22 +33,22 @@ export function manPage(version: string): string {
       "No changes were found but a host could not be read (`plan -detailed-exitcode`, `drift`), or a file needs formatting (`fmt -check`)",
     ),
     ".SH SEE ALSO",
-    roff("`ssh`(1), `ssh_config`(5)"),
+    toRoff("`ssh`(1), `ssh_config`(5)"),
     "",
   ].join("\n");
 }
 
 const commandSection = (command: Command): readonly string[] => [
-  `.SS ${roff(`conn3x ${command.name} ${usageOf(command)}`)}`,
-  roff(`${command.summary}. ${command.description ?? ""}`),
+  `.SS ${toRoff(`conn3x ${command.name} ${formatUsage(command)}`)}`,
+  toRoff(`${command.summary}. ${command.description ?? ""}`),
   ...(command.args ?? []).map(({ name, description }) => item(name, description)),
   ...optionItems(command.options),
 ];
 
 const optionItems = (options: readonly OptionSpec[]): readonly string[] =>
-  shownOptions(options).map((option) => item(optionTermOf(option), option.description));
+  filterVisibleOptions(options).map((option) => item(formatOptionTerm(option), option.description));
 
-const item = (term: string, text: string): string => `.TP\n${roff(`\`${term}\``)}\n${roff(`${text}.`)}`;
+const item = (term: string, text: string): string => `.TP\n${toRoff(`\`${term}\``)}\n${toRoff(`${text}.`)}`;
 
 /** Characters that roff would interpret, or typeset so that they cannot be pasted into a shell: groff_char(7). */
 const escapes: Readonly<Record<string, string>> = {
@@ -60,7 +60,7 @@ const escapes: Readonly<Record<string, string>> = {
 };
 
 /** One line of text; what is in backquotes becomes bold. */
-const roff = (text: string): string =>
+const toRoff = (text: string): string =>
   text
     .trim()
     .replace(/\s+/g, " ")

@@ -13,7 +13,7 @@ const cell = (text: string): string => text.replaceAll("|", "\\|").replaceAll("\
 
 export const code = (text: string): string => `\`${text}\``;
 
-export const fenced = (language: string, text: string): string =>
+export const codeBlock = (language: string, text: string): string =>
   `\`\`\`${language}\n${text.endsWith("\n") ? text : `${text}\n`}\`\`\`\n`;
 
 /** Parts with an empty line between; empty ones are left out. */

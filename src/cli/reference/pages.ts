@@ -9,10 +9,10 @@ import { driftBlock } from "../../resources/framework/settings.ts";
 import { dataSources, documentedKinds } from "../../resources/index.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { commandSet } from "../commands.ts";
-import { commandPage, commandPath } from "./command-page.ts";
+import { getCommandPagePath, renderCommandPage } from "./command-page.ts";
 import { errorsPage } from "./errors-page.ts";
-import { firstSentence, isFacts, kindPage, kindPath, kindTitle } from "./kind-page.ts";
-import { code, fenced, page, table } from "./markdown.ts";
+import { firstSentence, formatKindTitle, getKindPagePath, isFacts, renderKindPage } from "./kind-page.ts";
+import { code, codeBlock, page, table } from "./markdown.ts";
 import { rulePages } from "./rule-pages.ts";
 import { attributesTable, blockSections, settingsTable } from "./settings.ts";
 
@@ -34,8 +34,11 @@ export function referencePages(): ReadonlyMap<string, string> {
     ["errors.md", errorsPage()],
     ["data.md", dataPage()],
     ["functions.md", functionsPage()],
-    ...all.map((kind): [string, string] => [kindPath(kind), kindPage(kind)]),
-    ...commands.map((command): [string, string] => [commandPath(command), commandPage(command, globals)]),
+    ...all.map((kind): [string, string] => [getKindPagePath(kind), renderKindPage(kind)]),
+    ...commands.map((command): [string, string] => [
+      getCommandPagePath(command),
+      renderCommandPage(command, globals),
+    ]),
   ];
   return new Map(pages.map(([path, text]) => [path, notice + text]));
 }
@@ -48,7 +51,10 @@ function indexPage(all: readonly KindReference[]): string {
       ["Kind", "Description"],
       all
         .filter((kind) => !isFacts(kind))
-        .map((kind) => [`[${kindTitle(kind)}](${kindPath(kind)})`, firstSentence(kind.schema.description)]),
+        .map((kind) => [
+          `[${formatKindTitle(kind)}](${getKindPagePath(kind)})`,
+          firstSentence(kind.schema.description),
+        ]),
     ),
     "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
@@ -58,7 +64,7 @@ function indexPage(all: readonly KindReference[]): string {
     table(
       ["Command", "Description"],
       commandSet.commands.map((command) => [
-        `[${code(command.name)}](${commandPath(command)})`,
+        `[${code(command.name)}](${getCommandPagePath(command)})`,
         `${command.summary}.`,
       ]),
     ),
@@ -75,7 +81,7 @@ const dataPage = (): string =>
     ...[...dataSources.values()].flatMap(({ type, schema, example }) => [
       `## ${code(type)}`,
       schema.description,
-      fenced("hcl", example),
+      codeBlock("hcl", example),
       Object.values(schema.attributes).some(isConfigurable) ? settingsTable(schema) : "",
       attributesTable(schema),
     ]),
@@ -96,7 +102,7 @@ function section({ name, description, example, params, variadic }: ProviderFunct
   return [
     `## ${code(`provider::conn3x::${name}`)}`,
     description,
-    fenced("hcl", example),
+    codeBlock("hcl", example),
     table(["Parameter", "Description"], rows),
   ];
 }

@@ -17,14 +17,16 @@ const pages = referencePages();
 
 const handwrittenPages = ["language.md", "opentofu-settings.md"];
 
-const written = (): string[] =>
+const listCommittedPages = (): string[] =>
   readdirSync(root, { recursive: true, encoding: "utf8" }).filter((name) =>
     statSync(join(root, name)).isFile(),
   );
 
 test("what is written is up to date: npm run docs", () => {
   // The list of diagnostics is generated from the source text, and test/repo/diagnostic-codes.test.ts checks it.
-  expect(written().sort()).toEqual([...pages.keys(), "diagnostics.md", ...handwrittenPages].sort());
+  expect(listCommittedPages().sort()).toEqual(
+    [...pages.keys(), "diagnostics.md", ...handwrittenPages].sort(),
+  );
   for (const [path, text] of pages) expect(readFileSync(join(root, path), "utf8"), path).toBe(text);
 });
 

@@ -3,7 +3,7 @@
  */
 import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
 import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
-import { code, fenced, page, table } from "./markdown.ts";
+import { code, codeBlock, page, table } from "./markdown.ts";
 
 /** Texts by their paths in `docs/reference`. */
 export function rulePages(): readonly [string, string][] {
@@ -37,11 +37,11 @@ const rulePage = (id: string, { description, severity, needsPlan, help, example 
       ? []
       : [
           "## Incorrect example",
-          fenced("hcl", example.wrong),
+          codeBlock("hcl", example.wrong),
           "## Correct example",
-          fenced("hcl", example.right),
+          codeBlock("hcl", example.right),
         ]),
     "## Allowing a finding",
     "To [allow a finding](../../guides/analyzers.md#allowing-a-finding), add `allow_findings` to the step, handler, module or circuit:",
-    fenced("hcl", `allow_findings = { "${id}" = "The reason for this exception." }`),
+    codeBlock("hcl", `allow_findings = { "${id}" = "The reason for this exception." }`),
   );

@@ -7,14 +7,14 @@ import type { Type } from "../../values/type.ts";
  * `source` is the compact module in the repository. `declarations` is what the package has for it: the same types with all
  * descriptions, which editors show.
  */
-export type Form = "source" | "declarations";
+export type ModuleForm = "source" | "declarations";
 
-export function inForm(form: Form, lines: readonly string[]): string {
+export function renderModule(form: ModuleForm, lines: readonly string[]): string {
   const text = `${lines.join("\n")}\n`;
   return form === "source" ? text.replace(/\n\/\*\* .*? \*\/\n/gs, "") : text;
 }
 
-export function typeText(type: Type): string {
+export function formatTypeScriptType(type: Type): string {
   switch (type.kind) {
     case "string":
     case "number":
@@ -25,15 +25,15 @@ export function typeText(type: Type): string {
       return "unknown";
     case "list":
     case "set":
-      return `ReadonlyArray<${typeText(type.element)}>`;
+      return `ReadonlyArray<${formatTypeScriptType(type.element)}>`;
     case "map":
-      return `Record<string, ${typeText(type.element)}>`;
+      return `Record<string, ${formatTypeScriptType(type.element)}>`;
     case "tuple":
-      return `readonly [${type.elements.map(typeText).join(", ")}]`;
+      return `readonly [${type.elements.map(formatTypeScriptType).join(", ")}]`;
     case "object":
       return objectType(
         Object.entries(type.attributes).map(
-          ([name, one]) => `${name}${type.optional?.has(name) ? "?" : ""}: ${typeText(one)}`,
+          ([name, one]) => `${name}${type.optional?.has(name) ? "?" : ""}: ${formatTypeScriptType(one)}`,
         ),
       );
   }
@@ -42,4 +42,4 @@ export function typeText(type: Type): string {
 export const objectType = (properties: readonly string[]): string =>
   properties.length === 0 ? "unknown" : `{ ${properties.join("; ")} }`;
 
-export const comment = (text: string): string => `\n/** ${text.replaceAll("*/", "*\\/")} */\n`;
+export const formatDocComment = (text: string): string => `\n/** ${text.replaceAll("*/", "*\\/")} */\n`;

@@ -5,7 +5,7 @@ import { planJson } from "../../engine/json/plan-json.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
 import { parseTestConfiguration } from "../../engine/testing/configuration.ts";
 import { createUrnResolver } from "../../values/urn.ts";
-import { uiLines } from "../json/ui-lines.ts";
+import { createUiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
 import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
@@ -84,7 +84,7 @@ test("includes moves and imports in the JSON plan", () => {
 });
 
 test("includes moves and imports in the JSON event stream", () => {
-  const lines = uiLines(createUrnResolver(), () => new Date(0))
+  const lines = createUiLines(createUrnResolver(), () => new Date(0))
     .plan(plan([moved(file, "web1"), imported(file, "web2")]))
     .trim()
     .split("\n")

@@ -7,7 +7,7 @@ import { at } from "../../values/path.ts";
 import { stringType } from "../../values/type.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import { unknownValue } from "../../values/value.ts";
-import { uiLines } from "../json/ui-lines.ts";
+import { createUiLines } from "../json/ui-lines.ts";
 import { renderPlan } from "./plan.ts";
 import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
@@ -145,7 +145,7 @@ describe("a replacement", () => {
       JSON.parse(planJson(plan([triggered]), nothingConfigured, createUrnResolver())).resource_changes[0]
         .action_reason,
     ).toBe("replace_by_triggers");
-    const lines = uiLines(createUrnResolver(), () => new Date(0)).plan(plan([triggered]));
+    const lines = createUiLines(createUrnResolver(), () => new Date(0)).plan(plan([triggered]));
     expect(lines).toContain('"reason":"replace_triggered_by"');
   });
 });

@@ -27,36 +27,37 @@ export interface Comparison {
 }
 
 export function compareWithSnapshot(plan: Plan, { file, objects, isPartial }: SnapshotFile): Comparison {
-  const left = new Map([...objects].filter(([, value]) => exists(value)));
+  const unmatched = new Map([...objects].filter(([, value]) => exists(value)));
   const differences: Difference[] = [];
   let unchanged = 0;
   for (const { address, movedFrom, type, after } of plan.changes.filter(
     ({ deposed }) => deposed === undefined,
   )) {
-    const former = left.has(address) ? address : (movedFrom ?? address);
-    const before = left.get(former);
-    left.delete(former);
+    const former = unmatched.has(address) ? address : (movedFrom ?? address);
+    const before = unmatched.get(former);
+    unmatched.delete(former);
     if (before !== undefined && exists(after)) {
-      const sides = differingSettings(type, before, after);
+      const sides = diffSettings(type, before, after);
       if (sides === undefined) unchanged++;
       else differences.push({ address, status: "changed", sides });
     } else if (before !== undefined) differences.push({ address, status: "removed" });
     else if (exists(after) && (!isPartial || objects.has(address)))
       differences.push({ address, status: "added" });
   }
-  for (const address of plan.isPartial ? [] : left.keys()) differences.push({ address, status: "removed" });
+  for (const address of plan.isPartial ? [] : unmatched.keys())
+    differences.push({ address, status: "removed" });
   return { file, differences, unchanged, isPartial: isPartial || plan.isPartial === true };
 }
 
 const exists = (object: Value): boolean => !isNull(object) && getPath(object, at("when"))?.data !== false;
 
 /** What says when something ran rather than what it is, and what the compiler derives from other steps. */
-const bookkeeping = ["triggers", "when", "managed", "removed_later"];
+const bookkeepingAttributes = ["triggers", "when", "managed", "removed_later"];
 
 /** Only these show that the local file behind a `source` has changed. */
 const contentHashes = ["sha256", "source_sha256", "files"];
 
-function differingSettings(type: string, before: Value, after: Value): Difference["sides"] {
+function diffSettings(type: string, before: Value, after: Value): Difference["sides"] {
   const schema = providerSchema.resources.get(type);
   const [old, now] = [getEntries(before), getEntries(after)];
   const hasSource = typeof now.get("source")?.data === "string";
@@ -66,10 +67,12 @@ function differingSettings(type: string, before: Value, after: Value): Differenc
     const isResult =
       attribute?.computed && !attribute.optional && !(hasSource && contentHashes.includes(name));
     // What the host fills in is not known before the first apply.
-    const isOpen =
+    const isNotYetKnown =
       (attribute?.computed ?? schema === undefined) &&
       (isUnknown(b) || (a !== undefined && !isWhollyKnown(a)));
-    return !isResult && !isOpen && !bookkeeping.includes(name) && exactJson(a) !== exactJson(b);
+    return (
+      !isResult && !isNotYetKnown && !bookkeepingAttributes.includes(name) && exactJson(a) !== exactJson(b)
+    );
   });
   if (names.length === 0) return undefined;
   const marked = [before, after].flatMap((object) => [

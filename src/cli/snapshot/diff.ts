@@ -8,7 +8,7 @@ import type { FlagSpec, Options, ValueSpec } from "../command-line/option.ts";
 import { isDocument } from "../terminal/document.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { compareWithSnapshot } from "./compare.ts";
-import { comparisonLine, comparisonText } from "./show-comparison.ts";
+import { formatComparison, formatComparisonJson } from "./show-comparison.ts";
 
 /** Reads the snapshot now, before any host is asked. @returns what shows the comparison, or why there can be none */
 export function prepareDiff(
@@ -26,7 +26,7 @@ export function prepareDiff(
   if ("severity" in snapshot) return snapshot;
   return (plan, terminal) => {
     const comparison = compareWithSnapshot(plan, snapshot);
-    if (options.flag("json")) terminal.json(comparisonLine(comparison));
-    else terminal.out(comparisonText(comparison, terminal.colors));
+    if (options.flag("json")) terminal.json(formatComparisonJson(comparison));
+    else terminal.out(formatComparison(comparison, terminal.colors));
   };
 }

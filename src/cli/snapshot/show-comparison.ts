@@ -7,8 +7,8 @@ import { plainJson } from "../../engine/json/index.ts";
 import { formatAddress, parseAddress, withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
-import { lineAt } from "../json/ui-line.ts";
-import { shownJson } from "../json/value-json.ts";
+import { createLineFormatter } from "../json/ui-line.ts";
+import { toRedactedJson } from "../json/value-json.ts";
 import { formatLine, line } from "../render/line.ts";
 import { entryDiffLines } from "../render/value-diff.ts";
 import { defaultFormatter } from "../render/value-lines.ts";
@@ -16,12 +16,12 @@ import type { Comparison, Difference } from "./compare.ts";
 
 const marks = { added: "+", changed: "~", removed: "-" } as const;
 const style = { ...defaultFormatter, requiresReplace: [], drifted: [] };
-const mostHosts = 10;
+const maxListedHosts = 10;
 
 /** Equal differences of a step are shown once for all of their hosts. */
-export function comparisonText(comparison: Comparison, colors: Colors): string {
+export function formatComparison(comparison: Comparison, colors: Colors): string {
   const entries = comparison.differences.map(({ address, status, sides }) => ({
-    ...nameOf(address),
+    ...getDisplayName(address),
     mark: marks[status],
     body: sides === undefined ? [] : entryDiffLines(sides.before, sides.after, [], 1, style),
   }));
@@ -29,29 +29,36 @@ export function comparisonText(comparison: Comparison, colors: Colors): string {
   const lines = [...groups.values()].flatMap((group) => {
     const { name, mark, body } = group[0]!;
     const hosts = group.flatMap(({ host }) => host ?? []);
-    const more = hosts.length > mostHosts ? ` and ${hosts.length - mostHosts} more` : "";
+    const more = hosts.length > maxListedHosts ? ` and ${hosts.length - maxListedHosts} more` : "";
     return [
-      line(0, mark, hosts.length === 0 ? name : `${name} on ${hosts.slice(0, mostHosts).join(", ")}${more}`),
+      line(
+        0,
+        mark,
+        hosts.length === 0 ? name : `${name} on ${hosts.slice(0, maxListedHosts).join(", ")}${more}`,
+      ),
       ...body,
     ];
   });
-  return ["", colors.bold(summary(comparison)), ...lines.map((one) => formatLine(one, colors)), ""].join(
-    "\n",
-  );
+  return [
+    "",
+    colors.bold(formatSummary(comparison)),
+    ...lines.map((one) => formatLine(one, colors)),
+    "",
+  ].join("\n");
 }
 
-export function comparisonLine(comparison: Comparison): string {
+export function formatComparisonJson(comparison: Comparison): string {
   const { file, differences, unchanged, isPartial } = comparison;
   const shown = differences.map(({ sides, ...rest }) => ({
     ...rest,
-    ...(sides && { before: shownJson(sides.before), after: shownJson(sides.after) }),
+    ...(sides && { before: toRedactedJson(sides.before), after: toRedactedJson(sides.after) }),
   }));
-  return lineAt(() => new Date())("info", summary(comparison), "snapshot_diff", {
+  return createLineFormatter(() => new Date())("info", formatSummary(comparison), "snapshot_diff", {
     snapshot_diff: plainJson({ file, complete: !isPartial, unchanged, differences: shown }),
   });
 }
 
-function summary({ file, differences, unchanged, isPartial }: Comparison): string {
+function formatSummary({ file, differences, unchanged, isPartial }: Comparison): string {
   const count = (wanted: Difference["status"]) =>
     `${differences.filter(({ status }) => status === wanted).length} ${wanted}`;
   const counts =
@@ -61,7 +68,7 @@ function summary({ file, differences, unchanged, isPartial }: Comparison): strin
   return `Compared with ${file}${isPartial ? " (selected instances only)" : ""}: ${counts}.`;
 }
 
-function nameOf(address: string): { readonly name: string; readonly host?: string | undefined } {
+function getDisplayName(address: string): { readonly name: string; readonly host?: string | undefined } {
   const parsed = parseAddress(address);
   if (parsed === undefined) return { name: address };
   const { circuit, member, host, ownKey } = getInstanceSubject(

@@ -19,10 +19,10 @@ function checkName(text: string): string | undefined {
 }
 
 /** The address; text that is not a name is returned as it is. */
-function addressNamed(text: string): string {
+function resolveAddress(text: string): string {
   const name = parseUrn(text);
   return name === undefined ? text : formatAddress(name.address);
 }
 
 /** How an option or argument takes an address. */
-export const namesInstance = { check: checkName, read: addressNamed } as const;
+export const instanceNameParser = { check: checkName, read: resolveAddress } as const;

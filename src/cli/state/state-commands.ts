@@ -3,17 +3,17 @@
  */
 import { type Command, command } from "../command.ts";
 import { engine, flag, lockOptions, state, stateEngine } from "../command-line/shared-options.ts";
-import { namesInstance } from "./instance-name.ts";
+import { instanceNameParser } from "./instance-name.ts";
 
 const dryRun = flag("dry-run", "Show the changes without modifying the state");
 
-const changing = engine("Engine that modifies the state in its backend");
+const stateEditEngine = engine("Engine that modifies the state in its backend");
 
 const address = {
   name: "ADDRESS",
   description:
     'Address of an instance, such as conn3x_file.web__config["web1"]. A resource or module address selects all of its instances',
-  ...namesInstance,
+  ...instanceNameParser,
 };
 
 export const stateCommands: readonly Command[] = [
@@ -37,7 +37,7 @@ export const stateCommands: readonly Command[] = [
     description:
       "The objects stay on the hosts. If an instance is still in the configuration, the next plan proposes to create it again.",
     args: [{ ...address, required: true, many: true }],
-    options: [state, changing, ...lockOptions, dryRun],
+    options: [state, stateEditEngine, ...lockOptions, dryRun],
     load: async () => (await import("../commands/state.ts")).runStateRm,
   }),
   command({
@@ -53,7 +53,7 @@ export const stateCommands: readonly Command[] = [
         required: true,
       },
     ],
-    options: [state, changing, ...lockOptions, dryRun],
+    options: [state, stateEditEngine, ...lockOptions, dryRun],
     load: async () => (await import("../commands/state.ts")).runStateMv,
   }),
   command({
@@ -69,7 +69,7 @@ export const stateCommands: readonly Command[] = [
     args: [{ name: "PATH", description: "State file to push, or - for standard input", required: true }],
     options: [
       state,
-      changing,
+      stateEditEngine,
       ...lockOptions,
       flag("force", "Push the state even if it has a different lineage or an older serial"),
     ],

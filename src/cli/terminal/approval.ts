@@ -5,7 +5,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** A question to a person. */
-export interface Question {
+export interface ApprovalPrompt {
   /** The command's name as it begins a sentence: `ApplySteps`. */
   readonly command: string;
   readonly question: string;
@@ -18,23 +18,23 @@ export interface Question {
  * @param signal ends the asking
  * @returns whether the answer was "yes"; anything else was reported
  */
-export async function isApproved(
+export async function promptForApproval(
   terminal: Terminal,
-  question: Question,
+  question: ApprovalPrompt,
   signal?: AbortSignal,
 ): Promise<boolean> {
   const { bold } = terminal.colors;
   terminal.out(
     `\n${bold(question.question)}\n  ${question.explanation}\n  Only 'yes' will be accepted to approve.\n\n`,
   );
-  const answer = await terminal.ask(`  ${bold("Enter a value:")} `, signal);
-  if (answer === "yes") return true;
-  if (answer === undefined && signal?.aborted !== true) terminal.report([nobodyToAsk(question)]);
+  const response = await terminal.ask(`  ${bold("Enter a value:")} `, signal);
+  if (response === "yes") return true;
+  if (response === undefined && signal?.aborted !== true) terminal.report([approvalRequiredError(question)]);
   terminal.out(`\n${question.command} cancelled.\n`);
   return false;
 }
 
-export const nobodyToAsk = ({ command, unasked }: Pick<Question, "command" | "unasked">) =>
+export const approvalRequiredError = ({ command, unasked }: Pick<ApprovalPrompt, "command" | "unasked">) =>
   errorDiagnostic(
     "approval-required",
     `${command} requires approval`,

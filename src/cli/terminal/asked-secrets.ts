@@ -6,26 +6,26 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { SessionPoolOptions } from "../../host/ssh/index.ts";
 import type { Options } from "../command-line/option.ts";
 import type { InputOption, LoginOption } from "../command-line/shared-options.ts";
-import { askHidden, canAskHidden } from "./hidden-input.ts";
+import { canPromptHidden, promptHidden } from "./hidden-input.ts";
 
-export type AskedSecrets = Pick<SessionPoolOptions, "ask" | "becomePassword">;
+export type PromptedSecrets = Pick<SessionPoolOptions, "ask" | "becomePassword">;
 
 /** @returns options for `createSessionPool`; an error when something has to be asked and there is no terminal */
-export async function askedSecrets(options: Options<LoginOption>): Promise<AskedSecrets | Diagnostic> {
-  const mayAsk = canAskHidden() && options.declaring<InputOption>("input")?.flag("input") !== false;
-  const ask = mayAsk ? { ask: askHidden } : {};
+export async function promptForSecrets(options: Options<LoginOption>): Promise<PromptedSecrets | Diagnostic> {
+  const canPrompt = canPromptHidden() && options.declaring<InputOption>("input")?.flag("input") !== false;
+  const ask = canPrompt ? { ask: promptHidden } : {};
   if (!options.flag("ask-become-pass")) return ask;
-  const becomePassword = mayAsk ? await askHidden("Become password: ") : undefined;
+  const becomePassword = canPrompt ? await promptHidden("Become password: ") : undefined;
   return becomePassword === undefined || becomePassword === ""
-    ? notAsked(mayAsk)
+    ? missingPasswordError(canPrompt)
     : { ...ask, becomePassword };
 }
 
-export const isUnanswered = (secrets: AskedSecrets | Diagnostic): secrets is Diagnostic =>
+export const isPromptError = (secrets: PromptedSecrets | Diagnostic): secrets is Diagnostic =>
   "severity" in secrets;
 
-const notAsked = (mayAsk: boolean): Diagnostic =>
-  mayAsk
+const missingPasswordError = (canPrompt: boolean): Diagnostic =>
+  canPrompt
     ? errorDiagnostic(
         "missing-become-password",
         "Missing become password",

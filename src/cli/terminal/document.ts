@@ -18,7 +18,7 @@ type DocumentOptions = Options<ValueSpec<"format"> | ValueSpec<"out"> | FlagSpec
 /** Says what the document is to be of; the last call counts. The report is only made where a document was asked for. */
 export type Publish = (report: () => RunReport) => void;
 
-interface Documented {
+interface DocumentContext {
   readonly terminal: Terminal;
   readonly options: DocumentOptions;
   /** Whether the run changes something: its plan, question and progress are then shown meanwhile. */
@@ -34,18 +34,19 @@ interface Documented {
  * @returns 1 when the document cannot be written, else what `run` does
  */
 export async function withDocument(
-  { terminal, options, acts = false, saves = false }: Documented,
+  { terminal, options, acts = false, saves = false }: DocumentContext,
   run: (terminal: Terminal, publish: Publish) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const format = options.value("format");
   const file = saves ? undefined : options.value("out");
-  const refusal = wrongOptions(options, file) ?? (file === undefined ? undefined : unwritable(file));
-  if (refusal !== undefined) return failed(terminal, refusal);
+  const refusal =
+    checkDocumentOptions(options, file) ?? (file === undefined ? undefined : checkWritable(file));
+  if (refusal !== undefined) return reportFailure(terminal, refusal);
   if (!isDocument(format)) return run(terminal, () => {});
   const diagnostics: Diagnostic[] = [];
-  const shown = file === undefined ? besideDocument(terminal, acts) : terminal;
+  const shown = file === undefined ? reserveStdout(terminal, acts) : terminal;
   let report = failureReport;
-  const code = await run(collecting(shown, diagnostics), (latest) => {
+  const code = await run(collectDiagnostics(shown, diagnostics), (latest) => {
     report = latest;
   });
   const text =
@@ -59,7 +60,7 @@ export async function withDocument(
   try {
     await replaceFile(file, text);
   } catch (error) {
-    return failed(terminal, notWritten(file, systemErrorSentence(error)));
+    return reportFailure(terminal, writeFailedError(file, systemErrorSentence(error)));
   }
   terminal.out(`\nSaved the HTML report to ${file}.\n`);
   return code;
@@ -67,12 +68,12 @@ export async function withDocument(
 
 export const isDocument = (format: string | undefined): boolean => format === "markdown" || format === "html";
 
-function failed(terminal: Terminal, problem: Diagnostic): ExitCode {
+function reportFailure(terminal: Terminal, problem: Diagnostic): ExitCode {
   terminal.report([problem]);
   return 1;
 }
 
-function wrongOptions(options: DocumentOptions, file: string | undefined): Diagnostic | undefined {
+function checkDocumentOptions(options: DocumentOptions, file: string | undefined): Diagnostic | undefined {
   const format = options.value("format");
   if (isDocument(format) && options.flag("json"))
     return errorDiagnostic(
@@ -89,21 +90,22 @@ function wrongOptions(options: DocumentOptions, file: string | undefined): Diagn
 }
 
 /** Asked before the run: the result of an apply cannot be had a second time. */
-function unwritable(file: string): Diagnostic | undefined {
+function checkWritable(file: string): Diagnostic | undefined {
   try {
-    const there = statSync(file || ".", { throwIfNoEntry: false });
-    if (there?.isDirectory()) return notWritten(file, "the path is a directory. Pass a file name to -out.");
-    accessSync(there?.isFile() === false ? file : dirname(file), constants.W_OK);
+    const stats = statSync(file || ".", { throwIfNoEntry: false });
+    if (stats?.isDirectory())
+      return writeFailedError(file, "the path is a directory. Pass a file name to -out.");
+    accessSync(stats?.isFile() === false ? file : dirname(file), constants.W_OK);
     return undefined;
   } catch (error) {
-    return notWritten(file, systemErrorSentence(error));
+    return writeFailedError(file, systemErrorSentence(error));
   }
 }
 
-const notWritten = (file: string, why: string): Diagnostic =>
-  errorDiagnostic("report-write-failed", "Failed to write HTML report", `${file}: ${why}`);
+const writeFailedError = (file: string, reason: string): Diagnostic =>
+  errorDiagnostic("report-write-failed", "Failed to write HTML report", `${file}: ${reason}`);
 
-const collecting = (terminal: Terminal, all: Diagnostic[]): Terminal => ({
+const collectDiagnostics = (terminal: Terminal, all: Diagnostic[]): Terminal => ({
   ...terminal,
   report(diagnostics) {
     for (const diagnostic of diagnostics) all.push(diagnostic);
@@ -112,7 +114,7 @@ const collecting = (terminal: Terminal, all: Diagnostic[]): Terminal => ({
 });
 
 /** Errors are on standard error as ever; so is all else that somebody needs to approve and follow a run that acts. */
-function besideDocument(terminal: Terminal, acts: boolean): Terminal {
+function reserveStdout(terminal: Terminal, acts: boolean): Terminal {
   const out = acts ? terminal.err : () => {};
   return {
     ...terminal,

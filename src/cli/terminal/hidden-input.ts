@@ -4,13 +4,13 @@
 import { StringDecoder } from "node:string_decoder";
 
 /** Whether there is a terminal to ask on. */
-export const canAskHidden = (): boolean => process.stdin.isTTY === true && process.stderr.isTTY === true;
+export const canPromptHidden = (): boolean => process.stdin.isTTY === true && process.stderr.isTTY === true;
 
 /**
  * @param question shown on standard error, since standard output may go elsewhere
  * @returns undefined when the input ended or ^C was typed, which reaches the program as always
  */
-export function askHidden(question: string): Promise<string | undefined> {
+export function promptHidden(question: string): Promise<string | undefined> {
   const { stdin, stderr } = process;
   const decoder = new StringDecoder("utf8");
   let typed: string[] = [];
@@ -18,13 +18,13 @@ export function askHidden(question: string): Promise<string | undefined> {
   stdin.setRawMode(true);
   stdin.resume();
   return new Promise((resolve) => {
-    const finish = (answer: string | undefined): void => {
+    const finish = (input: string | undefined): void => {
       stdin.off("data", onData);
       stdin.off("end", onEnd);
       stdin.setRawMode(false);
       stdin.pause();
       stderr.write("\n");
-      resolve(answer);
+      resolve(input);
     };
     const onEnd = (): void => finish(undefined);
     const onData = (chunk: Buffer): void => {

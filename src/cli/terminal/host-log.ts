@@ -10,7 +10,7 @@ import { createHostNameLookup, listSecretVariableStrings, type VariableInput } f
 import { createSessionPool, type SessionPool, type Tracing } from "../../host/ssh/index.ts";
 import type { Options } from "../command-line/option.ts";
 import type { HostLogOption } from "../command-line/shared-options.ts";
-import type { ReadConfiguration } from "../configuration/configuration.ts";
+import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { hostEventLine, hostEventText } from "../render/host-event.ts";
 import { type LogDirectory, openLogDirectory } from "./log-directory.ts";
 
@@ -19,7 +19,7 @@ export interface HostLog {
   readonly tracing?: Tracing;
 }
 
-export interface HostLogTo extends Pick<ReadConfiguration, "configuration" | "variables"> {
+export interface HostLogContext extends Pick<ConfigurationWithVariables, "configuration" | "variables"> {
   /** Writes on standard error. */
   readonly err: (text: string) => void;
   readonly report: (diagnostics: readonly Diagnostic[]) => void;
@@ -28,19 +28,19 @@ export interface HostLogTo extends Pick<ReadConfiguration, "configuration" | "va
 }
 
 /** @returns an error when the directory cannot be had */
-export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): HostLog | Diagnostic {
-  const { configuration, variables, err, report, hidesCommands } = to;
+export function openHostLog(options: Options<HostLogOption>, context: HostLogContext): HostLog | Diagnostic {
+  const { configuration, variables, err, report, hidesCommands } = context;
   const path = options.value("log");
-  const speaks = options.flag("v");
-  if (path === undefined && !speaks) return {};
+  const isVerbose = options.flag("v");
+  if (path === undefined && !isVerbose) return {};
   let directory: LogDirectory | undefined;
-  const notWritten = (error: unknown): Diagnostic =>
+  const writeFailedError = (error: unknown): Diagnostic =>
     errorDiagnostic("log-write-failed", "Failed to write log", `-log=${path}: ${systemErrorSentence(error)}`);
   try {
     const heading = `# Conn3x ${version}, process ${process.pid}, ${new Date().toISOString()}\n`;
     directory = path === undefined ? undefined : openLogDirectory(path, heading);
   } catch (error) {
-    return notWritten(error);
+    return writeFailedError(error);
   }
   // The lookup sends no requests, so this pool never opens a connection.
   const provider = createProvider({ sessions: createSessionPool() });
@@ -49,13 +49,13 @@ export function openHostLog(options: Options<HostLogOption>, to: HostLogTo): Hos
       hidesCommands,
       nameOf: createHostNameLookup({ configuration, variables, provider }),
       report(event) {
-        if (speaks) err(hostEventLine(event));
+        if (isVerbose) err(hostEventLine(event));
         try {
           directory?.append(event.host, hostEventText(event, new Date()));
         } catch (error) {
           // The run goes on: it is what matters.
           directory = undefined;
-          report([{ ...notWritten(error), severity: "warning" }]);
+          report([{ ...writeFailedError(error), severity: "warning" }]);
         }
       },
     },

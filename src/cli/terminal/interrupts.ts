@@ -20,22 +20,22 @@ export interface Interrupts {
 }
 
 /** How long the run has after the second one to save the state and release its lock. Milliseconds. */
-const grace = 5000;
+const gracePeriodMs = 5000;
 
-const stopping: Record<Phase, string> = {
+const firstInterruptMessages: Record<Phase, string> = {
   reading: "\nStopping. Nothing was changed.\n",
   asking: "",
   acting: "\nStopping after the running operations finish. Press Ctrl-C again to abort them.\n",
   waiting: "\nStopping. Waiting for the engine to exit. Press Ctrl-C again to terminate it.\n",
 };
 
-const begun =
+const abortOperationsMessage =
   "\nClosing all connections. Operations that have already started on a host, such as a restart, may continue to run there. The next apply checks their results.\n";
 
-const closing: Record<Phase, string> = {
+const secondInterruptMessages: Record<Phase, string> = {
   reading: "\nClosing all connections.\n",
   asking: "\nClosing all connections.\n",
-  acting: begun,
+  acting: abortOperationsMessage,
   waiting: "\nTerminating the engine.\n",
 };
 
@@ -48,13 +48,13 @@ export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<v
   const onSignal = (): void => {
     count++;
     if (count === 1) {
-      print(stopping[phase]);
+      print(firstInterruptMessages[phase]);
       controller.abort();
     } else if (count === 2) {
-      print(closing[phase]);
+      print(secondInterruptMessages[phase]);
       // Whether that worked shows in how the run ends.
       abandon().catch(() => {});
-      setTimeout(() => process.exit(1), grace).unref();
+      setTimeout(() => process.exit(1), gracePeriodMs).unref();
     } else {
       process.exit(1);
     }
@@ -62,8 +62,8 @@ export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<v
   const onLost = (): void => {
     if (count > 0) return;
     count++;
-    const why = terminal.problem() === undefined ? "\nStandard output was closed." : "";
-    print(`${why}${stopping[phase]}`);
+    const reason = terminal.problem() === undefined ? "\nStandard output was closed." : "";
+    print(`${reason}${firstInterruptMessages[phase]}`);
     controller.abort();
   };
   for (const signal of signals) process.on(signal, onSignal);

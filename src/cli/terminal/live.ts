@@ -6,9 +6,9 @@ import { LiveStatus } from "../render/live-status.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Milliseconds between drawings. */
-const interval = 100;
+const redrawIntervalMs = 100;
 
-export interface Live {
+export interface LiveDisplay {
   /** The terminal to write to while lines are drawn. */
   readonly terminal: Terminal;
   readonly events: EventSink;
@@ -22,29 +22,29 @@ export interface Live {
  * Moves the cursor up by some lines and clears from there. To the first column before: the terminal's echo of `^C` has moved it.
  * Source: ECMA-48, CUU and ED.
  */
-const clearing = (lines: number): string => (lines === 0 ? "" : `\r\x1b[${lines}A\x1b[J`);
+const eraseLines = (lines: number): string => (lines === 0 ? "" : `\r\x1b[${lines}A\x1b[J`);
 
 /** On anything but a terminal nothing is drawn. */
-export function openLive(terminal: Terminal): Live {
-  const plain: Live = { terminal, events: () => {}, act: () => {}, close: () => {} };
-  return terminal.live ? drawing(terminal) : plain;
+export function openLiveDisplay(terminal: Terminal): LiveDisplay {
+  const plain: LiveDisplay = { terminal, events: () => {}, act: () => {}, close: () => {} };
+  return terminal.live ? startDrawing(terminal) : plain;
 }
 
-function drawing(terminal: Terminal): Live {
+function startDrawing(terminal: Terminal): LiveDisplay {
   const model = new LiveStatus();
   let drawn = 0;
   const clear = (): void => {
-    if (drawn > 0) terminal.data(clearing(drawn));
+    if (drawn > 0) terminal.data(eraseLines(drawn));
     drawn = 0;
   };
   const draw = (): void => {
     const lines = model.lines(performance.now(), terminal.width, terminal.colors, terminal.height);
     if (lines.length === 0 && drawn === 0) return;
     // In one write, or it flickers. The model has made its texts safe to show.
-    terminal.data(clearing(drawn) + lines.map((line) => `${line}\n`).join(""));
+    terminal.data(eraseLines(drawn) + lines.map((line) => `${line}\n`).join(""));
     drawn = lines.length;
   };
-  const timer = setInterval(draw, interval);
+  const timer = setInterval(draw, redrawIntervalMs);
   timer.unref();
   return {
     terminal: {

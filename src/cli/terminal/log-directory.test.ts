@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-const modeOf = (path: string): number => statSync(path).mode & 0o777;
+const getMode = (path: string): number => statSync(path).mode & 0o777;
 
 test("a directory is made for its owner alone, and so are its files", () => {
   const directory = join(root, "a/b");
@@ -28,7 +28,7 @@ test("a directory is made for its owner alone, and so are its files", () => {
   log.append("web1", "one\n");
   log.append("web1", "two\n");
   expect(readFileSync(join(directory, "web1.log"), "utf8")).toBe("# head\none\ntwo\n");
-  expect([modeOf(directory), modeOf(join(root, "a")), modeOf(join(directory, "web1.log"))]).toEqual([
+  expect([getMode(directory), getMode(join(root, "a")), getMode(join(directory, "web1.log"))]).toEqual([
     0o700, 0o700, 0o600,
   ]);
 });
@@ -39,7 +39,7 @@ test("a directory that is there keeps its mode, a file its text, and nobody else
   writeFileSync(join(root, "logs/web1.log"), "before\n", { mode: 0o644 });
   openLogDirectory(join(root, "logs"), "# head\n").append("web1", "one\n");
   expect(readFileSync(join(root, "logs/web1.log"), "utf8")).toBe("before\n# head\none\n");
-  expect([modeOf(join(root, "logs")), modeOf(join(root, "logs/web1.log"))]).toEqual([0o755, 0o600]);
+  expect([getMode(join(root, "logs")), getMode(join(root, "logs/web1.log"))]).toEqual([0o755, 0o600]);
 });
 
 test("names of hosts lead nowhere else, and different hosts have different files", () => {

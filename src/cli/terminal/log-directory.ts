@@ -19,7 +19,7 @@ export function openLogDirectory(directory: string, heading: string): LogDirecto
   makeDirectory(directory, 0o700);
   const paths = new Map<string, string>();
   const taken = new Set<string>();
-  const pathOf = (host: string): string => {
+  const getLogPath = (host: string): string => {
     const known = paths.get(host);
     if (known !== undefined) return known;
     const path = join(directory, claimName(host, taken));
@@ -29,7 +29,7 @@ export function openLogDirectory(directory: string, heading: string): LogDirecto
     chmodSync(path, 0o600);
     return path;
   };
-  return { append: (host, text) => append(pathOf(host), text) };
+  return { append: (host, text) => append(getLogPath(host), text) };
 }
 
 /** Opened each time: a fleet has more hosts than a process may have open files. Never through a link. */

@@ -36,7 +36,7 @@ export function openOutput(stdout: OutputStream, stderr: OutputStream): Output {
   let silent = false;
   stdout.on("error", (error) => {
     if (controller.signal.aborted) return;
-    if (error.code !== "EPIPE") problem = notWritten(error);
+    if (error.code !== "EPIPE") problem = writeFailedError(error);
     controller.abort();
   });
   stderr.on("error", () => {
@@ -50,7 +50,7 @@ export function openOutput(stdout: OutputStream, stderr: OutputStream): Output {
   };
 }
 
-const notWritten = (error: NodeJS.ErrnoException): Diagnostic =>
+const writeFailedError = (error: NodeJS.ErrnoException): Diagnostic =>
   errorDiagnostic(
     "output-write-failed",
     "Failed to write output",

@@ -3,7 +3,7 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import { SourceFile } from "../../diagnostics/source.ts";
 import { createReporter, foldWarnings, type ReporterOptions } from "./reporter.ts";
 
-const away = (host: string) =>
+const unreachableWarning = (host: string) =>
   warningDiagnostic("host-unreachable", "Host is unreachable", `${host} refused.`, { host });
 
 describe("createReporter", () => {
@@ -22,13 +22,13 @@ describe("createReporter", () => {
     const lost = (address: string) =>
       errorDiagnostic("test-problem", "Host lost", "web1 is gone.", { address, host: "web1" });
     const all = [lost("a"), lost("b"), { ...lost("c"), attribute: [{ attribute: "path" }] }];
-    const reportedOf = (options: ReporterOptions): readonly unknown[] => {
+    const getReportedAddresses = (options: ReporterOptions): readonly unknown[] => {
       const shown: Diagnostic[] = [];
       createReporter({ report: (diagnostics) => void shown.push(...diagnostics) }, options)(all);
       return shown.map(({ address }) => address);
     };
-    expect(reportedOf({})).toEqual(["a", "c"]);
-    expect(reportedOf({ each: true })).toEqual(["a", "b", "c"]);
+    expect(getReportedAddresses({})).toEqual(["a", "c"]);
+    expect(getReportedAddresses({ each: true })).toEqual(["a", "b", "c"]);
   });
 
   it("leaves out what warnings explain, and of errors nothing, when warnings are to be compact", () => {
@@ -38,9 +38,13 @@ describe("createReporter", () => {
       { compact: true },
     );
     const range = { file: new SourceFile("main.tf", "a = b"), start: 0, end: 5 };
-    report([{ ...away("a"), range }, away("b"), errorDiagnostic("test-problem", "E", "x", { range })]);
+    report([
+      { ...unreachableWarning("a"), range },
+      unreachableWarning("b"),
+      errorDiagnostic("test-problem", "E", "x", { range }),
+    ]);
     expect(shown).toEqual([
-      { ...away("a"), detail: "This also affects 1 more host: b." },
+      { ...unreachableWarning("a"), detail: "This also affects 1 more host: b." },
       errorDiagnostic("test-problem", "E", "x", { range }),
     ]);
   });
@@ -75,15 +79,20 @@ On other hosts:
 
   it("says of many hosts at once what is the same", () => {
     expect(
-      foldWarnings([away("a"), warningDiagnostic("test-problem", "Other", ""), away("b"), away("c")]),
+      foldWarnings([
+        unreachableWarning("a"),
+        warningDiagnostic("test-problem", "Other", ""),
+        unreachableWarning("b"),
+        unreachableWarning("c"),
+      ]),
     ).toEqual([
-      { ...away("a"), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
+      { ...unreachableWarning("a"), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
       warningDiagnostic("test-problem", "Other", ""),
     ]);
   });
 
   it("counts hosts that are too many to name", () => {
-    const [folded] = foldWarnings(Array.from({ length: 24 }, (_, i) => away(`h${i + 10}`)));
+    const [folded] = foldWarnings(Array.from({ length: 24 }, (_, i) => unreachableWarning(`h${i + 10}`)));
     expect(folded?.detail).toMatch(
       /^h10 refused\.\n\nThis also affects 23 more hosts: h11, .*, h30 and 3 more\.$/,
     );
@@ -91,9 +100,12 @@ On other hosts:
 
   it("names hosts in order, whichever answered first, and wherever in the configuration they were met", () => {
     const file = new SourceFile("main.tf", "a = b\nc = d\n");
-    const met = (host: string, start: number) => ({ ...away(host), range: { file, start, end: start + 1 } });
-    expect(foldWarnings([met("c", 0), met("a", 6), met("b", 0)])).toEqual([
-      { ...met("a", 6), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
+    const warningAt = (host: string, start: number) => ({
+      ...unreachableWarning(host),
+      range: { file, start, end: start + 1 },
+    });
+    expect(foldWarnings([warningAt("c", 0), warningAt("a", 6), warningAt("b", 0)])).toEqual([
+      { ...warningAt("a", 6), detail: "a refused.\n\nThis also affects 2 more hosts: b, c." },
     ]);
   });
 
@@ -115,6 +127,8 @@ On other hosts:
       errorDiagnostic("test-problem", "E", "", { host: "b" }),
     ];
     expect(foldWarnings(errors)).toEqual(errors);
-    expect(foldWarnings([away("a"), away("a")])).toEqual([away("a")]);
+    expect(foldWarnings([unreachableWarning("a"), unreachableWarning("a")])).toEqual([
+      unreachableWarning("a"),
+    ]);
   });
 });

@@ -25,8 +25,8 @@ export function createReporter(
   const shown = new Set<string>();
   return (diagnostics) => {
     const fresh = diagnostics.filter((diagnostic) => {
-      const { address: _, ...ofHost } = diagnostic;
-      const key = identity(!each && isOfHost(diagnostic) ? ofHost : diagnostic);
+      const { address: _, ...withoutAddress } = diagnostic;
+      const key = getDeduplicationKey(!each && isAboutHost(diagnostic) ? withoutAddress : diagnostic);
       return !shown.has(key) && shown.add(key);
     });
     terminal.report(foldWarnings(compact ? fresh.map(withoutDetail) : fresh));
@@ -34,10 +34,18 @@ export function createReporter(
 }
 
 /** Whether it is about the host of an instance rather than about a setting: all that fail of it say the same. */
-const isOfHost = ({ host, attribute, range }: Diagnostic): boolean =>
+const isAboutHost = ({ host, attribute, range }: Diagnostic): boolean =>
   host !== undefined && attribute === undefined && range === undefined;
 
-const identity = ({ severity, summary, detail, address, host, attribute, range }: Diagnostic): string =>
+const getDeduplicationKey = ({
+  severity,
+  summary,
+  detail,
+  address,
+  host,
+  attribute,
+  range,
+}: Diagnostic): string =>
   JSON.stringify([
     severity,
     summary,
@@ -63,45 +71,45 @@ function withoutDetail(diagnostic: Diagnostic): Diagnostic {
 export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const groups = new Map<string, Diagnostic[]>();
   for (const diagnostic of diagnostics) {
-    const key = sharedByHosts(diagnostic) ?? identity(diagnostic);
+    const key = getGroupingKey(diagnostic) ?? getDeduplicationKey(diagnostic);
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [diagnostic]);
     else group.push(diagnostic);
   }
-  return [...groups.values()].map(folded);
+  return [...groups.values()].map(mergeGroup);
 }
 
 /** What warnings of several hosts have in common that become one; undefined where each stands for itself. */
-function sharedByHosts({ severity, code, summary, detail, host, range }: Diagnostic): string | undefined {
+function getGroupingKey({ severity, code, summary, detail, host, range }: Diagnostic): string | undefined {
   if (severity !== "warning" || host === undefined) return undefined;
   if (isHostLevelDiagnostic({ code })) return summary;
   return JSON.stringify([summary, detail, range?.file.name, range?.start]);
 }
 
 /** What differs from the first of them has a line of its own: another cause needs another cure. */
-function folded(group: readonly Diagnostic[]): Diagnostic {
+function mergeGroup(group: readonly Diagnostic[]): Diagnostic {
   const sorted = [...group].sort((a, b) => compareText(a.host ?? "", b.host ?? ""));
   const first = sorted[0]!;
   const byHost = new Map(sorted.toReversed().map((one) => [one.host, one]));
   byHost.delete(first.host);
   const others = [...byHost.values()].toReversed();
   const isSame = (one: Diagnostic): boolean =>
-    firstLine(one.detail) === firstLine(first.detail) || gist(one) === gist(first);
+    firstLine(one.detail) === firstLine(first.detail) || normalizeDetail(one) === normalizeDetail(first);
   const same = others.filter(isSame).map(({ host }) => String(host));
   const detail = same.length === 0 ? first.detail : appendAffectedHosts(first.detail, same);
-  const lines = others.filter((one) => !isSame(one)).map(inOneLine);
+  const lines = others.filter((one) => !isSame(one)).map(formatHostLine);
   if (lines.length === 0) return same.length === 0 ? first : { ...first, detail };
   return { ...first, detail: `${detail}\n\nOn other hosts:\n${lines.join("\n")}` };
 }
 
-const inOneLine = ({ host, detail }: Diagnostic): string => `    ${host}: ${firstLine(detail)}`;
+const formatHostLine = ({ host, detail }: Diagnostic): string => `    ${host}: ${firstLine(detail)}`;
 
 const firstLine = (detail: string): string => detail.split("\n", 1)[0]!;
 
 /** What it says, whichever host and address it is about. */
-function gist({ host = "-", detail }: Diagnostic): string {
+function normalizeDetail({ host = "-", detail }: Diagnostic): string {
   const isAbout = (word: string): boolean =>
-    address.test(word) || word === host || word.startsWith(`${host}.`) || word.startsWith(`${host}:`);
+    addressPattern.test(word) || word === host || word.startsWith(`${host}.`) || word.startsWith(`${host}:`);
   return firstLine(detail)
     .split(" ")
     .map((word) => (isAbout(word) ? "…" : word))
@@ -109,4 +117,4 @@ function gist({ host = "-", detail }: Diagnostic): string {
 }
 
 /** IPv4, IPv6, a fingerprint, with what stands around it. */
-const address = /\d{1,3}(?:\.\d{1,3}){3}|^\[?[\da-f]*:[\da-f]*:|^SHA256:/i;
+const addressPattern = /\d{1,3}(?:\.\d{1,3}){3}|^\[?[\da-f]*:[\da-f]*:|^SHA256:/i;

@@ -13,31 +13,31 @@ const subject = (host: string): EventSubject => ({
 });
 
 test("what runs long is told every ten seconds from its beginning, until it ends", () => {
-  const said: string[] = [];
-  const still = reportStillRunning((event, elapsed) => void said.push(`${event.subject.host} ${elapsed}`));
+  const reports: string[] = [];
+  const still = reportStillRunning((event, elapsed) => void reports.push(`${event.subject.host} ${elapsed}`));
   const start = (host: string) =>
     still.events({ kind: "apply_start", subject: subject(host), action: "create", at: 0 });
   start("a");
   vi.advanceTimersByTime(5000);
   start("b");
   vi.advanceTimersByTime(10_000);
-  expect(said).toEqual(["a 10000", "b 10000"]);
+  expect(reports).toEqual(["a 10000", "b 10000"]);
   still.events({ kind: "apply_errored", subject: subject("a"), action: "create", at: 0, elapsed: 0 });
   vi.advanceTimersByTime(10_000);
-  expect(said).toEqual(["a 10000", "b 10000", "b 20000"]);
+  expect(reports).toEqual(["a 10000", "b 10000", "b 20000"]);
   still.close();
   vi.advanceTimersByTime(30_000);
-  expect(said).toHaveLength(3);
+  expect(reports).toHaveLength(3);
 });
 
 test("the second half of a replacement begins anew", () => {
-  const said: number[] = [];
-  const still = reportStillRunning((_, elapsed) => void said.push(elapsed));
+  const reports: number[] = [];
+  const still = reportStillRunning((_, elapsed) => void reports.push(elapsed));
   for (const action of ["delete", "create"] as const) {
     still.events({ kind: "apply_start", subject: subject("a"), action, at: 0 });
     vi.advanceTimersByTime(9000);
   }
   vi.advanceTimersByTime(2000);
-  expect(said).toEqual([10_000]);
+  expect(reports).toEqual([10_000]);
   still.close();
 });

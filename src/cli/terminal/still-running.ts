@@ -3,18 +3,20 @@
  */
 import type { Event, EventSink } from "../../engine/index.ts";
 
-export type Beginning = Extract<Event, { kind: "apply_start" }>;
+export type StartEvent = Extract<Event, { kind: "apply_start" }>;
 
-export interface StillRunning {
+export interface StillRunningReporter {
   readonly events: EventSink;
   close(): void;
 }
 
 /** How often. Milliseconds; OpenTofu's. */
-const interval = 10_000;
+const reportIntervalMs = 10_000;
 
 /** @param report called each time with how long it has run by then, in milliseconds */
-export function reportStillRunning(report: (beginning: Beginning, elapsed: number) => void): StillRunning {
+export function reportStillRunning(
+  report: (start: StartEvent, elapsed: number) => void,
+): StillRunningReporter {
   const timers = new Map<string, NodeJS.Timeout>();
   const end = (address: string): void => {
     clearInterval(timers.get(address));
@@ -27,9 +29,9 @@ export function reportStillRunning(report: (beginning: Beginning, elapsed: numbe
         let elapsed = 0;
         end(address);
         const timer = setInterval(() => {
-          elapsed += interval;
+          elapsed += reportIntervalMs;
           report(event, elapsed);
-        }, interval);
+        }, reportIntervalMs);
         timers.set(address, timer.unref());
       } else if (event.kind === "apply_complete" || event.kind === "apply_errored") {
         end(event.subject.address);

@@ -47,15 +47,15 @@ export function processTerminal(color: boolean): Terminal {
   const { stdout, stderr, env } = process;
   const output = processOutput();
   const wanted = color && (env.NO_COLOR ?? "") === "" && env.TERM !== "dumb";
-  const colors = colorsOf(stdout, wanted);
-  const errorColors = colorsOf(stderr, wanted);
+  const colors = createStreamColors(stdout, wanted);
+  const errorColors = createStreamColors(stderr, wanted);
   const nextHint = createHints();
   const out = (text: string): void => output.out(escapeCiCommands(text));
   const err = (text: string): void => output.err(escapeCiCommands(text));
   return {
     ...output,
-    out: (text) => out(withoutSteering(text, colors.isColorSupported)),
-    err: (text) => err(withoutSteering(text, errorColors.isColorSupported)),
+    out: (text) => out(sanitizeOutput(text, colors.isColorSupported)),
+    err: (text) => err(sanitizeOutput(text, errorColors.isColorSupported)),
     data: output.out,
     json: (text) =>
       output.out(
@@ -64,13 +64,13 @@ export function processTerminal(color: boolean): Terminal {
     colors,
     get width() {
       // A terminal whose size nobody has set says 0.
-      return stdout.isTTY === true ? stdout.columns || plainWidth : askedWidth(env.COLUMNS);
+      return stdout.isTTY === true ? stdout.columns || plainWidth : parseColumns(env.COLUMNS);
     },
     get height() {
       return stdout.rows || Infinity;
     },
     live: stdout.isTTY === true,
-    interactive: canAnswer(),
+    interactive: canReadInput(),
     report(diagnostics) {
       for (const diagnostic of diagnostics) {
         const width = stdout.columns || plainWidth;
@@ -80,37 +80,37 @@ export function processTerminal(color: boolean): Terminal {
         if (trace !== undefined) err(`${sanitizeText(trace)}\n`);
       }
     },
-    ask,
+    ask: promptForLine,
   };
 }
 
 /** The yellow of most palettes cannot be read on white. Colour 136 of 256, a dark gold, can on white and on black. */
-function colorsOf(stream: NodeJS.WriteStream, wanted: boolean): Colors {
+function createStreamColors(stream: NodeJS.WriteStream, wanted: boolean): Colors {
   const colors = pico.createColors(wanted && stream.isTTY === true);
   if (!colors.isColorSupported || !WriteStream.prototype.hasColors(256)) return colors;
   return { ...colors, yellow: (text) => colors.yellow(text).replaceAll("\x1b[33m", "\x1b[38;5;136m") };
 }
 
 /** What goes to a file or a program stays a line each, for `grep` and the like, unless `COLUMNS` asks for a width. */
-const askedWidth = (columns = ""): number => (/^[1-9]\d{0,4}$/.test(columns) ? Number(columns) : Infinity);
+const parseColumns = (columns = ""): number => (/^[1-9]\d{0,4}$/.test(columns) ? Number(columns) : Infinity);
 
 const unicodeEscape = (character: string): string =>
   `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /** The sequences of our colours. Those that hide text are not among them. Source: ECMA-48, SGR. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: an escape sequence begins with one
-const ourColors = /(\x1b\[(?:0|1|2|4|22|24|3[1-6]|38;5;136|39|90)m)/;
+const colorSequencePattern = /(\x1b\[(?:0|1|2|4|22|24|3[1-6]|38;5;136|39|90)m)/;
 
-function withoutSteering(text: string, colored: boolean): string {
+function sanitizeOutput(text: string, colored: boolean): string {
   if (!colored) return sanitizeText(text);
   return text
-    .split(ourColors)
+    .split(colorSequencePattern)
     .map((part, i) => (i % 2 === 0 ? sanitizeText(part) : part))
     .join("");
 }
 
 /** `/dev/null` answers nothing; neither does an input that is closed. */
-function canAnswer(): boolean {
+function canReadInput(): boolean {
   if (process.stdin.isTTY === true) return true;
   try {
     return !fstatSync(0).isCharacterDevice();
@@ -119,7 +119,7 @@ function canAnswer(): boolean {
   }
 }
 
-async function ask(question: string, signal?: AbortSignal): Promise<string | undefined> {
+async function promptForLine(question: string, signal?: AbortSignal): Promise<string | undefined> {
   const lines = createInterface({ input: process.stdin, output: process.stdout });
   // readline keeps ^C to itself; the run's own handler must see it.
   lines.on("SIGINT", () => process.kill(process.pid, "SIGINT"));

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { unexpectedText } from "./unexpected.ts";
+import { formatUnexpectedError } from "./unexpected.ts";
 
-function thrownBy(act: () => unknown): unknown {
+function catchError(act: () => unknown): unknown {
   try {
     return act();
   } catch (error) {
@@ -9,10 +9,11 @@ function thrownBy(act: () => unknown): unknown {
   }
 }
 
-const said = (error: unknown) => [false, true].map((isTraced) => unexpectedText(error, isTraced));
+const formatBothWays = (error: unknown) =>
+  [false, true].map((isTraced) => formatUnexpectedError(error, isTraced));
 
 test("says what it was and where, and how to get more", () => {
-  const [line, trace] = said(thrownBy(() => (undefined as unknown as string[]).length));
+  const [line, trace] = formatBothWays(catchError(() => (undefined as unknown as string[]).length));
   expect(line).toMatch(
     /^\nError: Internal error in Conn3x: TypeError at .*unexpected\.test\.ts:\d+:\d+\)?\nThis is a bug in Conn3x\. Run the command again with CONN3X_TRACE=1 /,
   );
@@ -30,7 +31,7 @@ test.each([
   ],
   ["something that is no error", () => "hunter2"],
 ])("quotes nothing of %s", (_, act) => {
-  for (const text of said(thrownBy(act))) {
+  for (const text of formatBothWays(catchError(act))) {
     expect(text).toContain("Internal error in Conn3x");
     expect(text).not.toContain("hunter2");
   }

@@ -4,7 +4,7 @@
 import { describeErrorLocation, formatStackTrace } from "../../diagnostics/internal-error.ts";
 
 /** @param isTraced whether all of the stack is wanted, to report it with */
-export function unexpectedText(error: unknown, isTraced: boolean): string {
+export function formatUnexpectedError(error: unknown, isTraced: boolean): string {
   const advice = isTraced
     ? formatStackTrace(error)
     : "This is a bug in Conn3x. Run the command again with CONN3X_TRACE=1 and include the stack trace in a bug report.";

@@ -16,7 +16,7 @@ import { createUrnResolver } from "../../values/urn.ts";
 import type { Context } from "../command.ts";
 import type { Options } from "../command-line/option.ts";
 import type { SessionOption } from "../command-line/shared-options.ts";
-import { uiLines } from "../json/ui-lines.ts";
+import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
 import { ApplyRecorder } from "../render/circuits/apply-results.ts";
 import { renderPlan } from "../render/plan.ts";
@@ -29,7 +29,7 @@ import {
 import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
 import type { Publish } from "./document.ts";
-import { openLive } from "./live.ts";
+import { openLiveDisplay } from "./live.ts";
 import { createReporter, type Reporter } from "./reporter.ts";
 import { reportStillRunning } from "./still-running.ts";
 import type { Terminal } from "./terminal.ts";
@@ -51,26 +51,26 @@ type ViewContext = Pick<Context<SessionOption>, "terminal" | "options" | "engine
 
 /** @param publish is given the plan, and then what became of it */
 export function openView(context: ViewContext, publish: Publish = () => {}): View {
-  return context.options.flag("json") ? jsonView(context) : textView(context, publish);
+  return context.options.flag("json") ? openJsonView(context) : openTextView(context, publish);
 }
 
-function textView({ terminal: plain, options }: ViewContext, publish: Publish): View {
-  const live = openLive(plain);
+function openTextView({ terminal: plain, options }: ViewContext, publish: Publish): View {
+  const live = openLiveDisplay(plain);
   const { terminal } = live;
   const compact = options.flag("compact-warnings");
   const report = createReporter(terminal, { compact });
   const record = new ApplyRecorder();
   const effects = new Map<string, Effect>();
-  let progress: ProgressOptions = { ...terminal, effects, format: shownFormat(options) };
+  let progress: ProgressOptions = { ...terminal, effects, format: getPlanFormat(options) };
   const isRepetition = createRepeatedSkipDetector();
   let reading = false;
-  let spoke = false;
+  let followsDiagnostic = false;
   const print = (line: string | undefined): void => {
     if (line === undefined) return;
     // What was reported in between stands apart from the lines around it.
     const shown = plain.live ? wrapToString(line, plain.width) : line;
-    terminal.out(spoke ? `\n${shown}` : shown);
-    spoke = false;
+    terminal.out(followsDiagnostic ? `\n${shown}` : shown);
+    followsDiagnostic = false;
   };
   const still = reportStillRunning((event, elapsed) => print(stillRunningLine(event, elapsed, progress)));
   return {
@@ -82,7 +82,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
       still.events(event);
       if (event.kind === "diagnostic") {
         report([event.diagnostic]);
-        spoke = true;
+        followsDiagnostic = true;
       }
       // Reads are too many to be shown one by one.
       if (event.kind === "refresh_start" && !reading) {
@@ -97,7 +97,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
       terminal.out(
         renderPlan(plan, {
           ...terminal,
-          format: shownFormat(options),
+          format: getPlanFormat(options),
           expand: options.flag("expand"),
           replaceSteps: options.flag("show-replace-steps"),
         }),
@@ -107,7 +107,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
       if (planHasChanges(plan)) terminal.out("\n");
       live.act(plan);
       progress = { ...progress, instances: plan.changes };
-      if (shownFormat(options) === "circuits")
+      if (getPlanFormat(options) === "circuits")
         for (const change of plan.changes) effects.set(change.address, classifyEffect(change));
     },
     applied(plan, outcome) {
@@ -115,7 +115,7 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
       still.close();
       const results = record.results(plan, outcome);
       publish(() => applyReport(plan, outcome, results));
-      terminal.out(renderOutcome(plan, outcome, { ...terminal, results, format: shownFormat(options) }));
+      terminal.out(renderOutcome(plan, outcome, { ...terminal, results, format: getPlanFormat(options) }));
       // As with OpenTofu: not where something failed.
       if (isComplete(outcome) && outcome.outputs.size > 0)
         terminal.out(`\nOutputs:\n\n${outputText(outcome.outputs)}`);
@@ -128,13 +128,13 @@ function textView({ terminal: plain, options }: ViewContext, publish: Publish): 
 }
 
 /** The steps of a replacement are those of resources. */
-const shownFormat = (options: Options<SessionOption>): "circuits" | "resources" =>
+const getPlanFormat = (options: Options<SessionOption>): "circuits" | "resources" =>
   options.value("format") === "resources" || options.flag("verbose") || options.flag("show-replace-steps")
     ? "resources"
     : "circuits";
 
-function jsonView({ terminal, engine }: ViewContext): View {
-  const lines = uiLines(createUrnResolver(engine.workspace()));
+function openJsonView({ terminal, engine }: ViewContext): View {
+  const lines = createUiLines(createUrnResolver(engine.workspace()));
   const still = reportStillRunning(({ subject, action }, elapsed) =>
     terminal.json(lines.progress(subject, action, elapsed)),
   );

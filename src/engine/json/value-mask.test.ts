@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { shownJson } from "../../cli/json/value-json.ts";
+import { toRedactedJson } from "../../cli/json/value-json.ts";
 import { withMark } from "../../values/marks.ts";
 import { numberType, stringType } from "../../values/type.ts";
 import {
@@ -32,12 +32,12 @@ test("sets true at sensitive or unknown paths and omits the other attributes", (
 test("includes sensitive values in exact JSON and masks them in displayed JSON", () => {
   expect(exactJson(value)).toBe('{"list":[1,null],"none":null,"plain":"\\u003ca\\u003e","secret":"s"}');
   expect(exactJson(numberValue(2n ** 70n))).toBe("1180591620717411303424");
-  expect(shownJson(value)).toEqual({
+  expect(toRedactedJson(value)).toEqual({
     plain: "<a>",
     secret: "(sensitive value)",
     later: null,
     none: null,
     list: [1, null],
   });
-  expect(shownJson(numberValue(2n ** 70n))).toBe("1180591620717411303424");
+  expect(toRedactedJson(numberValue(2n ** 70n))).toBe("1180591620717411303424");
 });

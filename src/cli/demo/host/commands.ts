@@ -17,7 +17,7 @@ export interface CommandSettings {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-export interface Commands {
+export interface CommandRunner {
   /**
    * Runs a command on a channel.
    * @param listen is given what to call for a signal of the client, by its name without `SIG`
@@ -27,9 +27,9 @@ export interface Commands {
   end(): Promise<void>;
 }
 
-export function createCommands(settings: CommandSettings): Commands {
+export function createCommandRunner(settings: CommandSettings): CommandRunner {
   /** Process groups that outlived their leaders. */
-  const leftBehind = new Set<number>();
+  const orphanedGroups = new Set<number>();
   const alive = new Set<ChildProcess>();
 
   return {
@@ -42,16 +42,16 @@ export function createCommands(settings: CommandSettings): Commands {
       });
       alive.add(child);
       listen((name) => signalGroup(child.pid, `SIG${name}` as NodeJS.Signals));
-      carry(child, channel);
+      connectStreams(child, channel);
       child.on("error", () => alive.delete(child));
       child.on("exit", () => {
         alive.delete(child);
         // The number of a group that is empty may soon be another's.
-        if (signalGroup(child.pid, 0)) leftBehind.add(child.pid!);
+        if (signalGroup(child.pid, 0)) orphanedGroups.add(child.pid!);
       });
     },
     async end() {
-      for (const group of leftBehind) signalGroup(group, "SIGKILL");
+      for (const group of orphanedGroups) signalGroup(group, "SIGKILL");
       await Promise.all(
         [...alive].map((child) => {
           const gone = new Promise((done) => child.once("exit", done));
@@ -64,7 +64,7 @@ export function createCommands(settings: CommandSettings): Commands {
 }
 
 /** Streams, the exit status as soon as the command ends, and the close when nothing can be written any more. */
-function carry(child: ChildProcess, channel: ServerChannel): void {
+function connectStreams(child: ChildProcess, channel: ServerChannel): void {
   let open = true;
   const ignore = (): void => {};
   child.stdin!.on("error", ignore);

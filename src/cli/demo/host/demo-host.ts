@@ -14,8 +14,8 @@ import ssh2 from "ssh2";
 import type { Login } from "../../../host/ssh/index.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/write.ts";
-import type { CommandSettings, Commands } from "./commands.ts";
-import { createCommands } from "./commands.ts";
+import type { CommandRunner, CommandSettings } from "./commands.ts";
+import { createCommandRunner } from "./commands.ts";
 import { generateKeyPair } from "./key-pair.ts";
 import systemctlScript from "./systemctl.sh";
 
@@ -62,8 +62,8 @@ export async function startDemoHost(options: DemoHostOptions = {}): Promise<Demo
   const user = userInfo().username;
   const hostKey = generateKeyPair();
   const userKey = generateKeyPair();
-  await furnish(root, options.units ?? []);
-  const commands = createCommands({
+  await populateRoot(root, options.units ?? []);
+  const commands = createCommandRunner({
     directory: root,
     shell: options.loginShell ?? "/bin/sh",
     environment: {
@@ -139,7 +139,7 @@ function removeAll(): void {
 }
 
 /** Directories and the stand-in tools. */
-async function furnish(root: string, units: readonly string[]): Promise<void> {
+async function populateRoot(root: string, units: readonly string[]): Promise<void> {
   const unitDirectory = join(root, "etc/systemd/system");
   for (const directory of [join(root, "bin"), unitDirectory]) makeDirectory(directory);
   await writeFile(join(root, "bin/systemctl"), `#!/bin/sh\n${systemctlScript}\n`, { mode: 0o755 });
@@ -155,7 +155,7 @@ function createServer(
   config: ServerConfig,
   userKey: string,
   options: DemoHostOptions,
-  commands: Commands,
+  commands: CommandRunner,
 ): ssh2.Server {
   const key = ssh2.utils.parseKey(userKey);
   if (key instanceof Error) throw key;
@@ -176,7 +176,7 @@ function mayLogIn(attempt: AuthContext, key: ParsedKey, password: string | undef
   return !attempt.signature || key.verify(attempt.blob!, attempt.signature, attempt.hashAlgo) === true;
 }
 
-function serveCommands(client: Connection, maxSessions: number, commands: Commands): void {
+function serveCommands(client: Connection, maxSessions: number, commands: CommandRunner): void {
   let open = 0;
   client.on("session", (accept, reject) => {
     if (open >= maxSessions) return reject();

@@ -15,7 +15,7 @@ export interface Sender {
 }
 
 /** What `ssh2` keeps of a write that waited. */
-interface Kept {
+interface PendingWriteFields {
   _chunk: unknown;
   _chunkcb: unknown;
   _chunkErr: unknown;
@@ -37,7 +37,7 @@ export function createSender(channel: ServerChannel): Sender {
     busy = true;
     const target = piece.stream === "stdout" ? channel : channel.stderr;
     target.write(piece.chunk, () => {
-      Object.assign(channel as unknown as Kept, {
+      Object.assign(channel as unknown as PendingWriteFields, {
         _chunk: undefined,
         _chunkcb: undefined,
         _chunkErr: undefined,
