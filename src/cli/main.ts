@@ -4,7 +4,7 @@
 
 import { join } from "node:path";
 import { versionText } from "./commands/version.ts";
-import { formatUnexpectedError } from "./terminal/unexpected.ts";
+import { formatUnexpectedError } from "./terminal/unexpected-error.ts";
 
 void main(process.argv.slice(2));
 

@@ -9,9 +9,9 @@ import type { Connections, Project } from "../engine/index.ts";
 import { createSessionPool, type LoginWarning, type SessionPoolOptions } from "../host/ssh/index.ts";
 import type { Context } from "./command.ts";
 import type { LoginOption } from "./command-line/shared-options.ts";
-import { isPromptError, type PromptedSecrets, promptForSecrets } from "./terminal/asked-secrets.ts";
 import { type HostLog, isLogProblem, openHostLog } from "./terminal/host-log.ts";
 import { type Interrupts, listenForInterrupts } from "./terminal/interrupts.ts";
+import { isPromptError, type PromptedSecrets, promptForSecrets } from "./terminal/secret-prompts.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
 /** The connections of a command, with its interrupt handling. */

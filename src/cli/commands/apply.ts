@@ -2,7 +2,6 @@
  * @module `conn3x apply`, and its variants `conn3x destroy` and `conn3x refresh`.
  */
 
-import { applySavedPlan, type PlanPrompt, planAndApply } from "../act.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
 import type {
@@ -11,6 +10,7 @@ import type {
   RunOption,
   SessionOption,
 } from "../command-line/shared-options.ts";
+import { applySavedPlan, type PlanPrompt, planAndApply } from "../plan-and-apply.ts";
 import { conflictingModesError, getPlanMode } from "./plan.ts";
 
 export async function runApply(

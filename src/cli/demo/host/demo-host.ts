@@ -14,8 +14,8 @@ import ssh2 from "ssh2";
 import type { Login } from "../../../host/ssh/index.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/write.ts";
-import type { CommandRunner, CommandSettings } from "./commands.ts";
-import { createCommandRunner } from "./commands.ts";
+import type { CommandRunner, CommandSettings } from "./command-runner.ts";
+import { createCommandRunner } from "./command-runner.ts";
 import { generateKeyPair } from "./key-pair.ts";
 import systemctlScript from "./systemctl.sh";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatUnexpectedError } from "./unexpected.ts";
+import { formatUnexpectedError } from "./unexpected-error.ts";
 
 function catchError(act: () => unknown): unknown {
   try {
