@@ -133,7 +133,7 @@ function decideCreate(
   const { planned, diagnostics } = runPlanHook(kind, config, {
     prior: undefined,
     applied: undefined,
-    theirs: noIgnoredSettings,
+    externallyManaged: noIgnoredSettings,
   });
   planned.set("revision", unknownValue(planned.get("revision")!.type));
   const decision: Decision =
@@ -175,7 +175,7 @@ function decideExisting(
   const rewritten = new Set(writeOnlyEdits.map(({ path }) => getRootName(path)));
   const owned = substituteIgnoredSettings(kind.schema, config, prior, applied, rewritten);
   const { exact } = input;
-  const before = { prior, applied, theirs: owned.theirs, ...(exact && { exact }) };
+  const before = { prior, applied, externallyManaged: owned.externallyManaged, ...(exact && { exact }) };
   const custom = runPlanHook(kind, owned.config, before, input.elsewhere);
   const diagnostics = [...owned.diagnostics, ...custom.diagnostics];
   const planned = custom.planned;
@@ -184,7 +184,7 @@ function decideExisting(
     prior,
     applied,
     planned,
-    theirs: owned.theirs,
+    externallyManaged: owned.externallyManaged,
     writeOnlyEdits,
     ...(input.sameSecrets && { sameSecrets: input.sameSecrets }),
     ...(input.exact && { exact: input.exact }),
@@ -254,7 +254,7 @@ interface ReasonInputs {
 function runPlanHook(
   kind: PlannableKind,
   config: ObjectFields,
-  before: Pick<DiffInstance, "prior" | "applied" | "theirs" | "exact">,
+  before: Pick<DiffInstance, "prior" | "applied" | "externallyManaged" | "exact">,
   elsewhere = false,
 ): DiffOutcome {
   const proposed = proposeFields(kind.schema, config, before.prior, elsewhere);

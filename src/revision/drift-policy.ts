@@ -45,7 +45,7 @@ export function parseDriftPolicy(object: ObjectFields): DriftPolicy {
 export interface EffectiveConfig {
   readonly config: ObjectFields;
   /** The externally managed settings, whose observed values are kept. */
-  readonly theirs: ReadonlySet<string>;
+  readonly externallyManaged: ReadonlySet<string>;
   readonly diagnostics: readonly Diagnostic[];
 }
 
@@ -65,18 +65,23 @@ export function substituteIgnoredSettings(
   rewritten: ReadonlySet<string> = new Set(),
 ): EffectiveConfig {
   const { mode, ignore } = parseDriftPolicy(config);
-  if (prior === undefined || applied === undefined) return { config, theirs: new Set(), diagnostics: [] };
+  if (prior === undefined || applied === undefined)
+    return { config, externallyManaged: new Set(), diagnostics: [] };
   const warned = mode === "warn" ? findUneditedDrift(schema, config, prior, applied, rewritten) : [];
   // OpenTofu only accepts the prior value in place of a configured value if neither of them is null.
-  const theirs = [...ignore, ...warned, ...findPlaceholderSettings(schema, config, prior)].filter(
+  const externallyManaged = [...ignore, ...warned, ...findPlaceholderSettings(schema, config, prior)].filter(
     (name) =>
       !isNull(config.get(name)!) &&
       (schema.attributes[name]?.writeOnly !== undefined || !isNull(prior.get(name)!)),
   );
-  if (theirs.length === 0) return { config, theirs: new Set(), diagnostics: [] };
+  if (externallyManaged.length === 0) return { config, externallyManaged: new Set(), diagnostics: [] };
   const substituted = new Map(config);
-  for (const name of theirs) substituted.set(name, prior.get(name)!);
-  return { config: substituted, theirs: new Set(theirs), diagnostics: warned.map(driftWarning) };
+  for (const name of externallyManaged) substituted.set(name, prior.get(name)!);
+  return {
+    config: substituted,
+    externallyManaged: new Set(externallyManaged),
+    diagnostics: warned.map(driftWarning),
+  };
 }
 
 /**
@@ -119,7 +124,7 @@ export function findExternallyManagedSettings(
     const value = planned.get(name)!;
     return !isNull(value) && isWhollyKnown(value) && !valuesEqual(value, prior.get(name)!);
   };
-  const theirs = attributeEntries(schema).flatMap(([name, { follows, writeOnly }]) => {
+  const externallyManaged = attributeEntries(schema).flatMap(([name, { follows, writeOnly }]) => {
     // An unset setting cannot be ignored. For example, the hash of a file without `content` is derived from `source`
     // instead.
     const isIgnored = ignore.has(name) && (writeOnly !== undefined || !isNull(planned.get(name)!));
@@ -130,9 +135,9 @@ export function findExternallyManagedSettings(
       : [];
   });
   const following = attributeEntries(schema).filter(([, { follows }]) =>
-    follows?.some((name) => theirs.includes(name)),
+    follows?.some((name) => externallyManaged.includes(name)),
   );
-  return new Set([...theirs, ...following.map(([name]) => name)]);
+  return new Set([...externallyManaged, ...following.map(([name]) => name)]);
 }
 
 const driftWarning = (name: string): Diagnostic =>

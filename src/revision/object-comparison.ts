@@ -19,7 +19,7 @@ export interface ComparisonInput {
   readonly applied: ObjectFields;
   readonly planned: ObjectFields;
   /** The externally managed settings, which never count as edits. */
-  readonly theirs: ReadonlySet<string>;
+  readonly externallyManaged: ReadonlySet<string>;
   /**
    * The exact identifiers that settings resolved to on the host at the last read, if they differ from the setting
    * values.
@@ -66,7 +66,7 @@ function areFieldsEqual(a: ObjectFields, b: ObjectFields): boolean {
  * host.
  */
 export function compareObjects(schema: BlockSchema, objects: ComparisonInput): ObjectComparison {
-  const { prior, applied, planned, theirs, writeOnlyEdits = [] } = objects;
+  const { prior, applied, planned, externallyManaged, writeOnlyEdits = [] } = objects;
   if (prior === applied && writeOnlyEdits.length === 0 && areFieldsEqual(planned, prior)) return noDifference;
   const visibleEdits = listComparableSettings(schema, objects).flatMap((name) => {
     const attribute = schema.attributes[name];
@@ -75,7 +75,10 @@ export function compareObjects(schema: BlockSchema, objects: ComparisonInput): O
     const same = before === after || (attribute !== undefined && isEquivalentValue(attribute, before, after));
     return same ? [] : findDifferences(before, after, at(name));
   });
-  const edits = [...visibleEdits, ...writeOnlyEdits.filter(({ path }) => !theirs.has(getRootName(path)))];
+  const edits = [
+    ...visibleEdits,
+    ...writeOnlyEdits.filter(({ path }) => !externallyManaged.has(getRootName(path))),
+  ];
   const drift = Object.keys(schema.attributes).flatMap((name) => {
     const [before, after] = [applied.get(name), prior.get(name)];
     return before === after ? [] : findDifferences(before, after, at(name));
@@ -155,11 +158,16 @@ const hasDerivedAttributeChanged = (
  * Returns the names of the settings and blocks that are checked for edits. Externally managed settings are excluded. So
  * are unset computed settings, for which any observed value is acceptable.
  */
-function listComparableSettings(schema: BlockSchema, { config, theirs }: ComparisonInput): readonly string[] {
+function listComparableSettings(
+  schema: BlockSchema,
+  { config, externallyManaged }: ComparisonInput,
+): readonly string[] {
   const attributes = attributeEntries(schema)
     .filter(
       ([name, attribute]) =>
-        isConfigurable(attribute) && !theirs.has(name) && !(attribute.computed && isNull(config.get(name)!)),
+        isConfigurable(attribute) &&
+        !externallyManaged.has(name) &&
+        !(attribute.computed && isNull(config.get(name)!)),
     )
     .map(([name]) => name);
   return [...attributes, ...Object.keys(schema.blocks)];
@@ -168,7 +176,7 @@ function listComparableSettings(schema: BlockSchema, { config, theirs }: Compari
 /** Returns the source settings of each changed derived attribute, unless one of those settings was edited directly. */
 function findIndirectEdits(
   schema: BlockSchema,
-  { config, applied, planned, theirs }: ComparisonInput,
+  { config, applied, planned, externallyManaged }: ComparisonInput,
   edits: readonly PropertyChange[],
 ): readonly Path[] {
   const edited = new Set(edits.map(({ path }) => getRootName(path)));
@@ -178,7 +186,7 @@ function findIndirectEdits(
     const after = planned.get(name)!;
     const isSame = isUnknown(after) || valuesEqual(applied.get(name)!, after);
     if (isSame || follows.some((setting) => edited.has(setting))) return [];
-    const isSet = (setting: string) => !isNull(config.get(setting)!) && !theirs.has(setting);
+    const isSet = (setting: string) => !isNull(config.get(setting)!) && !externallyManaged.has(setting);
     // An identity setting only names the object, so it has no content that could have been edited.
     return follows
       .filter((setting) => isSet(setting) && !schema.attributes[setting]?.identity)

@@ -49,7 +49,7 @@ export interface DiffInstance {
   /** The object as it was last applied, which is `prior` without drift. */
   readonly applied: ObjectFields | undefined;
   /** The externally managed settings, for which `config` contains the observed values. */
-  readonly theirs: ReadonlySet<string>;
+  readonly externallyManaged: ReadonlySet<string>;
   /** The exact identifiers that settings resolved to on the host at the last read. */
   readonly exact?: ReadonlyMap<string, string>;
 }
@@ -67,7 +67,7 @@ export class ResourceDiff<S = AnyAttributes> {
   readonly #config: ObjectFields;
   readonly #prior: ObjectFields | undefined;
   readonly #applied: ObjectFields | undefined;
-  readonly #theirs: ReadonlySet<string>;
+  readonly #externallyManaged: ReadonlySet<string>;
   readonly #exact: ReadonlyMap<string, string> | undefined;
   readonly #planned: Map<string, Value>;
   readonly #forced: Path[] = [];
@@ -80,7 +80,7 @@ export class ResourceDiff<S = AnyAttributes> {
     this.#config = instance.config;
     this.#prior = instance.prior;
     this.#applied = instance.applied;
-    this.#theirs = instance.theirs;
+    this.#externallyManaged = instance.externallyManaged;
     this.#exact = instance.exact;
     this.#planned = planned;
   }
@@ -90,7 +90,7 @@ export class ResourceDiff<S = AnyAttributes> {
    * observed values.
    */
   isIgnored(name: Name<S>): boolean {
-    return this.#theirs.has(name);
+    return this.#externallyManaged.has(name);
   }
 
   /** Whether the object is being created, which means that there is no prior object. */

@@ -71,11 +71,11 @@ function describeDrift(change: PlannedChange, expand: boolean): InstanceDescript
       state: "new",
       why: "not in the state (never applied, or deleted before the last refresh)",
       body: [],
-      besides: [],
+      sideEffects: [],
     };
-  if (drifted.gone) return { state: "gone", why: "deleted outside Conn3x", body: [], besides: [] };
+  if (drifted.gone) return { state: "gone", why: "deleted outside Conn3x", body: [], sideEffects: [] };
   const why = `changed outside Conn3x${drifted.mode === "warn" ? ' (not reverted because the drift mode is "warn")' : ""}`;
-  return { state: "drifted", why, body: renderDriftBody(change, expand), besides: [] };
+  return { state: "drifted", why, body: renderDriftBody(change, expand), sideEffects: [] };
 }
 
 /** Returns the summary line of a drift report, such as `Drift: 2 instances on 1 of 3 hosts.` */

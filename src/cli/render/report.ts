@@ -114,7 +114,12 @@ function resultListing(
     const hasFailed = status === "failed" || status === "ignored";
     const text = hasFailed ? (problems.get(change.address) ?? []).map(diagnosticText).join("\n\n") : "";
     const body = text === "" ? [] : text.split("\n").map((each) => line(0, " ", each));
-    return { state, why: reasons.get(change.address) ?? stateAppearances[state].label, body, besides: [] };
+    return {
+      state,
+      why: reasons.get(change.address) ?? stateAppearances[state].label,
+      body,
+      sideEffects: [],
+    };
   };
   return { changes, describe, verb: "changed", isApplied: true };
 }

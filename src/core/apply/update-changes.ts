@@ -31,7 +31,7 @@ export async function determineUpdateChanges(
     prior: before,
     applied: getFields(lastApplied(prior, data))!,
     planned: now,
-    theirs: findExternallyManagedSettings(schema, now, before),
+    externallyManaged: findExternallyManagedSettings(schema, now, before),
     writeOnlyEdits: await writeOnlyEdits(hashes, kind, config, data),
   });
   return { changes: toSettingChanges(edits, schema), dependencies: [] };

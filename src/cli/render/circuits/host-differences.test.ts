@@ -106,7 +106,7 @@ function renderReports(
     ...change({ kind, before: expected, after: found, decision: { action: "none", drift } }),
     ...more,
   };
-  const lines = ({ body, besides }: InstanceDescription) => [...besides, ...body.map(lineText)];
+  const lines = ({ body, sideEffects }: InstanceDescription) => [...sideEffects, ...body.map(lineText)];
   const planned = createPlanListing([update]).describe(update, false);
   return {
     why: planned.why,

@@ -23,7 +23,7 @@ export interface InstanceDescription {
   readonly why: string;
   readonly body: readonly Line[];
   /** The effects on objects that the step does not manage, such as `removes apache2 2.4.57-2`. */
-  readonly besides: readonly string[];
+  readonly sideEffects: readonly string[];
 }
 
 /** A list of instances, with a function that describes the planned change, apply result or drift of each one. */
@@ -38,7 +38,7 @@ export interface ChangeListing {
 }
 
 /** A diff and its side effects, together with the instances of a row that share them. */
-export interface RowVariant extends Pick<InstanceDescription, "body" | "besides"> {
+export interface RowVariant extends Pick<InstanceDescription, "body" | "sideEffects"> {
   readonly changes: readonly PlannedChange[];
 }
 
@@ -51,7 +51,7 @@ export interface StepRow {
   readonly why: string;
   /** The changes that the row covers, in plan order. There is always at least one. */
   readonly changes: readonly PlannedChange[];
-  readonly forms: readonly RowVariant[];
+  readonly variants: readonly RowVariant[];
 }
 
 /** The part of a plan or report that shows one circuit. */
@@ -82,7 +82,7 @@ export function createPlanListing(changes: readonly PlannedChange[], tense: Tens
         tense,
       }),
       body: renderRowBody(change, effect, expand),
-      besides: remainingSideEffects(change, expand),
+      sideEffects: remainingSideEffects(change, expand),
     };
   };
   return { changes, describe, verb: "will change" };
@@ -93,7 +93,7 @@ export const describeUnchanged = ({ unread }: PlannedChange): InstanceDescriptio
   state: unread ? "unread" : "none",
   why: "",
   body: [],
-  besides: [],
+  sideEffects: [],
 });
 
 const statesWithoutRow: ReadonlySet<DisplayState> = new Set(["none", "unread", "left_out"]);
@@ -156,14 +156,14 @@ function groupIntoRows(
   return [...rows.values()].map((row) => ({
     ...head(row[0]!),
     changes: extractChanges(row),
-    forms: groupIntoVariants(row),
+    variants: groupIntoVariants(row),
   }));
 }
 
 function groupIntoVariants(described: readonly DescribedChange[]): readonly RowVariant[] {
-  return [...groupBy(described, getVariantKey).values()].map((form) => {
-    const { body, besides } = form[0]!;
-    return { changes: extractChanges(form), body, besides };
+  return [...groupBy(described, getVariantKey).values()].map((variant) => {
+    const { body, sideEffects } = variant[0]!;
+    return { changes: extractChanges(variant), body, sideEffects };
   });
 }
 
@@ -171,9 +171,9 @@ function groupIntoVariants(described: readonly DescribedChange[]): readonly RowV
  * Returns a key that is equal for diffs that differ only in their context lines. A body without changed lines, such as
  * a script, is compared in full.
  */
-export function getVariantKey({ body, besides }: InstanceDescription): string {
+export function getVariantKey({ body, sideEffects }: InstanceDescription): string {
   const changed = body.filter(({ mark }) => mark !== " ");
-  return JSON.stringify([besides, changed.length === 0 ? body : changed]);
+  return JSON.stringify([sideEffects, changed.length === 0 ? body : changed]);
 }
 
 type RowNamer = (change: PlannedChange) => string;

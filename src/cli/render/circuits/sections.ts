@@ -181,7 +181,7 @@ function hostLines(
 ): readonly string[] {
   const names = [...collectHosts(row.changes)];
   const isCounted = hostNames(row, section) === undefined;
-  if (!isCounted || row.forms.length > 1) return [];
+  if (!isCounted || row.variants.length > 1) return [];
   return wrapIndented(formatHostList(names, expand), 6, width).map((line) => `      ${colors.dim(line)}`);
 }
 
@@ -192,26 +192,28 @@ function formatHostList(names: readonly string[], all: boolean): string {
 }
 
 function renderVariants(row: StepRow, options: SectionOptions): readonly string[] {
-  const { forms } = row;
-  if (forms.length === 1) return renderVariantBody(forms[0]!, options);
+  const { variants } = row;
+  if (variants.length === 1) return renderVariantBody(variants[0]!, options);
   const { colors, width } = options;
-  const shown = options.expand ? forms : forms.slice(0, maxListedVariants);
-  const more = forms.length - shown.length;
+  const shown = options.expand ? variants : variants.slice(0, maxListedVariants);
+  const more = variants.length - shown.length;
   return [
-    `      ${colors.dim(`differs by host (${forms.length} variants)`)}`,
-    ...shown.flatMap((form) => [
-      ...wrapIndented(`on ${formatHostList([...collectHosts(form.changes)], options.expand)}:`, 6, width).map(
-        (line) => `      ${line}`,
-      ),
-      ...renderVariantBody(form, options),
+    `      ${colors.dim(`differs by host (${variants.length} variants)`)}`,
+    ...shown.flatMap((variant) => [
+      ...wrapIndented(
+        `on ${formatHostList([...collectHosts(variant.changes)], options.expand)}:`,
+        6,
+        width,
+      ).map((line) => `      ${line}`),
+      ...renderVariantBody(variant, options),
     ]),
     ...(more === 0 ? [] : [`      ${colors.dim(`and ${more} more (use -expand to show all variants)`)}`]),
   ];
 }
 
-function renderVariantBody({ body, besides }: RowVariant, options: SectionOptions): readonly string[] {
-  const shown = options.expand ? besides : besides.slice(0, maxListedSideEffects);
-  const more = besides.length - shown.length;
+function renderVariantBody({ body, sideEffects }: RowVariant, options: SectionOptions): readonly string[] {
+  const shown = options.expand ? sideEffects : sideEffects.slice(0, maxListedSideEffects);
+  const more = sideEffects.length - shown.length;
   return [
     ...shown.flatMap((text) =>
       wrapPreservingSpaces("      also ", sanitizeText(text), "        ", options.width),

@@ -115,10 +115,10 @@ export const renderHiddenContent = (placeholder: string): Line =>
 
 const endsWithNewline = (text: string): boolean => text.endsWith("\n");
 
-/** Returns the lines of a string with the given mark. Long content is truncated unless `whole` is true. */
-export function textLines(text: string, mark: "+" | " ", whole: boolean): Line[] {
+/** Returns the lines of a string with the given mark. Long content is truncated unless `expand` is true. */
+export function textLines(text: string, mark: "+" | " ", expand: boolean): Line[] {
   const lines = (text.endsWith("\n") ? text.slice(0, -1) : text).split("\n");
-  const more = whole ? 0 : lines.length - maxPreviewLines;
+  const more = expand ? 0 : lines.length - maxPreviewLines;
   // Omitting a single line would save no space, because the notice also takes up a line.
   const shown = more > 1 ? lines.slice(0, maxPreviewLines) : lines;
   return [

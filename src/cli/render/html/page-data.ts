@@ -37,7 +37,7 @@ export interface PageData {
 
 /**
  * One instance in the matrix, encoded as indices into the `texts`, `states` and `bodies` tables. Cells with the same
- * `form` have diffs that differ only in their context lines.
+ * `variant` have diffs that differ only in their context lines.
  */
 type Cell = readonly [
   host: number,
@@ -46,7 +46,7 @@ type Cell = readonly [
   why: number,
   state: number,
   body: number,
-  form: number,
+  variant: number,
 ];
 
 /** The size limit for all strings and diffs, in bytes. It keeps a page with 1,000 hosts and 40 steps under 15 MB. */
@@ -82,7 +82,7 @@ class StringPool extends Map<string, number> {
 }
 
 export function buildPageData({ changes: all, describe, verb, isApplied }: ChangeListing): PageData {
-  const [texts, bodies, forms] = [new StringPool(), new StringPool(), new StringPool()];
+  const [texts, bodies, variants] = [new StringPool(), new StringPool(), new StringPool()];
   const stateNames = Object.keys(stateAppearances);
   const text = (shown: string): number => texts.indexOf(sanitizeText(shown));
   let omitted = 0;
@@ -108,7 +108,7 @@ export function buildPageData({ changes: all, describe, verb, isApplied }: Chang
         text(one.why),
         stateNames.indexOf(one.state),
         body(one),
-        forms.indexOf(getVariantKey(one)),
+        variants.indexOf(getVariantKey(one)),
       ],
     );
     return { name: sanitizeText(name), tally: formatHostTally(described, verb), cells };
@@ -126,5 +126,5 @@ export function buildPageData({ changes: all, describe, verb, isApplied }: Chang
   };
 }
 
-const toBodyLines = ({ besides, body }: InstanceDescription): readonly string[] =>
-  [...besides.map((text) => `~ also ${text}`), ...body.map(lineText)].map(sanitizeText);
+const toBodyLines = ({ sideEffects, body }: InstanceDescription): readonly string[] =>
+  [...sideEffects.map((text) => `~ also ${text}`), ...body.map(lineText)].map(sanitizeText);

@@ -111,19 +111,19 @@ const formatRowTitle = ({ state, name, subject }: StepRow): string =>
 
 /** Returns the collapsible diff for a row, or an empty list if the row has no diff and no side effects. */
 function rowPart(section: CircuitSection, row: StepRow, title: string): readonly ReportPart[] {
-  const forms = row.forms.filter(({ body, besides }) => body.length > 0 || besides.length > 0);
-  if (forms.length === 0) return [];
-  const content = forms.map((form) => {
+  const variants = row.variants.filter(({ body, sideEffects }) => body.length > 0 || sideEffects.length > 0);
+  if (variants.length === 0) return [];
+  const content = variants.map((variant) => {
     const heading =
-      row.forms.length === 1 ? "" : `${escapeMarkdown(`on ${hostsText(form, section.hosts)}`)}:\n\n`;
-    return `${heading}${renderCodeBlock(variantLines(form), "diff")}`;
+      row.variants.length === 1 ? "" : `${escapeMarkdown(`on ${hostsText(variant, section.hosts)}`)}:\n\n`;
+    return `${heading}${renderCodeBlock(variantLines(variant), "diff")}`;
   });
   const name = `${section.circuit} / ${row.name}`;
   return [{ name, text: renderCollapsible(title, content.join("\n")) }];
 }
 
-const variantLines = ({ body, besides }: RowVariant): readonly string[] => [
-  ...besides.map((text) => `! also ${text}`),
+const variantLines = ({ body, sideEffects }: RowVariant): readonly string[] => [
+  ...sideEffects.map((text) => `! also ${text}`),
   ...body.map(diffLine),
 ];
 

@@ -8,9 +8,9 @@ const { states, texts, bodies, circuits } = JSON.parse(query("#data").textConten
 const [form, dialog] = [query("#filters"), query("dialog")];
 
 /** The number of items of each type that are drawn before a "Show more" button appears. */
-const pageSizes = { cells: 2400, rows: 50, forms: 3, lines: 40, hosts: 12 };
+const pageSizes = { cells: 2400, rows: 50, variants: 3, lines: 40, hosts: 12 };
 /** The number of hosts above which identical hosts are grouped by default. */
-const manyHosts = 20;
+const groupingThreshold = 20;
 let isPrinting = false;
 
 for (const circuit of circuits) {
@@ -19,15 +19,15 @@ for (const circuit of circuits) {
     return { ...words, state: states[state], body, form, row: `${step} ${subject} ${why} ${state}` };
   });
 }
-const everything = circuits.flatMap(({ cells }) => cells);
+const allCells = circuits.flatMap(({ cells }) => cells);
 
 const isChange = ({ state }) => state.name !== "none" && state.name !== "left_out";
 /** Checks whether a cell belongs in the list of changes. Unread instances appear only in the matrix. */
 const isListed = (cell) => isChange(cell) && cell.state.name !== "unread";
 const distinct = (cells, field) => [...new Set(cells.map((cell) => cell[field]))];
 const byName = new Intl.Collator("en", { numeric: true }).compare;
-const hostsOf = (cells) => distinct(cells, "host").sort(byName);
-const counted = (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
+const sortedHosts = (cells) => distinct(cells, "host").sort(byName);
+const formatCount = (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
 const groups = (items, keyOf) => [...Map.groupBy(items, keyOf).values()];
 
 /** Creates a DOM element. The name consists of a tag and optional classes, such as `span.mark.red`. */
@@ -43,13 +43,13 @@ function element(name, properties, ...children) {
  * Appends the first page of items to the parent. Returns a "Show more" button, or an empty string if all items were
  * drawn.
  */
-function paged(parent, items, size, noun, draw) {
+function drawPaginated(parent, items, size, noun, draw) {
   let drawn = 0;
   const button = element("button.more", { type: "button" });
   const next = (count) => {
     for (const item of items.slice(drawn, drawn + count)) parent.append(draw(item));
     drawn += count;
-    button.textContent = `Show more (${counted(items.length - drawn, noun)} left)`;
+    button.textContent = `Show more (${formatCount(items.length - drawn, noun)} left)`;
     if (drawn >= items.length) button.remove();
   };
   button.onclick = () => next(drawn * 3);
@@ -58,7 +58,7 @@ function paged(parent, items, size, noun, draw) {
 }
 
 const glyph = ({ name, mark }) => ({ none: "·", adopted: "=", left_out: "∕" })[name] ?? (mark.trim() || "○");
-const markOf = (state) =>
+const createMark = (state) =>
   element(`span.mark.${state.color}.${state.name}`, { ariaHidden: "true" }, glyph(state));
 
 // The list of changes.
@@ -66,7 +66,12 @@ const markOf = (state) =>
 function hostNames(cells) {
   const names = element("span", {});
   const draw = (host) => element("span.host", {}, `${host} `);
-  return element("p.hosts", {}, names, paged(names, hostsOf(cells), pageSizes.hosts, "host", draw));
+  return element(
+    "p.hosts",
+    {},
+    names,
+    drawPaginated(names, sortedHosts(cells), pageSizes.hosts, "host", draw),
+  );
 }
 
 function diffLine(index) {
@@ -75,10 +80,10 @@ function diffLine(index) {
 }
 
 /** Draws one variant of a diff, together with the hosts that it applies to. */
-function formBlock(cells) {
+function variantBlock(cells) {
   const [{ body, host }] = cells;
   const diff = element("pre.diff", {});
-  const more = paged(diff, bodies[body], pageSizes.lines, "line", diffLine);
+  const more = drawPaginated(diff, bodies[body], pageSizes.lines, "line", diffLine);
   const note =
     distinct(cells, "body").length > 1 ? `The context lines differ by host and are shown for ${host}.` : "";
   return element("div.form", {}, hostNames(cells), diff, more, element("p.note", {}, note));
@@ -87,24 +92,24 @@ function formBlock(cells) {
 /** Draws one step for all hosts that have the same action and reason. */
 function rowBlock(cells) {
   const [{ state, step, subject, why }] = cells;
-  const forms = groups(cells, (cell) => cell.form);
-  const reason = `${why || state.label}${forms.length > 1 ? `; differs by host (${forms.length} variants)` : ""}`;
-  const title = element("h3", {}, markOf(state), `${step} `, element("code", {}, subject));
+  const variants = groups(cells, (cell) => cell.form);
+  const reason = `${why || state.label}${variants.length > 1 ? `; differs by host (${variants.length} variants)` : ""}`;
+  const title = element("h3", {}, createMark(state), `${step} `, element("code", {}, subject));
   const list = element("div", {});
-  const more = paged(list, forms, pageSizes.forms, "variant", formBlock);
+  const more = drawPaginated(list, variants, pageSizes.variants, "variant", variantBlock);
   return element("article", {}, element("header", {}, title, element("p", {}, reason)), list, more);
 }
 
 function changeList(cells) {
   const list = element("div", {});
   const rows = groups(cells, (cell) => cell.row);
-  return element("div.changes", {}, list, paged(list, rows, pageSizes.rows, "row", rowBlock));
+  return element("div.changes", {}, list, drawPaginated(list, rows, pageSizes.rows, "row", rowBlock));
 }
 
 // The matrix.
 
 /** Creates a button that opens the detail panel for the given cells. */
-function opener(title, cells, content, ariaLabel = title) {
+function createDetailButton(title, cells, content, ariaLabel = title) {
   const onclick = () => {
     query("#detail-title").textContent = title;
     query("#detail").replaceChildren(changeList(cells));
@@ -120,7 +125,7 @@ function opener(title, cells, content, ariaLabel = title) {
  * @param usual the most frequent reason for each step
  */
 function matrixRow(cells, usual) {
-  const hosts = hostsOf(cells);
+  const hosts = sortedHosts(cells);
   const name = hosts.length > 2 ? `${hosts[0]} and ${hosts.length - 1} more` : hosts.join(", ");
   const byStep = Map.groupBy(cells, (cell) => cell.step);
   const columns = [...usual].map(([step, usualWhy]) => {
@@ -128,9 +133,14 @@ function matrixRow(cells, usual) {
     if (own === undefined) return element("td", {});
     const [title, { state, why }] = [`${step} on ${name}`, own.at(-1)];
     const tag = why === usualWhy || why === "" ? "td" : "td.unusual";
-    return element(tag, {}, opener(title, own, markOf(state), `${title}: ${state.label}`));
+    return element(tag, {}, createDetailButton(title, own, createMark(state), `${title}: ${state.label}`));
   });
-  return element("tr", {}, element("th", { scope: "row" }, opener(name, cells, name)), ...columns);
+  return element(
+    "tr",
+    {},
+    element("th", { scope: "row" }, createDetailButton(name, cells, name)),
+    ...columns,
+  );
 }
 
 /**
@@ -150,12 +160,12 @@ function matrix(name, cells) {
   const usualWhy = (own) => groups(own, ({ why }) => why).sort((a, b) => b.length - a.length)[0][0].why;
   const usual = new Map(steps.map((step) => [step, usualWhy(byStep.get(step))]));
   const heads = steps.map((step) =>
-    element("th", { scope: "col" }, opener(step, byStep.get(step), element("span", {}, step))),
+    element("th", { scope: "col" }, createDetailButton(step, byStep.get(step), element("span", {}, step))),
   );
   const head = element("thead", {}, element("tr", {}, element("td", {}), ...heads));
   const body = element("tbody", {});
   const size = Math.ceil(pageSizes.cells / Math.max(steps.length, 24));
-  const more = paged(body, hostRows(cells), size, "row", (row) => matrixRow(row, usual));
+  const more = drawPaginated(body, hostRows(cells), size, "row", (row) => matrixRow(row, usual));
   const table = element(
     "table",
     { role: "grid", ariaLabel: `Hosts and steps of ${name}`, onkeydown: moveFocus },
@@ -195,7 +205,7 @@ function moveFocus(event) {
  * plain word that is not a host name matches as a substring.
  */
 function hostFilter(text) {
-  const names = new Set(distinct(everything, "host"));
+  const names = new Set(distinct(allCells, "host"));
   const pattern = (word) => {
     const source = word
       .replace(/[^\w*?]/g, "\\$&")
@@ -241,33 +251,33 @@ function draw() {
   const filter = currentFilter();
   const shown = circuits.map((circuit) => ({ ...circuit, cells: circuit.cells.filter(filter) }));
   query("#circuits").replaceChildren(...shown.filter(({ cells }) => cells.length > 0).map(circuitSection));
-  const hidden = everything.filter((cell) => isListed(cell) && !filter(cell)).length;
+  const hidden = allCells.filter((cell) => isListed(cell) && !filter(cell)).length;
   const hosts = distinct(
     shown.flatMap(({ cells }) => cells),
     "host",
   ).length;
   // A reviewer must be able to see that the filters hide some changes before approving the plan.
   query("#status").textContent =
-    `${counted(hosts, "host")} shown.${hidden === 0 ? "" : ` The filters hide ${counted(hidden, "change")}.`}`;
+    `${formatCount(hosts, "host")} shown.${hidden === 0 ? "" : ` The filters hide ${formatCount(hidden, "change")}.`}`;
   query("#status").classList.toggle("filtered", hidden > 0);
 }
 
 function fillFilters() {
   for (const field of ["step", "why"])
-    for (const text of distinct(everything, field)) if (text !== "") form[field].add(new Option(text, text));
-  const byState = Map.groupBy(everything, (cell) => cell.state);
+    for (const text of distinct(allCells, field)) if (text !== "") form[field].add(new Option(text, text));
+  const byState = Map.groupBy(allCells, (cell) => cell.state);
   for (const state of states.filter((one) => byState.has(one))) {
     const box = element("input", { type: "checkbox", name: "state", value: state.name });
     const text = `${byState.get(state).length.toLocaleString("en")} ${state.label}`;
-    query("#states").append(element("label.chip", {}, box, markOf(state), text));
+    query("#states").append(element("label.chip", {}, box, createMark(state), text));
   }
-  form.changes.checked = everything.some(isChange);
-  form.fold.checked = distinct(everything, "host").length > manyHosts;
+  form.changes.checked = allCells.some(isChange);
+  form.fold.checked = distinct(allCells, "host").length > groupingThreshold;
   form.hidden = false;
 }
 
 /** Restores the filters from the URL fragment, so that a shared link opens the same view. */
-function readAddress() {
+function restoreFiltersFromUrl() {
   const params = new URLSearchParams(location.hash.slice(1));
   for (const input of params.size === 0 ? [] : form.elements) {
     if (input.type === "checkbox") input.checked = params.getAll(input.name).includes(input.value);
@@ -295,10 +305,10 @@ addEventListener("keydown", (event) => {
   event.preventDefault();
   form.text.focus();
 });
-addEventListener("hashchange", readAddress);
+addEventListener("hashchange", restoreFiltersFromUrl);
 addEventListener("beforeprint", setPrinting);
 addEventListener("afterprint", setPrinting);
-if (everything.length > 0) {
+if (allCells.length > 0) {
   fillFilters();
-  readAddress();
+  restoreFiltersFromUrl();
 }
