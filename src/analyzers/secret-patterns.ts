@@ -10,7 +10,7 @@ import { asPlainString } from "./input/redact.ts";
 export interface FoundSecret {
   readonly path: readonly (string | number)[];
   /** A description of the type of secret, such as `a private key`. */
-  readonly what: string;
+  readonly description: string;
   readonly text: string;
 }
 
@@ -23,7 +23,7 @@ const value = String.raw`("[^"\n]{1,500}"|'[^'\n]{1,500}'|[^\s"',;&]{1,500})`;
  * The patterns that detect secrets. The secret is the first capture group, or the entire match if a pattern has no
  * group.
  */
-const patterns: readonly (readonly [what: string, pattern: RegExp])[] = [
+const patterns: readonly (readonly [description: string, pattern: RegExp])[] = [
   [
     "a private key",
     /-----BEGIN [A-Z ]{0,20}PRIVATE KEY(?: BLOCK)?-----(?:\s|\\n){1,80}[A-Za-z0-9+/][A-Za-z0-9+/=\s]{20,20000}/g,
@@ -79,10 +79,10 @@ const maxCacheEntries = 2000;
 function findSecretsInString(text: string): readonly Omit<FoundSecret, "path">[] {
   const known = searchCache.get(text);
   if (known !== undefined) return known;
-  const found = patterns.flatMap(([what, pattern]) =>
+  const found = patterns.flatMap(([description, pattern]) =>
     [...text.matchAll(pattern)].flatMap(([all, group]) => {
       const secret = group?.replace(/^["']|["']$/g, "");
-      return secret !== undefined && isHarmlessValue(secret) ? [] : [{ what, text: secret ?? all }];
+      return secret !== undefined && isHarmlessValue(secret) ? [] : [{ description, text: secret ?? all }];
     }),
   );
   if (searchCache.size >= maxCacheEntries) searchCache.clear();
@@ -109,6 +109,6 @@ export function findSecrets(
   const text = asPlainString(json);
   if (text === undefined) return [];
   if (secretKey.test(String(name)) && !isHarmlessValue(text))
-    return [{ path, what: "a password or token", text }];
+    return [{ path, description: "a password or token", text }];
   return findSecretsInString(text).map((found) => ({ ...found, path }));
 }

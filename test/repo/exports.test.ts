@@ -23,7 +23,7 @@ const forTests = [
   "isSecretName",
   "clearSecretRegistry",
   "factsScript",
-  "cachingAnswers",
+  "withResponseCache",
   "ProtobufError",
   "runWithTimeLimit",
   "parseNames",

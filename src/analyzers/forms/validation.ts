@@ -7,7 +7,7 @@ import { AnalyzerError, type LoadedRule, type RuleViolation } from "../loaded-an
 
 /** Maps each field name to a validation function and a description of the expected value. */
 export type FieldValidators = Readonly<
-  Record<string, readonly [isRight: (value: unknown) => boolean, expected: string]>
+  Record<string, readonly [isValid: (value: unknown) => boolean, expected: string]>
 >;
 type FieldValidator = FieldValidators[string];
 

@@ -56,7 +56,7 @@ export const plainSecret: BuiltInRule = {
     const found = findSecrets(Object.fromEntries(searched)).map(
       (one) => [formatPath(at(...one.path)), one] as const,
     );
-    for (const [name, { path, what }] of new Map(found.reverse()))
-      yield { path, message: `The setting "${name}" contains ${what}. ${advice}` };
+    for (const [name, { path, description }] of new Map(found.reverse()))
+      yield { path, message: `The setting "${name}" contains ${description}. ${advice}` };
   },
 };

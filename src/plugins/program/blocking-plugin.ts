@@ -27,7 +27,7 @@ export interface ThreadData {
    */
   readonly port: MessagePort;
   /** A counter of completed calls, stored in shared memory. */
-  readonly answered: Int32Array;
+  readonly completedCalls: Int32Array;
 }
 
 export interface ThreadRequest {
@@ -59,8 +59,13 @@ const threadGraceSeconds = 30;
  */
 export async function startBlockingPlugin(launch: LaunchOptions): Promise<BlockingPlugin> {
   const { port1: port, port2 } = new MessageChannel();
-  const answered = new Int32Array(new SharedArrayBuffer(4));
-  const workerData: ThreadData = { launch, certificate: selfSignedCertificate(), port: port2, answered };
+  const completedCalls = new Int32Array(new SharedArrayBuffer(4));
+  const workerData: ThreadData = {
+    launch,
+    certificate: selfSignedCertificate(),
+    port: port2,
+    completedCalls,
+  };
   const worker = new Worker(pluginThreadSource, {
     eval: true,
     execArgv: [],
@@ -89,10 +94,11 @@ export async function startBlockingPlugin(launch: LaunchOptions): Promise<Blocki
   if ("fault" in started) await close();
   const send: Send = (path, request) => {
     if (abandoned !== undefined) throw abandoned;
-    const before = Atomics.load(answered, 0);
+    const before = Atomics.load(completedCalls, 0);
     port.postMessage({ path, request } satisfies ThreadRequest);
-    waitForChange(answered, before, launch.timeout + threadGraceSeconds);
-    if (Atomics.load(answered, 0) !== before) return unwrap<Uint8Array>(receiveMessageOnPort(port)!.message);
+    waitForChange(completedCalls, before, launch.timeout + threadGraceSeconds);
+    if (Atomics.load(completedCalls, 0) !== before)
+      return unwrap<Uint8Array>(receiveMessageOnPort(port)!.message);
     void close();
     abandoned = pluginError(
       launch.name,

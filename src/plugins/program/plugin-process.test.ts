@@ -64,16 +64,16 @@ describe("starting a plug-in", () => {
 
 describe("calling a plug-in", () => {
   test("transfers messages above gRPC's default limit of 4 MiB while the plug-in logs heavily", async () => {
-    const plugin = await start(fakeProgram('process.stderr.write("x".repeat(1e6), () => answer(request))'));
+    const plugin = await start(fakeProgram('process.stderr.write("x".repeat(1e6), () => respond(request))'));
     expect((await plugin.call(echo, { text: "é".repeat(6e6) })).text.length).toBe(6e6);
   });
 
   test.each([
     ['process.kill(process.pid, "SIGKILL")', /crashed: .* killed by SIGKILL during Echo/],
     ['console.log("debug")', /wrote to standard output during Echo/],
-    ["answer([255, 255])", /Echo response could not be decoded/],
-    ["answerRaw(Buffer.from([0, 6, 64, 0, 0, 1]))", /is 100 MiB, but the limit is 64/],
-    ["answerRaw(Buffer.alloc(10))", /not a single uncompressed gRPC message/],
+    ["respond([255, 255])", /Echo response could not be decoded/],
+    ["respondRaw(Buffer.from([0, 6, 64, 0, 0, 1]))", /is 100 MiB, but the limit is 64/],
+    ["respondRaw(Buffer.alloc(10))", /not a single uncompressed gRPC message/],
     ['stream.respond({ "grpc-status": 12 }, { endStream: true })', /gRPC status UNIMPLEMENTED/],
   ])("fails this call and the next if the plug-in runs %s", async (onCall, error) => {
     const plugin = await start(fakeProgram(onCall));
@@ -84,9 +84,9 @@ describe("calling a plug-in", () => {
   test("times out within 60 s if the plug-in does not respond", async () => {
     const plugin = await start(fakeProgram(""));
     vi.useFakeTimers({ toFake: ["setTimeout"] });
-    const answer = plugin.call(echo, { text: "a" });
+    const response = plugin.call(echo, { text: "a" });
     vi.advanceTimersByTime(60_000).useRealTimers();
-    await expect(answer).rejects.toThrow(
+    await expect(response).rejects.toThrow(
       "conn3x-resource-x did not respond: The plug-in was stopped after 30 s without a response during Echo",
     );
   });
@@ -107,7 +107,7 @@ describe("connecting over TCP", () => {
 
   test("succeeds with mutual TLS", async () => {
     const plugin = await start(
-      fakeProgram("answer(request)", { tls: "{ cert, key, ca: cert, requestCert: true }" }),
+      fakeProgram("respond(request)", { tls: "{ cert, key, ca: cert, requestCert: true }" }),
     );
     expect(await plugin.call(echo, { text: "a" })).toEqual({ $typeName: "test.Note", text: "a" });
   });
@@ -131,7 +131,7 @@ describe("connecting over TCP", () => {
 test("gives a plug-in only its declared variables and a private directory, and cleans up everything on close", async () => {
   const plugin = await start(
     fakeProgram(
-      'answer(JSON.stringify({ env: process.env, helper: require("child_process").spawn("sleep", ["600"]).pid }))',
+      'respond(JSON.stringify({ env: process.env, helper: require("child_process").spawn("sleep", ["600"]).pid }))',
     ),
   );
   const { env, helper } = JSON.parse(String(await plugin.send(echo.path, Buffer.alloc(0))));

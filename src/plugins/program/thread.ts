@@ -7,7 +7,7 @@ import type { Reply, ThreadData, ThreadRequest } from "./blocking-plugin.ts";
 import { PluginError } from "./plugin-error.ts";
 import { startPluginWithCertificate } from "./plugin-process.ts";
 
-const { launch, certificate, port, answered } = workerData as ThreadData;
+const { launch, certificate, port, completedCalls } = workerData as ThreadData;
 const started = startPluginWithCertificate(launch, certificate);
 
 async function reply<T>(work: Promise<T>): Promise<void> {
@@ -30,6 +30,6 @@ port.once("close", async () => {
 port.on("message", async ({ path, request }: ThreadRequest) => {
   // Copy the bytes, because posting a view would clone its entire underlying buffer.
   await reply(started.then(async ({ send }) => new Uint8Array(await send(path, request))));
-  Atomics.add(answered, 0, 1);
-  Atomics.notify(answered, 0);
+  Atomics.add(completedCalls, 0, 1);
+  Atomics.notify(completedCalls, 0);
 });

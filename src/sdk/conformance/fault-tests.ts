@@ -23,9 +23,9 @@ const oneOfEachMethod = (calls: readonly RecordedCall[]) => [
 ];
 
 export function defineMessageTests(subject: PluginUnderTest): void {
-  const expectSameResponse = ({ path, request, response: answer }: RecordedCall) =>
+  const expectSameResponse = ({ path, request, response }: RecordedCall) =>
     expect(Buffer.from(subject.plugin.send(path, request)).toString("latin1"), methodName(path)).toBe(
-      Buffer.from(answer).toString("latin1"),
+      Buffer.from(response).toString("latin1"),
     );
   /** Sends a request and returns its gRPC status name. Failures that have no gRPC status are rethrown. */
   const sendForStatus = (path: string, request: Uint8Array): string => {

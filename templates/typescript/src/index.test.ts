@@ -1,9 +1,9 @@
-import { demoStage, lifecycleSuite } from "conn3x/kind/testing";
+import { defineLifecycleTests, useDemoHost } from "conn3x/kind/testing";
 import { kinds } from "./index.js";
 
 // The suite creates, changes, replaces and removes the object on a host inside the test process. `root` is a temporary directory.
-lifecycleSuite(
-  demoStage(),
+defineLifecycleTests(
+  useDemoHost(),
   [
     {
       type: "conn3x_KIND_NAME",

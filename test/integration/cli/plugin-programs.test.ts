@@ -24,7 +24,7 @@ async function configure(onCheck: string): Promise<string> {
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const text = fakeProgram(`
     require("fs").writeFileSync("${cwd}/started", JSON.stringify([process.pid, process.cwd()]));
-    if (method === "GetSchema") return answer([${[...fakeSend()("/GetSchema", Buffer.alloc(0))]}]);
+    if (method === "GetSchema") return respond([${[...fakeSend()("/GetSchema", Buffer.alloc(0))]}]);
     ${onCheck}`);
   writeProgram(join(cwd, ".conn3x/plugins", name), text);
   const checksum = `sha256:${createHash("sha256").update(text).digest("hex")}`;
@@ -48,7 +48,7 @@ async function runWith(onCheck: string, command = "validate") {
 }
 
 test("a flood of logs blocks nothing, and the plug-in ends with the command", async () => {
-  expect(await runWith('process.stderr.write("x".repeat(2e6), () => answer([]))')).toMatchObject({
+  expect(await runWith('process.stderr.write("x".repeat(2e6), () => respond([]))')).toMatchObject({
     status: 0,
     stderr: "",
   });
@@ -75,7 +75,7 @@ test("^C ends the wait for a plug-in that hangs", async () => {
 test("under the API it ends with the last run that uses it, and each later run checks it anew", {
   timeout: 120_000,
 }, async () => {
-  const cwd = await configure("answer([])");
+  const cwd = await configure("respond([])");
   await buildProgram("src/sdk/api/index.ts", join(cwd, "api.cjs"), "1.2.3");
   writeFileSync(join(cwd, "main.circuit.hcl"), 'output "a" { value = 1 }');
   const script = `

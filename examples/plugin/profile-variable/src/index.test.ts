@@ -1,4 +1,4 @@
-import { demoStage, lifecycleSuite } from "conn3x/kind/testing";
+import { defineLifecycleTests, useDemoHost } from "conn3x/kind/testing";
 import { expect, test } from "vitest";
 import { kinds } from "./index.ts";
 
@@ -34,8 +34,8 @@ test("a value that is left to somebody else stays as it is", () => {
 });
 
 // On a host in this process: created, drifted, repaired, replaced, removed, with every rule of the engines.
-lifecycleSuite(
-  demoStage(),
+defineLifecycleTests(
+  useDemoHost(),
   [
     {
       type: "conn3x_profile_variable",

@@ -23,8 +23,8 @@ export interface FakeOptions {
 /**
  * Returns the source code of a fake plug-in.
  *
- * @param onCall JavaScript that handles each call, and can use `method`, `request`, `stream`, `answer(message)` and
- *   `answerRaw(frames)`
+ * @param onCall JavaScript that handles each call, and can use `method`, `request`, `stream`, `respond(message)` and
+ *   `respondRaw(frames)`
  */
 export const fakeProgram = (
   onCall: string,
@@ -36,14 +36,14 @@ const server = ${tls === undefined ? "http2.createServer()" : `http2.createSecur
 server.on("stream", (stream, headers) => {
   const chunks = [];
   const method = headers[":path"].split("/").pop();
-  const answerRaw = (frames) => {
+  const respondRaw = (frames) => {
     stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
     stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": 0 })).end(frames);
   };
-  const answer = (message) => {
+  const respond = (message) => {
     const frame = Buffer.concat([Buffer.alloc(5), Buffer.from(message)]);
     frame.writeUInt32BE(frame.length - 5, 1);
-    answerRaw(frame);
+    respondRaw(frame);
   };
   stream.on("error", () => {}).on("data", (chunk) => chunks.push(chunk)).on("end", () => {
     const request = Buffer.concat(chunks).subarray(5);
