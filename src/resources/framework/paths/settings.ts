@@ -25,7 +25,7 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
     identity: true,
     occupies,
     equivalent: (a: string, b: string) => normalizeSlashes(a) === normalizeSlashes(b),
-    description: "The absolute path on the host. Changing it forces replacement.",
+    description: "The absolute path on the host.",
     check: (path, show) => {
       const problem = canonicalPath(path, show);
       if (problem !== undefined) return problem;

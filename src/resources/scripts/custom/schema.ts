@@ -36,7 +36,7 @@ export const customSettings = {
   name: string({
     required: true,
     identity: true,
-    description: "The name of the object, which must be unique on its host. Changing it forces replacement.",
+    description: "The name of the object, which must be unique on its host.",
     check: checkNotEmpty,
   }),
   read: string({
