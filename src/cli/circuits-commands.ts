@@ -1,6 +1,4 @@
-/**
- * @module `conn3x circuits …`: the ready-made circuits of the package.
- */
+/** @module Declares the `conn3x circuits` subcommands, which list, show and copy the ready-made circuits. */
 import { type Command, command } from "./command.ts";
 
 const nameArgument = {

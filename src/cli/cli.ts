@@ -1,6 +1,4 @@
-/**
- * @module One call of `conn3x`, from its arguments to its exit code.
- */
+/** @module Parses the command line of `conn3x` and runs the selected command. */
 
 import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -18,6 +16,7 @@ import { checkDirectoryChange, confineCommand } from "./confinement.ts";
 import { limitPrograms } from "./programs.ts";
 import { processTerminal, type Terminal } from "./terminal/terminal.ts";
 
+/** Runs a `conn3x` command line and returns its exit code. `argv` excludes the program name. */
 export async function runCli(argv: readonly string[]): Promise<ExitCode> {
   keepHeapSmall();
   delayOptimization();
@@ -25,7 +24,8 @@ export async function runCli(argv: readonly string[]): Promise<ExitCode> {
   const plain = parsed.kind === "command" && parsed.options.flag("no-color");
   const terminal = processTerminal(!plain);
   const status = await dispatchCommand(parsed, terminal);
-  // What could not be written says so on the next turn.
+  // Streams emit write errors asynchronously, so wait for the next iteration of the event loop before checking for
+  // them.
   await nextTurn();
   if (!terminal.lost.aborted) return status;
   const problem = terminal.problem();

@@ -1,62 +1,67 @@
-/**
- * @module The interface of a command.
- */
+/** @module Defines the types for declaring and implementing a command. */
 import type { Engine } from "../engine/index.ts";
 import type { FlagSpec, ListSpec, OptionSpec, Options, ValueSpec } from "./command-line/option.ts";
 import type { GlobalOption } from "./command-line/shared-options.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
-/** 0 done, 1 error, 2 there are changes (`-detailed-exitcode`, `drift`), 3 not formatted (`fmt -check`, as OpenTofu). */
+/**
+ * The exit code of a command: 0 for success, 1 for an error, and 2 for changes or drift. Code 3 means that a host could
+ * not be read, or that `fmt -check` found unformatted files.
+ */
 export type ExitCode = 0 | 1 | 2 | 3;
 
-/** @typeParam Spec the options that it may look at */
+/**
+ * The inputs and services that a command receives.
+ * @typeParam Spec the options that the command may read
+ */
 export interface Context<Spec extends OptionSpec = never> {
   readonly terminal: Terminal;
   readonly options: Options<Spec>;
-  /** The arguments without options, in order. */
+  /** The positional arguments in command-line order. */
   readonly args: readonly string[];
-  /** The selected engine. Commands without the `-engine` option get the embedded engine. */
+  /** The selected engine. Commands without the `-engine` option use the embedded engine. */
   readonly engine: Engine;
   readonly cli: Cli;
 }
 
-/** The program that a command belongs to, for commands that describe or call other commands. */
+/** The interface through which a command can list or run other commands. */
 export interface Cli {
   readonly commandSet: CommandSet;
   /** Runs another command line in this process. `argv` excludes the name of the program. */
   run(argv: readonly string[]): Promise<ExitCode>;
 }
 
-/** Something that is given without a name. */
+/** The declaration of a positional argument. */
 export interface ArgumentSpec {
-  /** Its placeholder in the help: `ADDRESS`. */
+  /** The placeholder for the argument in the help, such as `ADDRESS`. */
   readonly name: string;
   readonly description: string;
   readonly required?: boolean;
-  /** All that is left: only of the last one. */
+  /** Whether the argument accepts multiple values. Only the last argument of a command may do so. */
   readonly many?: boolean;
-  /** Why an argument is invalid; undefined when it is valid. */
+  /** Returns an error message if the argument is invalid, and otherwise undefined. */
   readonly check?: (text: string) => string | undefined;
-  /** Another spelling of the same, which the command gets. */
+  /** Converts the argument to its canonical form before it is passed to the command. */
   readonly read?: (text: string) => string;
 }
 
+/** The declaration of a command, from which the parser, the help and the reference pages are generated. */
 export interface Command {
-  /** One word, or two for a command of a group: `state list`. */
+  /** The command name. The name of a subcommand includes its group, as in `state list`. */
   readonly name: string;
-  /** One line for the list of commands. */
+  /** A one-line summary for the list of commands. */
   readonly summary: string;
-  /** Whole sentences for its help: what the summary leaves open. */
+  /** Additional details for the command's help, in complete sentences. */
   readonly description?: string;
   readonly args?: readonly ArgumentSpec[];
   readonly options: readonly OptionSpec[];
-  /** Whether it is about no configuration, and so needs no plug-ins. Default false. */
+  /** Whether the command runs without a configuration and therefore needs no plug-ins. Defaults to false. */
   readonly isWithoutConfiguration?: boolean;
-  /** Loads what carries it out: only the command that is called. */
+  /** Imports the implementation of the command. It is called only for the selected command. */
   readonly load: () => Promise<(context: Context<OptionSpec>) => Promise<ExitCode>>;
 }
 
-/** What counts of a declaration: its kind and its name. Nothing of one whose type has lost the name. */
+/** Reduces an option declaration to its kind and name. The result is `never` if the name is not a literal type. */
 type DeclaredOption<Spec extends OptionSpec> = string extends Spec["name"]
   ? never
   : Spec extends FlagSpec<infer Name>
@@ -67,7 +72,7 @@ type DeclaredOption<Spec extends OptionSpec> = string extends Spec["name"]
         ? ListSpec<Name>
         : never;
 
-/** A command, whose code can look at no other options than those that are declared. */
+/** Declares a command and checks at compile time that its implementation reads only the declared options. */
 export const command = <const Spec extends OptionSpec>(
   declared: Omit<Command, "options" | "load"> & {
     readonly options: readonly Spec[];
@@ -77,20 +82,20 @@ export const command = <const Spec extends OptionSpec>(
   },
 ): Command => declared;
 
-/** Commands that share a first word. */
+/** A group of subcommands that share their first word, such as `state`. */
 export interface CommandGroup {
   readonly name: string;
   readonly summary: string;
 }
 
-/** Everything that can be called. */
+/** All commands, command groups and global options of the CLI. */
 export interface CommandSet {
   readonly commands: readonly Command[];
   readonly groups: readonly CommandGroup[];
   readonly globals: readonly OptionSpec[];
 }
 
-/** `[options] ADDRESS [NAME...]`: what comes after the command's name. */
+/** Returns the part of a usage line that follows the command name, such as `[options] ADDRESS [NAME...]`. */
 export function formatUsage({ args = [] }: Pick<Command, "args">): string {
   const words = args.map(({ name, required = false, many = false }) => {
     const word = `${name}${many ? "..." : ""}`;

@@ -1,6 +1,4 @@
-/**
- * @module All commands in the order of the help. The code of a command is loaded when it is called.
- */
+/** @module Lists all commands in the order in which the help shows them. Their implementations are loaded on demand. */
 import { circuitsCommands } from "./circuits-commands.ts";
 import { type Command, type CommandGroup, type CommandSet, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
@@ -24,7 +22,7 @@ import { pluginCommands } from "./plugins/plugin-commands.ts";
 import { instanceNameParser } from "./state/instance-name.ts";
 import { stateCommands } from "./state/state-commands.ts";
 
-/** The commands that work on a configuration without asking any host. */
+/** The commands that process the configuration without connecting to hosts. */
 const configurationCommands: readonly Command[] = [
   command({
     name: "init",
@@ -125,7 +123,7 @@ const configurationCommands: readonly Command[] = [
   }),
 ];
 
-/** The commands that work on what is stored. */
+/** The commands that inspect or modify the state, and `graph`. */
 const stateAccessCommands: readonly Command[] = [
   command({
     name: "show",
@@ -284,7 +282,7 @@ const groups: readonly CommandGroup[] = [
   { name: "plugin", summary: "Create and test a custom step kind" },
 ];
 
-/** Everything that `conn3x` can be asked to do. */
+/** The complete set of `conn3x` commands and global options. */
 export const commandSet: CommandSet = {
   commands: [
     ...configurationCommands,

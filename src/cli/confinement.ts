@@ -1,5 +1,5 @@
 /**
- * @module Applies the file boundary and `-untrusted` to a command, before anything of the configuration is read.
+ * @module Applies the file boundary and the `-untrusted` restrictions to a command before the configuration is read.
  */
 import { dirname, join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -13,7 +13,10 @@ import { getSelectedAnalyzers } from "./command-line/analyzer-options.ts";
 import type { OptionSpec, Options } from "./command-line/option.ts";
 import { getNoExecFlag } from "./programs.ts";
 
-/** The commands that change neither a host nor the state. Any other one, also a new one, is refused with `-untrusted`. */
+/**
+ * The commands that are allowed with `-untrusted`, because they change neither hosts nor the state. New commands are
+ * rejected until they are added here.
+ */
 const untrustedCommands = [
   "init",
   "validate",
@@ -35,9 +38,9 @@ const untrustedCommands = [
 type NamedPath = readonly [path: string | undefined, access: Access, extent: "file" | "directory"];
 
 /**
- * Checks that `-chdir` does not follow a committed link out of its checkout, which would move the boundary.
- *
- * @returns the reason for a refusal
+ * Checks that `-chdir` does not follow a committed symbolic link out of its checkout, which would move the file
+ * boundary.
+ * @returns an error if the path is unsafe or cannot be resolved
  */
 export function checkDirectoryChange(
   directory: string,
@@ -64,10 +67,11 @@ export function checkDirectoryChange(
 }
 
 /**
- * Confines the writes of a command that starts no programs, and of `lint`. With `-untrusted` it also confines reads. Other
- * commands can run the checkout's programs, so a boundary would not protect anything. Call it after `limitPrograms`.
- *
- * @returns the reason for a refusal
+ * Restricts file writes for `lint` and for commands that cannot start programs. With `-untrusted`, reads are also
+ * restricted.
+ * Other commands can run programs from the checkout, so a boundary would not protect them. Call this function after
+ * `limitPrograms`.
+ * @returns an error if the command, an option or a path is not allowed
  */
 export function confineCommand(
   { name }: Command,
@@ -106,7 +110,10 @@ function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diag
   );
 }
 
-/** `fmt` grants its arguments itself, because it skips a link instead of failing. */
+/**
+ * Returns the paths that the user specified, with the access that each needs. `fmt` handles its own arguments, because
+ * it skips unsafe links instead of failing.
+ */
 function listNamedPaths(
   command: string,
   options: Options<OptionSpec>,

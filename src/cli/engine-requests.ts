@@ -31,7 +31,10 @@ export const toProject = (
 export const getLockTimeout = (options: Options<LockOption>): number =>
   parseDuration(options.value("lock-timeout") ?? "0s") ?? 0;
 
-/** Returns the part of the configuration that the options select. Options that the command lacks select everything. */
+/**
+ * Returns the selection that the options describe. An option that the command does not declare does not restrict the
+ * selection.
+ */
 export function selectionOf(options: Options<never>): SelectionNames {
   const names = (name: Exclude<SelectionOption["name"], "with-earlier">): readonly string[] =>
     options.declaring<SelectionOption>(name)?.list(name) ?? [];
@@ -57,7 +60,7 @@ export const createConnector =
   (work) =>
     withSessions({ terminal, report }, work);
 
-/** Returns the members that the requests of all state operations share. */
+/** Creates the request fields that all state operations share. */
 export const createStateRequest = ({ terminal, options }: Context<StateOption>) => ({
   statePath: options.value("state"),
   loadConfiguration: async () => (await readConfiguration({ lists: [] })).configuration,

@@ -1,6 +1,4 @@
-/**
- * @module The definitions of the commands that talk to hosts.
- */
+/** @module Declares the commands that connect to hosts. */
 import { type Command, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
@@ -22,7 +20,7 @@ import {
   variableOptions,
 } from "./command-line/shared-options.ts";
 
-/** The commands that read hosts, or act on them. */
+/** The commands that read or change hosts. */
 export const hostCommands: readonly Command[] = [
   command({
     name: "plan",

@@ -1,6 +1,4 @@
-/**
- * @module The program `conn3x`.
- */
+/** @module The entry point of the `conn3x` executable. */
 
 import { join } from "node:path";
 import { versionText } from "./commands/version.ts";
@@ -9,12 +7,12 @@ import { formatUnexpectedError } from "./terminal/unexpected-error.ts";
 void main(process.argv.slice(2));
 
 async function main(argv: readonly string[]): Promise<void> {
-  // `conn3x version` is what shells and scripts call often: it loads no more than it prints.
+  // Shells and scripts call `conn3x version` often, so handle it without loading the other commands.
   if (argv.length === 1 && /^(?:version|--?version)$/.test(argv[0]!)) {
     process.stdout.on("error", () => process.exit(1)).write(versionText());
     return;
   }
-  // Rejections that nobody waits for come here too.
+  // Node.js also passes unhandled promise rejections to this handler.
   process.on("uncaughtException", (error) => {
     reportDefect(error);
     process.exit(1);
@@ -23,7 +21,7 @@ async function main(argv: readonly string[]): Promise<void> {
     const { requireCached } = await import("../platform/v8/code-cache.ts");
     const commands = requireCached<typeof import("./cli.ts")>(join(__dirname, "conn3x-commands.cjs"));
     process.exitCode = await commands.exports.runCli(argv);
-    // Applies call most of the functions that any command calls.
+    // Save the code cache after an apply, because an apply compiles most of the functions that other commands use.
     if (process.exitCode === 0 && argv.includes("apply")) commands.save();
   } catch (error) {
     reportDefect(error);

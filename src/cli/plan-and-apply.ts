@@ -1,6 +1,4 @@
-/**
- * @module Showing a plan, asking, and acting on it: what apply, destroy and refresh do.
- */
+/** @module The workflow that apply, destroy and refresh share: show a plan, prompt for approval, and apply the plan. */
 
 import { errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { type Plan, planHasChanges } from "../engine/index.ts";
@@ -12,10 +10,10 @@ import { wereAllHostsReachedByApply } from "./render/unread-hosts.ts";
 import { type PlannedRun, withPlan } from "./run-session.ts";
 import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
 
-/** What a person is asked about a plan. */
+/** The wording of the prompt that requests approval for a plan. */
 export type PlanPrompt = Omit<ApprovalPrompt, "unasked">;
 
-/** Applies a plan from a file as it was made: who made it has seen it. */
+/** Applies the saved plan at `path`. No approval is requested, because the plan was reviewed when it was created. */
 export async function applySavedPlan(
   context: Context<RunOption | PlanModeOption>,
   path: string,
@@ -39,7 +37,7 @@ function applyWithoutPrompt(planned: PlannedRun): Promise<ExitCode> {
   return apply(planned);
 }
 
-/** Plans in the mode, asks unless an option says not to, and applies. */
+/** Creates a plan in the given mode, prompts for approval unless `-auto-approve` is set, and applies the plan. */
 export async function planAndApply(
   context: Context<SessionOption | FlagSpec<"refresh" | "auto-approve">>,
   mode: Plan["mode"],
@@ -66,7 +64,7 @@ export async function planAndApply(
 
 async function apply({ run, plan, view }: PlannedRun): Promise<ExitCode> {
   view.acting(plan);
-  // Without changes too: what a read found is stored.
+  // A plan without changes is also applied, so that the refreshed state is saved.
   const outcome = await run.apply();
   view.report(outcome.diagnostics);
   view.applied(plan, outcome);

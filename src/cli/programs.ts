@@ -1,6 +1,7 @@
 /**
- * @module Which commands may start programs on this machine: those that log in to hosts, for proxy commands and `ssh`;
- * `lint`, for analyzers; and those for which another engine was chosen. `-no-exec` takes it from the first two.
+ * @module Decides whether a command may start local programs. Commands that connect to hosts need them for `ssh` and
+ * proxy commands, and `lint` needs them for analyzers, unless `-no-exec` is set. Commands that use an external engine
+ * always need them.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -10,16 +11,20 @@ import type { Command } from "./command.ts";
 import type { Options } from "./command-line/option.ts";
 import type { GlobalOption, HostLogOption } from "./command-line/shared-options.ts";
 
-/** Its throw-away host is a process of this machine. */
+/** The commands that start local processes because their temporary host runs on the local machine. */
 const localHostCommands = ["demo"];
 
-/** Returns the flag that forbids programs and plug-ins, if one was given. */
+/** Returns the command-line flag that forbids programs and plug-ins, or undefined if no such flag is set. */
 export function getNoExecFlag(options: Options<never>): "-untrusted" | "-no-exec" | undefined {
   if (options.declaring<GlobalOption>("untrusted")?.flag("untrusted")) return "-untrusted";
   return options.declaring<HostLogOption>("no-exec")?.flag("no-exec") ? "-no-exec" : undefined;
 }
 
-/** Called before a command is: nothing of a configuration was read yet. @returns why it cannot be called so */
+/**
+ * Disables the execution of local programs unless the command needs and allows it. Call this function before the
+ * configuration is read.
+ * @returns an error if `-no-exec` or `-untrusted` is combined with an external engine
+ */
 export function limitPrograms(
   { name }: Command,
   options: Options<GlobalOption>,

@@ -1,6 +1,6 @@
 /**
- * @module What plan, apply, destroy and refresh have in common: the configuration, the variables, a provider with its
- * sessions, a view, and a run that is closed whatever happens.
+ * @module Contains the setup that plan, apply, destroy and refresh share. It loads the configuration, opens the view
+ * and the SSH sessions, starts a run, and always closes them afterwards.
  */
 
 import type { Configuration } from "../compiler/index.ts";
@@ -20,7 +20,7 @@ import { concealVariables } from "./terminal/host-log.ts";
 import type { Interrupts } from "./terminal/interrupts.ts";
 import { openView, type View } from "./terminal/view.ts";
 
-/** A plan was made: what can be done with it. */
+/** A run whose plan is complete, together with the objects that are needed to show, save or apply the plan. */
 export interface PlannedRun {
   readonly run: Run;
   readonly plan: Plan;
@@ -29,23 +29,26 @@ export interface PlannedRun {
   readonly interrupts: Interrupts;
 }
 
-/** The kind of plan to make. */
+/** The settings that determine how a plan is created. */
 export interface PlanSettings {
   readonly mode: Plan["mode"];
-  /** For those who find the state locked, in OpenTofu's words. */
+  /** The operation name that is recorded in the state lock, in OpenTofu's format. */
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
-  /** A saved plan, which has its own mode, variables and selection. */
+  /** A saved plan to load, which supplies its own mode, variables and selection. */
   readonly saved?: PlanFile;
-  /** Whether the plan is to be written to a file. */
+  /** Whether the plan will be saved to a file. */
   readonly saves?: boolean;
   /** Receives each resource as soon as it is planned, if the engine supports that. */
   readonly onPlanned?: (part: PlanPart) => void;
 }
 
-/** What of the options a plan depends on. What else selects is looked at where a command declares it. */
+/** The options that every planning command declares. Selection options are read only if the command declares them. */
 type PlanningOption = SessionOption | FlagSpec<"refresh">;
 
-/** Plans, shows what was found wrong, and hands over when there is a plan. */
+/**
+ * Creates a plan, reports its diagnostics, and calls `act` with the result. Returns 1 without calling `act` if planning
+ * fails.
+ */
 export async function withPlan(
   context: Context<PlanningOption>,
   planning: PlanSettings,
@@ -66,7 +69,7 @@ export async function withPlan(
   });
 }
 
-/** The code of analyzers is loaded only when some are chosen. */
+/** Loads the configuration and creates the plan. The analyzer code is imported only if analyzers are selected. */
 async function planWithAnalyzers(
   context: Context<PlanningOption>,
   planning: PlanSettings,
@@ -139,11 +142,17 @@ async function handlePlanResult(
   return plan === undefined ? 1 : act({ run, plan, ...context });
 }
 
-/** Errors, without those about hosts: nothing is wrong with a host whose reading was interrupted. */
+/**
+ * Checks whether a diagnostic should be shown after an interrupt. Warnings are omitted, and so are host errors, which
+ * the interrupt itself may have caused.
+ */
 const isErrorUnrelatedToInterrupt = (diagnostic: Diagnostic): boolean =>
   diagnostic.severity === "error" && !isHostLevelDiagnostic(diagnostic);
 
-/** Closes the run in any case. A lock that could not be released is an error. */
+/**
+ * Calls `act` and always closes the run afterwards. Returns 1 if closing fails, for example because the lock cannot be
+ * released.
+ */
 async function withRunCleanup(run: Run, view: View, act: () => Promise<ExitCode>): Promise<ExitCode> {
   let closeDiagnostics: readonly Diagnostic[] = [];
   let code: ExitCode;

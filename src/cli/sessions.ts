@@ -1,7 +1,4 @@
-/**
- * @module A command's connections to hosts, the provider that uses them, and what ^C does to both: opened together, and
- * closed whatever happens.
- */
+/** @module Manages the lifetime of a command's SSH sessions, its provider and its Ctrl-C handler. */
 
 import { createProvider } from "../core/index.ts";
 import { type Diagnostic, type DiagnosticTitle, warningDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -21,12 +18,13 @@ export interface Sessions extends Connections {
 
 export interface SessionsOptions {
   readonly terminal: Terminal;
-  /** Gets the problems found in the settings of ssh. */
+  /** Receives warnings about the SSH settings. */
   report(diagnostics: readonly Diagnostic[]): void;
-  /** Further options of the sessions: secrets that were asked for, and where events go. */
+  /** Additional options for the session pool, such as prompted secrets and logging. */
   readonly pool?: SessionPoolOptions;
 }
 
+/** Creates a session pool and a provider, calls `act`, and closes both afterwards, even if `act` throws. */
 export async function withSessions<T>(
   { terminal, report, pool = {} }: SessionsOptions,
   act: (open: Sessions) => Promise<T>,
@@ -39,7 +37,7 @@ export async function withSessions<T>(
     provider.stop();
     await sessions.close();
   });
-  // Nothing was begun on any host: there is nothing to wait for.
+  // No host is being changed during the reading phase, so an interrupt can close the sessions immediately.
   interrupts.signal.addEventListener("abort", () => {
     if (interrupts.phase() === "reading") void sessions.close();
   });
@@ -56,9 +54,8 @@ export async function withSessions<T>(
 
 /**
  * Prepares the options of a command's session pool. Prompts for the requested secrets and opens the log.
- *
  * @param report receives later warnings about the log
- * @returns the options, or an unreported error if a prompt is not answered or the log cannot be opened
+ * @returns the options, or an error for the caller to report if no password was entered or the log cannot be opened
  */
 export async function preparePoolOptions(
   { options, terminal, engine }: Pick<Context<LoginOption>, "options" | "terminal" | "engine">,

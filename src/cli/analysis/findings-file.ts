@@ -1,6 +1,4 @@
-/**
- * @module Findings for programs: on standard output, or in the file that `-findings` names.
- */
+/** @module Writes analyzer findings as JSON or SARIF, for standard output or for the `-findings` file. */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Analysis } from "../../analyzers/finding.ts";
@@ -12,6 +10,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 
+/** Formats the findings of an analysis as a JSON or SARIF document. */
 export function formatFindings(
   analysis: Analysis,
   format: "json" | "sarif",
@@ -25,7 +24,10 @@ export function formatFindings(
   return `${JSON.stringify(document, undefined, 2)}\n`;
 }
 
-/** @returns what went wrong */
+/**
+ * Writes the findings to `file`, unless it is undefined. The file extension selects SARIF or JSON.
+ * @returns an error if the file could not be written, and otherwise an empty list
+ */
 export async function writeFindings(
   file: string | undefined,
   analysis: Analysis,
@@ -47,7 +49,7 @@ export async function writeFindings(
   }
 }
 
-/** The working directory where there is no repository. */
+/** Returns the root of the enclosing Git repository, or the working directory if it is not in a repository. */
 function findRepositoryRoot(directory = process.cwd()): string {
   if (existsSync(join(directory, ".git"))) return directory;
   return dirname(directory) === directory ? process.cwd() : findRepositoryRoot(dirname(directory));

@@ -1,6 +1,4 @@
-/**
- * @module Analyzes a configuration without a state and without hosts.
- */
+/** @module Analyzes a configuration without reading the state or connecting to hosts. */
 import { openAnalyzers } from "../../analyzers/analyze.ts";
 import { type Analysis, createFailedAnalysis } from "../../analyzers/finding.ts";
 import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
@@ -13,13 +11,16 @@ import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 
-/** @param selection analyzers besides the shipped ones and those of the configuration */
+/**
+ * Runs the built-in analyzers and the analyzers that the configuration declares.
+ * @param selection additional analyzers from the command line
+ */
 export async function lint(
   source: ConfigurationWithVariables,
   selection: AnalyzerSelection,
 ): Promise<Analysis> {
   if (hasErrors(source.diagnostics)) return invalid(source.diagnostics);
-  // Sessions that nobody asks anything open no connection.
+  // Building a static plan sends no requests, so this pool never opens a connection.
   const { plan, diagnostics } = buildStaticPlan({
     ...source,
     provider: createProvider({ sessions: createSessionPool() }),
@@ -39,7 +40,9 @@ export async function lint(
   }
 }
 
-/** Warns about the modules and Conn3x resources that only another engine can evaluate, because they escape the analyzers. */
+/**
+ * Returns a warning for each module or Conn3x resource that the analyzers skip because it requires an external engine.
+ */
 function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
   const warn = (subject: string, range: SourceRange): Diagnostic =>
     warningDiagnostic(
@@ -48,7 +51,7 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
       "The embedded engine does not support this block, so lint cannot check it. Run conn3x plan -engine=tofu with the same -analyzer.",
       { range },
     );
-  // The loop also visits the modules that it adds.
+  // The loop also visits the modules that are added to this set while it runs.
   const configurations = new Set([root]);
   const warnings: Diagnostic[] = [];
   for (const { foreign, modules } of configurations) {
@@ -65,6 +68,6 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
   return warnings;
 }
 
-/** Warnings about the configuration are `validate`'s. */
+/** Creates the result for an invalid configuration. Warnings are omitted, because `conn3x validate` reports them. */
 const invalid = (diagnostics: readonly Diagnostic[]): Analysis =>
   createFailedAnalysis(diagnostics.filter(({ severity }) => severity === "error"));

@@ -1,6 +1,4 @@
-/**
- * @module Analyzers between a plan and whatever is done with it, whichever engine made it.
- */
+/** @module Runs the analyzers on a plan before it is saved or applied, regardless of the engine that created it. */
 
 import { type Analyzers, openAnalyzers } from "../../analyzers/analyze.ts";
 import { type Analysis, createFailedAnalysis, getUnallowedFindings } from "../../analyzers/finding.ts";
@@ -17,7 +15,11 @@ import type { Interrupts } from "../terminal/interrupts.ts";
 import type { View } from "../terminal/view.ts";
 import { writeFindings } from "./findings-file.ts";
 
-/** @param run plans, and acts only on a plan that `accepts` has passed; one that fails has been shown with its errors */
+/**
+ * Opens the selected analyzers, calls `run`, and closes the analyzers afterwards.
+ * @param run creates the plan and must use it only if `accepts` returns true. If the analyzers reject the plan,
+ *   `accepts` reports the errors.
+ */
 export async function withAnalyzers(
   options: Options<AnalyzerOption>,
   source: PlanSource & ConfigurationWithVariables,
@@ -30,7 +32,7 @@ export async function withAnalyzers(
   const { configuration } = source;
   const selection = getSelectedAnalyzers(options);
   const write = (analysis: Analysis) => writeFindings(options.value("findings"), analysis, configuration);
-  // The file of an earlier run must not pass for this one's, however this one ends.
+  // Overwrite the findings file first, so that a failed run does not leave the findings of an earlier run in place.
   const refusals = [...(await write(createFailedAnalysis([noPlanError])))];
   if (hasErrors(source.diagnostics)) return 1;
   const analyzers = await openAnalyzers(source, selection);
@@ -56,7 +58,7 @@ export async function withAnalyzers(
   }
 }
 
-/** Showing the plan would put the secret that it was refused for into a log. */
+/** Checks whether the analysis found a plaintext secret. Printing such a plan would leak the secret into logs. */
 const revealsSecret = (analysis: Analysis): boolean =>
   getUnallowedFindings(analysis).some(({ rule }) => rule.id === "security/plain-secret");
 

@@ -1,6 +1,4 @@
-/**
- * @module The options of commands that run analyzers.
- */
+/** @module Declares the options of the commands that run analyzers. */
 import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import type { Plan } from "../../engine/index.ts";
@@ -42,7 +40,10 @@ export const getSelectedAnalyzers = (options: Options<AnalyzerOption>): Analyzer
   allowsOverrides: options.flag("allow-analyzer-overrides"),
 });
 
-/** Undefined for a run without analyzers. One that only refreshes changes no host: blocks alone do not hold it up. */
+/**
+ * Returns the analyzer options if this run needs analyzers, and otherwise undefined. A refresh-only run does not change
+ * hosts, so it is analyzed only if `-analyzer` or `-findings` is set.
+ */
 export function getActiveAnalyzerOptions(
   all: Options<never>,
   { analyzers }: Configuration,

@@ -49,7 +49,7 @@ describe("normalizeArguments", () => {
     expect(normalize(...given)).toEqual(expected);
   });
 
-  it("leaves alone what is normal already, and never loses an argument's text", () => {
+  it("is idempotent and preserves the text of every argument", () => {
     const argument = fc.oneof(
       fc.constantFrom("-var", "--var", "-json", "--refresh=false", "--", "plan", "-h", "-x=y", "-state=a b"),
       fc.string(),

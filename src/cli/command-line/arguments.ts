@@ -1,26 +1,28 @@
 /**
- * @module OpenTofu's spelling of options (`-auto-approve`, `-refresh=false`, `-var 'a=b'`) made into the one that the
- * command-line parser knows (`--auto-approve=true`, `--refresh=false`, `--var=a=b`).
+ * @module Converts OpenTofu's option syntax (`-auto-approve`, `-refresh=false`, `-var 'a=b'`) to the syntax that
+ * Commander expects (`--auto-approve=true`, `--refresh=false`, `--var=a=b`).
  */
 
-/** What is needed to distinguish values of options from arguments. Names are without dashes. */
+/**
+ * The declared option names, without dashes. They are needed to distinguish option values from positional arguments.
+ */
 export interface OptionNames {
-  /** Options that are given alone or with `=true` or `=false`. */
+  /** The names of boolean options, which appear alone or with `=true` or `=false`. */
   readonly flags: ReadonlySet<string>;
-  /** Options that take the next argument as their value when they have no `=`. */
+  /** The names of options that use the next argument as their value if they are written without `=`. */
   readonly values: ReadonlySet<string>;
 }
 
-/** Short names of options. */
+/** Maps the short name of an option to its full name. */
 const shortNames: ReadonlyMap<string, string> = new Map([["K", "ask-become-pass"]]);
 
-/** An option of one or two dashes: its name, and its value when it is given with `=`. */
+/** Matches an option with one or two dashes, and captures its name and any value after `=`. */
 const optionPattern = /^--?(?<name>[A-Za-z][A-Za-z0-9-]*)(?:=(?<value>[\s\S]*))?$/;
 
 /**
- * Single and double dashes mean the same, as for Go programs. An option's own value is never looked at, whatever it
- * looks like. Options that are not known keep their name, so that the parser can complain about them. What follows
- * `--` is left alone.
+ * Rewrites each option in `argv` to the form `--name=value`.
+ * One dash is equivalent to two, as in Go programs. Option values and arguments after `--` are never interpreted as
+ * options. Unknown options keep their names, so that the parser can report them.
  */
 export function normalizeArguments(argv: readonly string[], { flags, values }: OptionNames): string[] {
   const normalized: string[] = [];

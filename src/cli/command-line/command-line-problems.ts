@@ -1,12 +1,13 @@
-/**
- * @module Errors in command lines, as diagnostics.
- */
+/** @module Creates the diagnostics for invalid command lines. */
 import type { CommanderError } from "commander";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../../diagnostics/suggestions.ts";
 import { type Command, type CommandSet, formatUsage } from "../command.ts";
 
-/** @param argv as typed; `normal` the same in the parser's spelling */
+/**
+ * Converts an error from Commander into a diagnostic.
+ * @param argv the arguments as the user typed them, before normalization
+ */
 export function translateParserError(
   error: CommanderError,
   argv: readonly string[],
@@ -56,14 +57,14 @@ export function translateParserError(
   }
 }
 
-/** `conn3x help nope`: the parser would show its general help. */
+/** Returns an error if `conn3x help NAME` names an unknown command. Commander would print the general help instead. */
 export function checkHelpTopic(normalized: readonly string[], set: CommandSet): Diagnostic | undefined {
   const [first, name, ...more] = normalized.filter((argument) => !argument.startsWith("-"));
   if (first !== "help" || name === undefined || name === "help" || more.length > 1) return undefined;
   return listTopLevelNames(set).includes(name) ? undefined : unknownCommandError(name, [], set);
 }
 
-/** No command, because an option took it for its value: `conn3x -chdir plan`. */
+/** Returns an error if a global option consumed the command name as its value, as in `conn3x -chdir plan`. */
 export function checkConsumedCommand(argv: readonly string[], set: CommandSet): Diagnostic | undefined {
   const swallowed = argv.findIndex((argument, i) => {
     const option = set.globals.find(({ name }) => argument === `-${name}` || argument === `--${name}`);
@@ -97,7 +98,7 @@ function unknownOptionError(
   return errorDiagnostic("unknown-option", `Unknown option ${shown}`, `${advice}${help}`);
 }
 
-/** The option as it was typed, without its value. */
+/** Returns the option as the user typed it, including its dashes but not its value. */
 const findTypedOption = (option: string, argv: readonly string[]): string =>
   argv
     .map((argument) => argument.replace(/=.*$/s, ""))
@@ -122,7 +123,7 @@ const describeExcessArguments = (command: Command | undefined): string =>
     ? `conn3x ${command?.name ?? ""} does not accept positional arguments.`
     : describeSyntax(command);
 
-/** What may be given again ends in dots already. */
+/** Returns a sentence that shows the syntax of a command. The final period is omitted after an ellipsis. */
 const describeSyntax = (command: Command | undefined): string =>
   `The syntax is: conn3x ${command === undefined ? "" : `${command.name} ${formatUsage(command)}`}.`.replace(
     /\.{4}$/,
@@ -133,7 +134,7 @@ const listTopLevelNames = ({ commands }: CommandSet): readonly string[] => [
   ...new Set(commands.map(({ name }) => name.split(" ")[0]!)),
 ];
 
-/** The command that the first words name. */
+/** Returns the command that matches the first one or two positional arguments. */
 function findCommand(normalized: readonly string[], { commands }: CommandSet): Command | undefined {
   const [first, second] = normalized.filter((argument) => !argument.startsWith("-"));
   return commands.find(({ name }) => name === first || name === `${first} ${second}`);
@@ -147,7 +148,10 @@ function suggestClosest(name: string, known: readonly { readonly name: string }[
   return near === undefined ? "" : `${suggestName(dash + near)} `;
 }
 
-/** Source: `tofu plan -help`, `tofu apply -help`, `tofu show -help` of 1.12. */
+/**
+ * Advice for each OpenTofu option that Conn3x does not support. Source: `tofu plan -help`, `tofu apply -help` and
+ * `tofu show -help` in OpenTofu 1.12.
+ */
 const unsupportedOptionAdvice: Readonly<Record<string, string>> = {
   "state-out":
     "The state is always written to the file that it was read from, which you can set with -state=PATH.",
@@ -162,7 +166,7 @@ const inventoryAdvice =
   'Set the inventory in the circuit: hosts = provider::conn3x::ansible_inventory("PATH").';
 const variablesAdvice = "Set variables with -var NAME=VALUE or -var-file FILE.";
 
-/** Source: ansible-playbook(1). */
+/** Advice for users who pass an Ansible option. Source: ansible-playbook(1). */
 const ansibleOptionAdvice: ReadonlyMap<string, string> = new Map([
   ["check", dryRunAdvice],
   ["diff", dryRunAdvice],

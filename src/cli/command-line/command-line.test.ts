@@ -34,7 +34,7 @@ const commands: readonly Command[] = [
   },
 ];
 
-/** What the command gets of `argv`, or what is wrong with it. */
+/** Parses `argv` and returns the addresses that the command receives, or the error message. */
 function parseAddresses(...argv: string[]): readonly string[] | string {
   const parsed = parseCommandLine(argv, {
     ...commandSet,
@@ -55,7 +55,7 @@ function parseAddresses(...argv: string[]): readonly string[] | string {
   return parsed.kind === "problem" ? `${parsed.problem.summary}: ${parsed.problem.detail}` : parsed.text;
 }
 
-describe("options that OpenTofu has", () => {
+describe("options for compatibility with OpenTofu", () => {
   const parseBuiltIn = (...argv: string[]) => parseCommandLine(argv, commandSet);
 
   it.each([
@@ -68,11 +68,11 @@ describe("options that OpenTofu has", () => {
     ["import", "-input=false", "-lock=true", 'conn3x_file.web__config["web1"]', "id"],
     ["init", "-input=false"],
     ["state", "rm", "-lock=true", "conn3x_file.web__config"],
-  ])("%s takes %s", (...argv) => {
+  ])("%s accepts %s", (...argv) => {
     expect(parseBuiltIn(...argv).kind).toBe("command");
   });
 
-  it("refuses to leave out the lock, and says what there is instead", () => {
+  it("rejects -lock=false and suggests an alternative", () => {
     const parsed = parseBuiltIn("plan", "-lock=false");
     expect(parsed).toMatchObject({
       kind: "problem",
@@ -86,14 +86,14 @@ describe("options that OpenTofu has", () => {
     expect(help.kind === "help" && help.text).toContain("dry run");
   });
 
-  it("shows in its help what can be chosen only", () => {
+  it("lists -lock-timeout in the help but hides -lock", () => {
     const help = parseBuiltIn("plan", "-help");
     expect(help.kind === "help" && help.text).toContain("-lock-timeout");
     expect(help.kind === "help" && help.text).not.toMatch(/-lock[ =]/);
   });
 });
 
-describe("a name that is a flag of one command and takes a value in another", () => {
+describe("an option that is a flag in one command and requires a value in another", () => {
   it.each<[string, unknown, string[]]>([
     ["plan -diff then.json", "then.json", []],
     ["-chdir x plan -diff then.json -json", "then.json", []],
@@ -105,7 +105,7 @@ describe("a name that is a flag of one command and takes a value in another", ()
   });
 });
 
-describe("names of instances", () => {
+describe("instance addresses and URNs", () => {
   const urn = "urn:conn3x:default::.::conn3x_file::web__config@web1";
   const address = 'conn3x_file.web__config["web1"]';
   const wrong = `must be an address or a URN such as ${urn}, not "urn:conn3x:x"`;
@@ -146,7 +146,7 @@ function parseError(...argv: string[]): string {
 }
 
 describe("parseCommandLine", () => {
-  it("gives flags and their defaults", () => {
+  it("parses flags and applies their defaults", () => {
     expect(options("plan").flag("refresh")).toBe(true);
     expect(options("plan", "-refresh=false").flag("refresh")).toBe(false);
     expect(options("plan", "--refresh=0").flag("refresh")).toBe(false);
@@ -164,14 +164,14 @@ describe("parseCommandLine", () => {
     ]);
   });
 
-  it("takes global options before and after the command", () => {
+  it("accepts global options before and after the command", () => {
     expect(options("-chdir=sub", "plan").value("chdir")).toBe("sub");
     expect(options("plan", "-no-color").flag("no-color")).toBe(true);
     expect(options("-no-color", "plan").flag("no-color")).toBe(true);
     expect(options("plan").flag("no-color")).toBe(false);
   });
 
-  it("suggests what was meant", () => {
+  it("suggests the closest name for a misspelled command or option", () => {
     expect(parseError("paln")).toBe(
       'Unknown command "paln". Did you mean "plan"? Run "conn3x help" to list the available commands.',
     );
@@ -181,7 +181,7 @@ describe("parseCommandLine", () => {
     expect(parseError("plan", "-refesh=false")).toContain('Did you mean "-refresh"?');
   });
 
-  it("refuses what does not exist", () => {
+  it("rejects unknown options and extra arguments", () => {
     expect(parseError("plan", "-nothing=x")).toBe(
       'Unknown option -nothing. Run "conn3x help plan" for usage.',
     );
@@ -191,19 +191,19 @@ describe("parseCommandLine", () => {
     expect(parseError("plan", "x")).toContain("Too many arguments");
   });
 
-  it("knows what OpenTofu has", () => {
+  it("explains an unsupported OpenTofu option", () => {
     expect(parseError("plan", "-state-out=x")).toBe(
       "Unsupported option -state-out. Conn3x does not support this OpenTofu option. The state is always written to the file that it was read from, which you can set with -state=PATH. " +
         'Run "conn3x help plan" for usage.',
     );
   });
 
-  it("knows what Ansible has", () => {
+  it("suggests the equivalent of an Ansible option", () => {
     expect(parseError("plan", "--check")).toContain("Unknown option --check. Use conn3x plan for a dry run");
     expect(parseError("plan", "-i", "hosts")).toContain("ansible_inventory");
   });
 
-  it("says when an option took the command for its value", () => {
+  it("reports a command name that was consumed as an option value", () => {
     expect(parseError("-chdir", "plan")).toBe(
       'Missing command. The -chdir option requires a value, so "plan" was parsed as that value. Use -chdir=VALUE, followed by the command.',
     );
@@ -211,7 +211,7 @@ describe("parseCommandLine", () => {
     expect(parseError("help", "paln")).toContain('Did you mean "plan"?');
   });
 
-  it("gives arguments, also such as look like options after --", () => {
+  it("treats all arguments after -- as positional, and supports command groups", () => {
     expect(parse("box", "open", "a")).toMatchObject({ kind: "command", args: ["a"] });
     expect(parse("box", "open", "a", "b", "--", "-c", "--d=e")).toMatchObject({
       args: ["a", "b", "-c", "--d=e"],
@@ -228,7 +228,7 @@ describe("parseCommandLine", () => {
     });
   });
 
-  it("says what is wrong with a value", () => {
+  it("reports invalid and missing option values", () => {
     expect(parseError("plan", "-format=yaml")).toBe(
       'Invalid value for option -format. The value must be hcl or json, not "yaml".',
     );
@@ -239,18 +239,18 @@ describe("parseCommandLine", () => {
   });
 
   it.each([["-help"], ["--help"], ["help"], ["help", "plan"], ["plan", "-help"]])(
-    "helps when asked: %s %s",
+    "shows the help for %s %s",
     (...argv) => {
       const parsed = parse(...argv.filter((argument) => argument !== undefined));
       expect(parsed).toMatchObject({ kind: "help", asked: true });
     },
   );
 
-  it("helps, as an error, when there is no command", () => {
+  it("shows the help as an error if the command is missing", () => {
     expect(parse()).toMatchObject({ kind: "help", asked: false });
   });
 
-  it("shows options as OpenTofu spells them", () => {
+  it("lists options in OpenTofu's syntax in the help", () => {
     const parsed = parse("help", "plan");
     expect(parsed.kind === "help" && parsed.text).toMatch(/^ {2}-refresh=false\s+Read hosts$/m);
     expect(parsed.kind === "help" && parsed.text).toMatch(/^ {2}-var NAME=VALUE\s+A variable$/m);
@@ -258,8 +258,8 @@ describe("parseCommandLine", () => {
   });
 });
 
-/** Held by the type check, not by what runs. */
-it("has no other options in its type than those that it declares", () => {
+/** The type checker enforces this test. The runtime assertions are incidental. */
+it("restricts the type of a command's options to the declared options", () => {
   const declared = { name: "look", summary: "Look" };
   const options = [
     flag("deep", "Deeply"),
@@ -272,11 +272,11 @@ it("has no other options in its type than those that it declares", () => {
   const another = async (context: Context<ValueSpec<"deep">>) =>
     context.options.value("deep") === "" ? (1 as const) : (0 as const);
   expect(command({ ...declared, options, load: async () => looking }).options).toBe(options);
-  // @ts-expect-error: no such option
+  // @ts-expect-error: The command does not declare this option.
   command({ ...declared, options, load: async () => misspelt });
-  // @ts-expect-error: it is a flag
+  // @ts-expect-error: The option is declared as a flag and has no string value.
   command({ ...declared, options, load: async () => another });
-  // @ts-expect-error: not declared by what may be looked at
+  // @ts-expect-error: The type of the context does not include this option.
   const unknown = ({ options: given }: Context<FlagSpec<"deep">>) => given.flag("shallow");
   expect(unknown).toBeTypeOf("function");
 });

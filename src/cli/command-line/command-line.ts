@@ -9,6 +9,7 @@ import { normalizeArguments, type OptionNames } from "./arguments.ts";
 import { checkConsumedCommand, checkHelpTopic, translateParserError } from "./command-line-problems.ts";
 import type { ListOptionValues, OptionSpec, Options } from "./option.ts";
 
+/** The result of parsing a command line: a command to run, help text to print, or an error. */
 export type ParsedCommandLine =
   | {
       readonly kind: "command";
@@ -19,7 +20,10 @@ export type ParsedCommandLine =
   | { readonly kind: "help"; readonly text: string; readonly asked: boolean }
   | { readonly kind: "problem"; readonly problem: Diagnostic };
 
-/** @param argv without the names of interpreter and program */
+/**
+ * Parses a command line. Invalid input is returned as a diagnostic instead of being thrown.
+ * @param argv the arguments after the program name
+ */
 export function parseCommandLine(argv: readonly string[], set: CommandSet): ParsedCommandLine {
   const normalized = normalizeForCommand(argv, set);
   const wrongHelp = checkHelpTopic(normalized, set);
@@ -49,7 +53,10 @@ export function parseCommandLine(argv: readonly string[], set: CommandSet): Pars
   return called === undefined ? { kind: "help", text: help, asked: false } : { kind: "command", ...called };
 }
 
-/** An option is read as the called command declares it: `-diff` is a flag of `fmt`, and takes a file in `plan`. */
+/**
+ * Normalizes the arguments according to the selected command's options. For example, `-diff` is a flag in `fmt` but
+ * requires a file name in `plan`.
+ */
 function normalizeForCommand(argv: readonly string[], { globals, commands }: CommandSet): readonly string[] {
   const all = [...globals, ...commands.flatMap(({ options }) => options)];
   const words = normalizeArguments(argv, classifyOptionNames(all)).filter((word) => !word.startsWith("-"));
@@ -57,7 +64,10 @@ function normalizeForCommand(argv: readonly string[], { globals, commands }: Com
   return normalizeArguments(argv, classifyOptionNames([...all, ...(called?.options ?? [])]));
 }
 
-/** Of options with one name the last counts. */
+/**
+ * Splits option names into flags and options with values. If a name is declared more than once, the last declaration
+ * wins.
+ */
 function classifyOptionNames(specs: readonly OptionSpec[]): OptionNames {
   const last = [...new Map(specs.map((spec) => [spec.name, spec])).values()];
   return {
@@ -66,7 +76,7 @@ function classifyOptionNames(specs: readonly OptionSpec[]): OptionNames {
   };
 }
 
-/** `help state list` is what the parser knows as `state help list`. */
+/** Rewrites `help state list` to `state help list`, which is the order that Commander expects. */
 function rewriteGroupHelp(normalized: readonly string[]): readonly string[] {
   const [first, group, name, ...rest] = normalized;
   return first === "help" && group !== undefined && name !== undefined && !name.startsWith("-")
@@ -151,7 +161,7 @@ function addCommand(
 function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: ListValue[]): void {
   for (const spec of specs) {
     const option = new Option(`--${spec.name} <value>`, spec.description);
-    // Values keep the option's own name: `no-color` is a flag here, not the negation of `color`.
+    // Store the value under the declared name. Commander would otherwise treat `no-color` as the negation of `color`.
     option.negate = false;
     option.attributeName = () => spec.name;
     if (spec.hidden) option.hideHelp();
@@ -179,7 +189,7 @@ function parseOptionValue(spec: Exclude<OptionSpec, { readonly kind: "flag" }>, 
   return spec.read?.(text) ?? text;
 }
 
-/** The last one declared is for all that is left. */
+/** Validates and converts the positional arguments. The last spec applies to all remaining arguments. */
 function readArguments(specs: readonly ArgumentSpec[], values: readonly string[]): readonly string[] {
   return values.map((text, i) => {
     const spec = specs[i] ?? specs.at(-1);
@@ -220,13 +230,15 @@ function createOptions(
   return options;
 }
 
-/** `-auto-approve`, `-state=PATH`, `-var NAME=VALUE`: as OpenTofu's help has them. */
+/** Formats an option in the style of OpenTofu's help, such as `-auto-approve`, `-state=PATH` or `-var NAME=VALUE`. */
 export function formatOptionTerm(spec: OptionSpec): string {
   if (spec.kind === "flag") return `-${spec.name}${spec.initial ? "=false" : ""}`;
   return spec.kind === "value" ? `-${spec.name}=${spec.value}` : `-${spec.name} ${spec.value}`;
 }
 
-/** The terms of the options for the help; its own (`-help`) have none declared. */
+/**
+ * Creates the function that formats options in the help. Commander's built-in `-help` has no spec and is shown by name.
+ */
 function createTermFormatter(specs: readonly OptionSpec[]): (option: Option) => string {
   const terms = new Map(specs.map((spec) => [spec.name, formatOptionTerm(spec)]));
   return (option) => {

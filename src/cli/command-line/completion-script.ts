@@ -1,5 +1,5 @@
 /**
- * @module Scripts that complete commands and options in a shell.
+ * @module Generates shell completion scripts for commands and options.
  * Source: bash(1) "Programmable Completion", zshcompsys(1), fish-completions(1).
  */
 import type { Command, CommandSet } from "../command.ts";
@@ -11,6 +11,7 @@ export type Shell = (typeof shells)[number];
 
 export const isShell = (word: string): word is Shell => (shells as readonly string[]).includes(word);
 
+/** Returns the completion script for the given shell. */
 export function generateCompletionScript(shell: Shell, set: CommandSet): string {
   switch (shell) {
     case "bash":
@@ -26,7 +27,7 @@ const listTopLevelNames = ({ commands }: CommandSet): readonly string[] => [
   ...new Set([...commands.map(({ name }) => name.split(" ")[0]!), "help"]),
 ];
 
-/** `-json`, `-state=`: an option with a value goes on after its equals sign. */
+/** Returns the completions for a command's options. Options that require a value end with `=`, as in `-state=`. */
 const listOptionWords = (command: Command, { globals }: CommandSet): readonly string[] =>
   filterVisibleOptions([...command.options, ...globals]).map(
     ({ name, kind }) => `-${name}${kind === "flag" ? "" : "="}`,

@@ -26,11 +26,10 @@ const harmlessOptions: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Checks `TF_CLI_ARGS` and `TF_CLI_ARGS_command`. Ignoring `-target` or `-var-file` there would apply changes that the user
- * did not request.
- *
- * @returns an error that names the first such option without its value, or undefined if there is none, the
- *   command uses no engine, or the engine honors these variables
+ * Checks `TF_CLI_ARGS` and `TF_CLI_ARGS_command` for options that cannot safely be ignored. For example, ignoring
+ * `-target` or `-var-file` would apply changes that the user did not request.
+ * @returns an error that names the first such option without its value. The result is undefined if no such option is
+ *   set, the command does not use an engine, or the engine reads these variables itself.
  */
 export function checkEnvironmentArguments(
   command: Pick<Command, "name">,

@@ -1,50 +1,57 @@
-/**
- * @module Declarations of options, and access to their values.
- */
+/** @module Defines the types for declaring command-line options and reading their values. */
 
 interface OptionBase<Name extends string> {
-  /** Without dashes: `auto-approve`. */
+  /** The option name without dashes, such as `auto-approve`. */
   readonly name: Name;
-  /** One line for the help. */
+  /** A one-line description for the help. */
   readonly description: string;
-  /** Understood, and not shown in the help: of OpenTofu's options the one value that changes nothing. */
+  /**
+   * Whether to omit the option from the help. This is used for options that are accepted only for compatibility with
+   * OpenTofu.
+   */
   readonly hidden?: boolean;
 }
 
-/** `-json`, `-refresh=false` */
+/** The declaration of a boolean option, such as `-json` or `-refresh=false`. */
 export interface FlagSpec<Name extends string = string> extends OptionBase<Name> {
   readonly kind: "flag";
   readonly initial: boolean;
-  /** What is wrong with a value; undefined when it is fine. */
+  /** Returns an error message if the value is invalid, and otherwise undefined. */
   readonly check?: (value: boolean) => string | undefined;
 }
 
 interface TextSpec<Name extends string> extends OptionBase<Name> {
-  /** The placeholder of the value in the help: `PATH`. */
+  /** The placeholder for the value in the help, such as `PATH`. */
   readonly value: string;
-  /** What is wrong with a value; undefined when it is fine. */
+  /** Returns an error message if the value is invalid, and otherwise undefined. */
   readonly check?: (text: string) => string | undefined;
-  /** Another spelling of the same, which the command gets. */
+  /** Converts the value to its canonical form before it is passed to the command. */
   readonly read?: (text: string) => string;
 }
 
-/** `-state=PATH`; the last one given counts. */
+/**
+ * The declaration of an option with a single value, such as `-state=PATH`. If the option is repeated, the last value
+ * wins.
+ */
 export interface ValueSpec<Name extends string = string> extends TextSpec<Name> {
   readonly kind: "value";
 }
 
-/** `-var a=1 -var b=2`: may be given again and again. */
+/** The declaration of a repeatable option, such as `-var a=1 -var b=2`. */
 export interface ListSpec<Name extends string = string> extends TextSpec<Name> {
   readonly kind: "list";
 }
 
 export type OptionSpec = FlagSpec | ValueSpec | ListSpec;
 
-/** The options that the help shows. */
+/** Returns the options that are listed in the help. */
 export const filterVisibleOptions = (specs: readonly OptionSpec[]): readonly OptionSpec[] =>
   specs.filter(({ hidden = false }) => !hidden);
 
-/** Every option of kind `list`, in the order given: `-var` and `-var-file` have one order. */
+/**
+ * The values of all repeatable options in command-line order, which determines the precedence of `-var` and
+ * `-var-file`.
+ */
 export interface ListOptionValues {
   readonly lists: readonly { readonly name: string; readonly value: string }[];
 }
@@ -55,22 +62,24 @@ type OptionName<Spec extends OptionSpec, Kind extends OptionSpec["kind"]> = Extr
 >["name"];
 
 /**
- * The given values, by the names of the options.
- *
- * @typeParam Spec what is declared: the type of a command's options has no other names. Options with more names than a
- * function needs can be given to it.
+ * Provides access to the parsed option values by name.
+ * @typeParam Spec the options that may be read. A function that needs only some options also accepts an object with
+ *   more.
  */
 export interface Options<Spec extends OptionSpec> extends ListOptionValues {
-  /** Also the declared default. */
+  /** Returns the value of a flag, or its default if the flag was not passed. */
   readonly flag: (name: OptionName<Spec, "flag">) => boolean;
   readonly value: (name: OptionName<Spec, "value">) => string | undefined;
-  /** The values of an option of kind `list`, in the order given. */
+  /** Returns the values of a repeatable option in command-line order. */
   readonly list: (name: OptionName<Spec, "list">) => readonly string[];
-  /** For what commands share of which not all have the option: undefined where the command does not declare it. */
+  /**
+   * Returns these options if the current command declares the named option, and otherwise undefined. Shared code uses
+   * this to read options that only some commands have.
+   */
   readonly declaring: <Other extends OptionSpec>(name: Other["name"]) => Options<Other> | undefined;
 }
 
-/** Word of a fixed list. */
+/** Creates a validator that accepts only the given words. */
 export const oneOf =
   (...words: readonly string[]) =>
   (text: string): string | undefined =>
@@ -79,7 +88,10 @@ export const oneOf =
 export const checkPositiveInteger = (text: string): string | undefined =>
   /^[1-9]\d{0,8}$/.test(text) ? undefined : `must be a whole number of at least 1, not "${text}"`;
 
-/** `30s`, `5m`, `1h`; a bare number is seconds. Milliseconds; undefined for anything else. */
+/**
+ * Parses a duration such as `30s`, `5m` or `1h` and returns it in milliseconds, or undefined if it is invalid. A number
+ * without a unit means seconds.
+ */
 export function parseDuration(text: string): number | undefined {
   const parts = /^(?<amount>\d{1,7}(?:\.\d+)?)(?<unit>ms|s|m|h)?$/.exec(text)?.groups;
   if (parts === undefined) return undefined;

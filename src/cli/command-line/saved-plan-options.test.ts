@@ -25,15 +25,15 @@ test.each([
   ["-destroy"],
   ["-refresh-only"],
   ["-refresh=false"],
-])("%s says what is planned", (option) => {
+])("rejects the planning option %s with a saved plan", (option) => {
   expect(getErrorSummary(option)).toBe(`Cannot use ${option.replace(/=(?!false).*/, "")} with a saved plan`);
 });
 
-test("all of them are named at once", () => {
+test("lists all conflicting options in one error", () => {
   expect(getErrorSummary("-destroy", "-limit=a")).toBe("Cannot use -limit, -destroy with a saved plan");
 });
 
-test("how it is applied may be said", () => {
+test("accepts options that only affect how the plan is applied", () => {
   const options = [
     "-auto-approve",
     "-input=false",
@@ -45,7 +45,7 @@ test("how it is applied may be said", () => {
   expect(getErrorSummary(...options, "-state=s", "-refresh=true", "-compact-warnings")).toBe(undefined);
 });
 
-test("what no plan has is given again, and the rest as it is in the plan", () => {
+test("accepts ephemeral variables and unchanged values, but rejects changed values", () => {
   expect(getErrorSummary("-var=secret=b", "-var=a=old")).toBe(undefined);
   expect(getErrorSummary("-var=secret=b", "-var=a=new")).toBe("Cannot use -var with a saved plan");
 });

@@ -1,6 +1,4 @@
-/**
- * @module Refuses planning options that are given with a saved plan, since they would have no effect.
- */
+/** @module Rejects planning options that are combined with a saved plan, because they would have no effect. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { PlanFile } from "../../engine/index.ts";
@@ -21,9 +19,9 @@ const planningLists = [
 const planningFlags = ["destroy", "refresh-only", "with-earlier"] as const;
 
 /**
- * {@link checkSavedPlanVariables} reports variables, and so do other engines.
- *
- * @returns undefined when nothing of the kind was given
+ * Checks for options that only affect planning. Variables are checked separately, by {@link checkSavedPlanVariables} or
+ * by the external engine.
+ * @returns an error that lists the conflicting options, or undefined if none were passed
  */
 export function checkSavedPlanOptions(
   options: Options<RunOption | PlanModeOption>,
@@ -38,10 +36,10 @@ export function checkSavedPlanOptions(
 }
 
 /**
- * A plan of the embedded engine has the values of its variables, but for ephemeral ones, which are given again. The others
- * may be given as they are in it, so that a file with both can.
- *
- * @returns undefined when nothing else was given
+ * Checks that `-var` and `-var-file` do not change a variable of a plan that the embedded engine saved.
+ * Ephemeral variables are not saved and must be passed again. Other variables may be repeated with their saved values,
+ * so that one variables file can contain both kinds.
+ * @returns an error that lists the conflicting options, or undefined if no value conflicts
  */
 export function checkSavedPlanVariables(
   { lists: given }: ListOptionValues,

@@ -1,6 +1,4 @@
-/**
- * @module Options that several commands take.
- */
+/** @module Declares the options that several commands share. */
 import { splitPatterns, validateLimit } from "../../engine/index.ts";
 import { planFormats } from "../render/plan.ts";
 import { instanceNameParser } from "../state/instance-name.ts";
@@ -14,6 +12,7 @@ import {
   type ValueSpec,
 } from "./option.ts";
 
+/** Declares a boolean option whose default value is `initial`. */
 export const flag = <const Name extends string>(
   name: Name,
   description: string,
@@ -27,7 +26,7 @@ export const flag = <const Name extends string>(
 
 export const json = flag("json", "Print the output as JSON");
 
-/** Options of every command. `-chdir` may also be before the command, as in OpenTofu. */
+/** The options that every command accepts. As in OpenTofu, `-chdir` may precede the command. */
 export const globalOptions = [
   {
     kind: "value",
@@ -64,7 +63,7 @@ export const state: ValueSpec<"state"> = {
   description: "Path of the state file (default: the configured backend, or terraform.tfstate)",
 };
 
-/** Options of commands that write the state. */
+/** The locking options of the commands that write the state. */
 export const lockOptions = [
   {
     kind: "flag",
@@ -96,7 +95,7 @@ export const parallelism = (noun: string): ValueSpec<"parallelism"> => ({
   description: `Maximum number of ${noun} to process concurrently (default 64)`,
 });
 
-/** @param purpose what it is for */
+/** Declares the `-engine` option with a description of the engine's role in the command. */
 export const engine = (purpose: string): ValueSpec<"engine"> => ({
   kind: "value",
   name: "engine",
@@ -104,16 +103,16 @@ export const engine = (purpose: string): ValueSpec<"engine"> => ({
   description: `${purpose} (default: CONN3X_ENGINE, or the embedded engine)`,
 });
 
-/** Option of commands that only read the state. */
+/** The `-engine` option of the commands that only read the state. */
 export const stateEngine = engine("Engine that reads the state from its backend");
 
-/** Option of every command that logs in to hosts. */
+/** The option that prompts for the become password. Every command that connects to hosts accepts it. */
 export const askBecomePass = flag(
   "ask-become-pass",
   "Prompt once on the terminal for the sudo, doas or su password (short form: -K)",
 );
 
-/** Further options of every command that logs in to hosts. */
+/** The logging options and `-no-exec`, which every command that connects to hosts accepts. */
 export const hostLogOptions = [
   flag(
     "no-exec",
@@ -128,7 +127,7 @@ export const hostLogOptions = [
   },
 ] as const satisfies readonly OptionSpec[];
 
-/** How a plan is shown. */
+/** The `-format` option, which selects the output format of a plan. */
 const planFormat: ValueSpec<"format"> = {
   kind: "value",
   name: "format",
@@ -141,7 +140,7 @@ const planFormat: ValueSpec<"format"> = {
     "Output format of the plan: circuit steps (default), compiled resources, Markdown for a pull request comment, or an HTML page",
 };
 
-/** `plan` has an option of this name that does more. */
+/** The `-out` option for HTML reports. `conn3x plan` declares its own `-out`, which can also save the plan. */
 export const htmlOutOption: ValueSpec<"out"> = {
   kind: "value",
   name: "out",
@@ -151,7 +150,7 @@ export const htmlOutOption: ValueSpec<"out"> = {
 
 const expand = flag("expand", "List each host separately instead of grouping identical changes");
 
-/** How drift is shown. */
+/** The options that control how drift is displayed. */
 export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOption | typeof expand)[] = [
   {
     ...planFormat,
@@ -164,7 +163,7 @@ export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOp
   expand,
 ];
 
-/** Options that `show` has, too. */
+/** The options that control how a plan is displayed, including in `conn3x show`. */
 export const planDisplayOptions = [
   planFormat,
   flag("verbose", "Show resource addresses, revisions and hashes (same as -format=resources)"),
@@ -173,7 +172,7 @@ export const planDisplayOptions = [
   flag("show-replace-steps", "Show the create, update and delete operations of each replacement in order"),
 ] as const satisfies readonly OptionSpec[];
 
-/** Options that `refresh` has, too. */
+/** The options that `plan`, `apply`, `destroy` and `refresh` share. */
 export const sessionOptions = [
   askBecomePass,
   ...hostLogOptions,
@@ -188,7 +187,7 @@ export const sessionOptions = [
   flag("json", "Print JSON lines in the format of OpenTofu's machine-readable UI"),
 ] as const satisfies readonly OptionSpec[];
 
-/** An option of every command that is about hosts. */
+/** The `-limit` option, which restricts a command to the matching hosts. */
 export const limit: ListSpec<"limit"> = {
   kind: "list",
   name: "limit",
@@ -198,7 +197,9 @@ export const limit: ListSpec<"limit"> = {
     "Select hosts by name or group (web*, db?, web[1-3]). !PATTERN excludes hosts, and &PATTERN intersects the selection. Repeat the option or use commas for several patterns",
 };
 
-/** An empty name, as from a variable of a shell that is not set, must not pass for everything. */
+/**
+ * Creates a validator that rejects empty names, so that an unset shell variable cannot accidentally select everything.
+ */
 const rejectEmptyNames =
   (noun: string) =>
   (text: string): string | undefined =>
@@ -206,7 +207,7 @@ const rejectEmptyNames =
       ? `must not contain an empty ${noun}, but is ${JSON.stringify(text)}`
       : undefined;
 
-/** What a command is about, where that is not everything. */
+/** The options that restrict a command to part of the configuration. */
 export const selectionOptions = [
   {
     kind: "list",
@@ -263,7 +264,7 @@ export const selectionOptions = [
   limit,
 ] as const satisfies readonly OptionSpec[];
 
-/** Options of plan, apply and destroy. */
+/** The options that `plan`, `apply` and `destroy` share. */
 export const runOptions = [
   ...sessionOptions,
   ...selectionOptions,

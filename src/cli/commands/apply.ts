@@ -1,6 +1,4 @@
-/**
- * @module `conn3x apply`, and its variants `conn3x destroy` and `conn3x refresh`.
- */
+/** @module Implements `conn3x apply` and its variants, `conn3x destroy` and `conn3x refresh`. */
 
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec, Options } from "../command-line/option.ts";
@@ -50,7 +48,7 @@ const refreshPrompt: PlanPrompt = {
   explanation: "Conn3x will write these changes to the state without modifying any host.",
 };
 
-/** Runs `conn3x refresh`, which is `apply -refresh-only -auto-approve`, as in OpenTofu. */
+/** Runs `conn3x refresh`, which is equivalent to `apply -refresh-only -auto-approve`, as in OpenTofu. */
 export function runRefresh(context: Context<SessionOption>): Promise<ExitCode> {
   const options: Options<SessionOption | FlagSpec<"auto-approve" | "refresh">> = {
     ...context.options,

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x circuits list`, `show` and `copy`
- */
+/** @module Implements `conn3x circuits list`, `conn3x circuits show` and `conn3x circuits copy`. */
 import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join, relative } from "node:path";
@@ -53,7 +51,10 @@ export async function runCircuitsCopy({ terminal, args }: Context): Promise<Exit
   return 0;
 }
 
-/** Copies contents and not modes: those of a read-only installation would keep the copy from being edited. */
+/**
+ * Copies the files of a circuit. File modes are not preserved, so that a copy from a read-only installation is
+ * editable.
+ */
 async function copyCircuit(from: string, to: string) {
   if (existsSync(to))
     return errorDiagnostic(

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x compile`
- */
+/** @module Implements `conn3x compile`, which converts circuits into files for OpenTofu and Terraform. */
 
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -35,7 +33,7 @@ type CompileOption = FlagSpec<"check"> | ValueSpec<"format" | "out">;
 
 export async function runCompile({ terminal, options }: Context<CompileOption>): Promise<ExitCode> {
   const configuration = await loadConfiguration(".", { kinds, mayBeEmpty: true });
-  // Of a compiled file that was changed by hand the writing says what it means here.
+  // Manually edited output files are reported later, with a more specific message, when the outputs are written.
   terminal.report(configuration.diagnostics.filter(({ code }) => code !== "generated-file-modified"));
   if (hasErrors(configuration.diagnostics)) return 1;
   const hostDiagnostics = validateCircuitHosts(configuration);
@@ -57,7 +55,7 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   };
   for (const one of outputs) report(await writeOrCheckOutputs(one, base, check), join(base, one.directory));
   const compiled = new Set(outputs.map(({ directory }) => directory));
-  // A directory without a configuration may be anything: a home.
+  // Skip the cleanup if there is no configuration, because the directory could be unrelated, such as a home directory.
   const orphaned =
     base === "." && configuration.files.length > 0 ? await removeOrphanedOutputs(base, compiled, check) : [];
   for (const one of orphaned) report(one, one.directory);
@@ -66,17 +64,20 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   return failed || (check && changed) ? 1 : 0;
 }
 
-/** As far as the text says what they are: what variables will be is not known when compiling, but for their defaults. */
+/**
+ * Validates the hosts of all circuits as far as possible. Only the default values of variables are known at compile
+ * time.
+ */
 function validateCircuitHosts(configuration: Configuration): readonly Diagnostic[] {
   if (collectConfigurations(configuration).every(({ circuits }) => circuits.length === 0)) return [];
-  // Sessions that nobody asks anything open no connection.
+  // Validation sends no requests, so this pool never opens a connection.
   const provider = createProvider({ sessions: createSessionPool() });
   return validateHosts({ configuration, provider, variables: [] });
 }
 
 /**
- * Permits writes to sibling modules in a tree that Git does not manage, such as an unpacked archive, where no working tree
- * marks the extent of the checkout.
+ * Allows writes to sibling modules outside a Git repository, for example in an unpacked archive. Without a working
+ * tree, the extent of the checkout cannot be determined.
  */
 function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): void {
   if (isCheckoutUntrusted() || findWorkingTree(process.cwd()) !== undefined) return;
@@ -84,13 +85,16 @@ function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): vo
     try {
       grantAccess(directory, "write", "directory");
     } catch (error) {
-      // The write fails too, and is reported with the name of its file.
+      // Ignore a boundary error here, because the later write fails with a message that names the file.
       if (!isBoundaryError(error)) throw error;
     }
   }
 }
 
-/** @param base what stands for the configuration's directory */
+/**
+ * Writes the compiled files of one directory, or only compares them if `check` is set.
+ * @param base the output directory that corresponds to the root of the configuration
+ */
 async function writeOrCheckOutputs(
   { directory, outputs }: DirectoryOutputs,
   base: string,

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x completion`
- */
+/** @module Implements `conn3x completion`, which prints a shell completion script. */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Context, ExitCode } from "../command.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x console`
- */
+/** @module Implements `conn3x console`, which evaluates expressions interactively. */
 
 import { createInterface } from "node:readline";
 import type { Console } from "../../engine/index.ts";
@@ -24,7 +22,10 @@ export async function runConsole(context: Context<ConsoleOption>): Promise<ExitC
   return succeeded ? 0 : 1;
 }
 
-/** On a terminal until ^D, `exit` or `quit`; of a pipe every line, up to the first that fails. */
+/**
+ * Evaluates lines from standard input until it ends or a line is `exit` or `quit`. Piped input also stops at the first
+ * error.
+ */
 async function evaluateLines({ terminal }: Context<ConsoleOption>, console: Console): Promise<ExitCode> {
   const live = process.stdin.isTTY === true;
   const lines = createInterface({

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x demo`
- */
+/** @module Implements `conn3x demo`, which demonstrates the workflow on a temporary host. */
 
 import type { Context, ExitCode } from "../command.ts";
 import type { GlobalOption } from "../command-line/shared-options.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x drift`
- */
+/** @module Implements `conn3x drift`, which reports changes that were made on the hosts since the last apply. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
@@ -35,7 +33,10 @@ type DriftOption =
   | typeof json
   | (typeof driftDisplayOptions)[number];
 
-/** 0: no drift; 2: some; 3: none in what was read, and not every host was read; 1: an error. */
+/**
+ * Runs `conn3x drift`. The exit code is 0 if there is no drift, 1 for an error, 2 for drift, and 3 if no drift was
+ * found but a host could not be read.
+ */
 export const runDrift = (context: Context<DriftOption>): Promise<ExitCode> =>
   withDocument(context, (terminal, publish) => showDrift({ ...context, terminal }, publish));
 

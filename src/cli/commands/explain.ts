@@ -1,6 +1,4 @@
-/**
- * @module `conn3x explain`
- */
+/** @module Implements `conn3x explain`, which describes a diagnostic code or an analyzer rule. */
 import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";

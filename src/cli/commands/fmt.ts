@@ -1,6 +1,4 @@
-/**
- * @module `conn3x fmt`
- */
+/** @module Implements `conn3x fmt`, which rewrites configuration files in the canonical format. */
 
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +22,7 @@ import type { FlagSpec } from "../command-line/option.ts";
 
 type FmtOption = FlagSpec<"check" | "diff" | "list" | "recursive" | "write">;
 
-/** The files that `tofu fmt` formats, and circuits. */
+/** Matches the names of circuit files and of the files that `tofu fmt` formats. */
 const formattableFilePattern = /\.(?:circuit\.hcl|tf|tofu|tfvars|tftest\.hcl|tofutest\.hcl)$/;
 
 interface FormatRun {
@@ -47,7 +45,10 @@ export async function runFmt(context: Context<FmtOption>): Promise<ExitCode> {
   return options.flag("check") && work.changed ? 3 : 0;
 }
 
-/** Runs a boundary check. A refusal is only a warning, because linking a shared file into several directories is common. */
+/**
+ * Runs a file boundary check and returns whether it passed. A violation is only a warning, because shared files are
+ * often linked into several directories.
+ */
 function isPermitted(path: string, { problems }: FormatRun, check: () => void): boolean {
   try {
     check();
@@ -98,11 +99,12 @@ function listFormattableFiles(path: string, recursive: boolean, problems: Diagno
 
 function formatFile(path: string, work: FormatRun): void {
   const { terminal, options } = work.context;
-  // Checked before reading, because -diff and syntax errors print the content. Reading anything but a file fails.
+  // Check access before reading, because -diff and syntax errors print the content. Paths that are not regular files
+  // fail when they are read.
   const check = () => statSync(path).isFile() && checkAccess(path, "write");
   if (!isPermitted(path, work, check)) return;
   const text = readUtf8(path, work);
-  // What the compiler wrote is its own affair, and bears a checksum.
+  // Skip compiled files, because reformatting them would invalidate their checksum.
   if (text === undefined || readHeader(text) !== undefined) return;
   const canonical = formatIfValid(path, text, work);
   if (canonical === undefined || canonical === text) return;
@@ -123,7 +125,7 @@ function formatFile(path: string, work: FormatRun): void {
   }
 }
 
-/** Standard input in its canonical form on standard output. */
+/** Formats standard input and writes the result to standard output. */
 function formatInput(work: FormatRun): void {
   const { terminal, options } = work.context;
   const text = readUtf8(0, work);
@@ -141,7 +143,10 @@ function formatIfValid(name: string, text: string, { problems }: FormatRun): str
   return undefined;
 }
 
-/** Refuses text that is not UTF-8, because writing it back would change it. Keeps a byte order mark. */
+/**
+ * A decoder that rejects invalid UTF-8, which would be corrupted when it is written back. It preserves a byte order
+ * mark.
+ */
 const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 function readUtf8(path: string | 0, { problems }: FormatRun): string | undefined {

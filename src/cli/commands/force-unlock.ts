@@ -1,6 +1,4 @@
-/**
- * @module `conn3x force-unlock`
- */
+/** @module Implements `conn3x force-unlock`, which releases a stale state lock. */
 
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x graph`
- */
+/** @module Implements `conn3x graph`, which prints the resource dependency graph. */
 import { providerSchema } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { buildResourceGraph, type GraphNode } from "../../engine/index.ts";
@@ -18,7 +16,7 @@ export async function runGraph({ terminal }: Context): Promise<ExitCode> {
   return 0;
 }
 
-/** In the language of Graphviz, each arrow from a resource to one that it waits for. */
+/** Formats the graph in Graphviz's DOT language. Each edge points from a resource to one of its dependencies. */
 function formatDot(graph: ReadonlyMap<string, GraphNode>): string {
   const nodes = [...graph].map(
     ([address, { subject }]) => `  ${quoteDotId(address)} [label=${quoteDotId(displayName(subject))}];\n`,

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x import`
- */
+/** @module Implements `conn3x import`, which adds an existing object to the state. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Context, ExitCode } from "../command.ts";

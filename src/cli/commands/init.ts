@@ -1,6 +1,4 @@
-/**
- * @module `conn3x init`
- */
+/** @module Implements `conn3x init`, which prepares the working directory. */
 
 import { existsSync } from "node:fs";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -21,7 +19,7 @@ type InitOption =
 
 const exampleFileName = "main.circuit.hcl";
 
-/** Checks the configuration, or writes an example to start from, and initializes the engine. */
+/** Checks the configuration and initializes the engine. With `-example`, it first creates an example configuration. */
 export async function runInit({ terminal, options, engine }: Context<InitOption>): Promise<ExitCode> {
   if (options.flag("example") && !writeExample(terminal)) return 1;
   const { configuration } = await readConfiguration({ lists: [] });

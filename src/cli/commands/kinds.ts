@@ -1,6 +1,4 @@
-/**
- * @module `conn3x kinds`
- */
+/** @module Implements `conn3x kinds`, which prints the reference of the step and handler kinds. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
@@ -25,7 +23,10 @@ export async function runKinds({ terminal, args }: Context): Promise<ExitCode> {
   return 0;
 }
 
-/** `service` is a step and a handler: both are shown. The type of the resource names one of them. */
+/**
+ * Returns the names that select a kind. `service` selects both the step and the handler, whereas a resource type
+ * selects only one kind.
+ */
 const listKindNames = (kind: KindReference): readonly string[] => {
   const call = getKindDisplayName(kind);
   return [call, call.replace(/^handler /, ""), kind.name, ...(kind.compiledAs ? [] : [kind.type])];

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x lint`
- */
+/** @module Implements `conn3x lint`, which runs the analyzers without connecting to hosts. */
 import type { Analysis } from "../../analyzers/finding.ts";
 import { analysisDiagnostics } from "../../analyzers/report/diagnostics.ts";
 import { countFindings } from "../../analyzers/report/findings-json.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x output`
- */
+/** @module Implements `conn3x output`, which prints the output values from the state. */
 
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
@@ -56,7 +54,7 @@ function showAll(
   return 0;
 }
 
-/** A sensitive output is shown when it is named. */
+/** Prints a single output. A sensitive value is not hidden, because the user requested it by name. */
 function showOne({ terminal, options }: Context<OutputOption>, name: string, output: StateOutput): ExitCode {
   if (options.flag("json")) {
     terminal.json(`${compactJson(output.value)}\n`);

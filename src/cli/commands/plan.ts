@@ -1,6 +1,4 @@
-/**
- * @module `conn3x plan`
- */
+/** @module Implements `conn3x plan`, which shows the changes that an apply would make. */
 
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
@@ -34,7 +32,7 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
     terminal.report([diff]);
     return 1;
   }
-  // A saved plan holds secrets: it must never land in a file that is taken for a page.
+  // With -format=html, -out names the report. A saved plan contains secrets and must never be written to that file.
   const out = options.value("format") === "html" ? undefined : options.value("out");
   const planning = { mode, operation: "OperationTypePlan", saves: out !== undefined } as const;
   return withPlan(context, planning, async ({ run, plan, configuration, view, interrupts }) => {
@@ -72,7 +70,7 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
   });
 }
 
-/** Undefined when they exclude each other. */
+/** Returns the plan mode that the options select, or undefined if both `-destroy` and `-refresh-only` are set. */
 export function getPlanMode(options: Options<PlanModeOption>): Plan["mode"] | undefined {
   const [destroys, refreshesOnly] = [options.flag("destroy"), options.flag("refresh-only")];
   if (destroys && refreshesOnly) return undefined;

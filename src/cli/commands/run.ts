@@ -1,6 +1,4 @@
-/**
- * @module `conn3x run -- COMMAND`
- */
+/** @module Implements `conn3x run -- COMMAND`, which runs an ad hoc command on the hosts. */
 
 import { createProvider, hostError } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -21,7 +19,7 @@ type HostCommandOption =
   | ValueSpec<"parallelism">
   | FlagSpec<"json">;
 
-/** Runs a command on hosts side by side; 1 when it failed on one. */
+/** Runs a command on the selected hosts in parallel. The exit code is 1 if the command fails on any host. */
 export async function runRun(context: Context<HostCommandOption>): Promise<ExitCode> {
   const { terminal, options } = context;
   const json = options.flag("json");
@@ -42,14 +40,14 @@ export async function runRun(context: Context<HostCommandOption>): Promise<ExitC
 
 interface OutputHandlers {
   report(found: readonly Diagnostic[]): void;
-  /** A host is done with. */
+  /** Receives the output of a host as soon as that host has finished. */
   relay(output: HostOutput): void;
 }
 
 interface CommandResults {
-  /** The output of all hosts, in the order of the configuration. */
+  /** The output of each host, in the order in which the configuration lists the hosts. */
   readonly outputs: readonly HostOutput[];
-  /** Whether somebody ended it. */
+  /** Whether the run was interrupted. */
   readonly stopped: boolean;
 }
 

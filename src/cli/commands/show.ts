@@ -1,6 +1,4 @@
-/**
- * @module `conn3x show`
- */
+/** @module Implements `conn3x show`, which prints the state or a saved plan. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
@@ -57,7 +55,7 @@ const savedPlanRequiredError = errorDiagnostic(
   "Pass a plan file that was created by conn3x plan -out, and do not use -json. For example: conn3x show -format=html -out=plan.html PLANFILE.",
 );
 
-/** Makes the plan again from what its file holds: no host is asked. */
+/** Reconstructs a plan from its file and prints it, without connecting to hosts. */
 async function showPlan(context: Context<ShowOption>, path: string): Promise<ExitCode> {
   const saved = await context.engine.openPlanFile(path);
   if ("problem" in saved) {
@@ -92,13 +90,16 @@ async function renderSavedPlan(context: Context<ShowOption>, planning: PlanSetti
   });
 }
 
-/** The plan's warnings were shown when it was made: what reads JSON is given nothing else. */
+/**
+ * Wraps a terminal so that it drops warnings, which would corrupt the JSON output. They were already shown when the
+ * plan was created.
+ */
 const withoutWarnings = (terminal: Terminal): Terminal => ({
   ...terminal,
   report: (diagnostics) => terminal.report(diagnostics.filter(({ severity }) => severity === "error")),
 });
 
-/** Shows instances in readable form, and outputs where there are some to show. */
+/** Prints the given instances and any outputs in human-readable form. Returns 1 if an instance cannot be decoded. */
 export function showInstances(
   terminal: Context["terminal"],
   instances: readonly StoredInstance[],

@@ -1,6 +1,4 @@
-/**
- * @module The subcommands of `conn3x state`.
- */
+/** @module Implements the subcommands of `conn3x state`. */
 import { readFileSync } from "node:fs";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x validate`
- */
+/** @module Implements `conn3x validate`, which checks the configuration without connecting to hosts. */
 
 import { collectConfigurations, loadConfiguration } from "../../compiler/index.ts";
 import { hasErrors, sortByLocation } from "../../diagnostics/diagnostic.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x version`
- */
+/** @module Implements `conn3x version`. */
 
 import { version } from "../../core/index.ts";
 import type { Context, ExitCode } from "../command.ts";
@@ -16,6 +14,6 @@ export const versionText = (): string => `Conn3x v${version}\non ${platform()}\n
 const versionJson = (): string =>
   `${JSON.stringify({ conn3x_version: version, platform: platform(), node_version: process.version }, undefined, 2)}\n`;
 
-/** The platform as OpenTofu names it: `linux_amd64`. */
+/** Returns the platform name in OpenTofu's format, such as `linux_amd64`. */
 const platform = (): string =>
   `${process.platform}_${{ x64: "amd64", ia32: "386" }[process.arch as string] ?? process.arch}`;

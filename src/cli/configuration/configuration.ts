@@ -1,6 +1,4 @@
-/**
- * @module The configuration of the working directory, with the values of its variables: the start of most commands.
- */
+/** @module Loads the configuration in the working directory and the values of its variables. */
 
 import { type Configuration, loadConfiguration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -9,16 +7,17 @@ import { kinds } from "../../resources/index.ts";
 import type { ListOptionValues } from "../command-line/option.ts";
 import { collectVariables } from "./variables.ts";
 
-/** The directory of the configuration: `-chdir` has changed to it. */
+/** The configuration directory. `-chdir` has already been applied, so this is always the working directory. */
 const directory = ".";
 
 export interface ConfigurationWithVariables {
   readonly configuration: Configuration;
-  /** Lowest precedence first. */
+  /** The variable values, ordered from lowest to highest precedence. */
   readonly variables: readonly VariableInput[];
   readonly diagnostics: readonly Diagnostic[];
 }
 
+/** Loads the configuration and collects variable values from the environment, variables files and options. */
 export async function readConfiguration({ lists }: ListOptionValues): Promise<ConfigurationWithVariables> {
   const configuration = await loadConfiguration(directory, { kinds });
   const variables = collectVariables(directory, process.env, lists);

@@ -1,5 +1,5 @@
 /**
- * @module The example configuration of `conn3x init -example`. It is valid and formatted.
+ * @module Contains the configuration that `conn3x init -example` creates. It must be valid and canonically formatted.
  */
 export const exampleText = `# A circuit defines a set of hosts, how to log in to them, and the steps to apply.
 circuit "web" {

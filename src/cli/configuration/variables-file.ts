@@ -1,5 +1,5 @@
 /**
- * @module A file with values of variables, in its native form (`terraform.tfvars`) or in JSON.
+ * @module Reads variables files, such as `terraform.tfvars`, in HCL or JSON syntax.
  * Source: https://opentofu.org/docs/language/values/variables/#variable-definitions-tfvars-files
  */
 import { duplicateAttributeError, parseJson, toNativeSyntax } from "../../compiler/index.ts";
@@ -10,18 +10,18 @@ import type { VariableInput } from "../../engine/index.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 
-/** Values of variables from one source, or from all. */
+/** The variable values that were read from one or more sources. */
 export interface CollectedVariables {
-  /** Lowest precedence first. */
+  /** The values, ordered from lowest to highest precedence. */
   readonly inputs: readonly VariableInput[];
   readonly diagnostics: readonly Diagnostic[];
-  /** Whether there may be values that could not be read. */
+  /** Whether some values may be missing because a source could not be read. */
   readonly incomplete: boolean;
 }
 
 /**
- * @param path what ends in `.json` is JSON
- * @param allowsPipe whether the user named it, who may mean a pipe
+ * Reads a variables file, which is parsed as JSON if its name ends in `.json`. Pipes should be allowed only for paths
+ * that the user passed explicitly.
  */
 export function readVariablesFile(path: string, allowsPipe = false): CollectedVariables {
   let file: SourceFile;
@@ -33,6 +33,7 @@ export function readVariablesFile(path: string, allowsPipe = false): CollectedVa
   return path.endsWith(".json") ? parseJsonVariables(file) : parseHclVariables(file);
 }
 
+/** Creates the result for a source of variables that could not be read. */
 export const createFailedResult = (problem: Diagnostic): CollectedVariables => ({
   inputs: [],
   diagnostics: [problem],
@@ -79,7 +80,7 @@ function parseJsonVariables(file: SourceFile): CollectedVariables {
   const diagnostics: Diagnostic[] = [];
   for (const { key, value } of node.members) {
     const name = key.value;
-    // As everywhere in HCL's JSON: a comment.
+    // In HCL's JSON syntax, a property named "//" is a comment.
     if (name === "//") continue;
     if (inputs.has(name)) diagnostics.push(duplicateAttributeError(key));
     inputs.set(name, {

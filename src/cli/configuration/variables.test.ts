@@ -25,12 +25,12 @@ const collect = (lists: readonly (readonly ["var" | "var-file", string])[] = [],
     lists.map(([name, value]) => ({ name, value })),
   );
 
-/** Name and text of each, in order. */
+/** Returns the name and source text of each input, in order. */
 const formatInputs = (result: ReturnType<typeof collect>): string[] =>
   result.inputs.map(({ name, text }) => `${name}: ${text}`);
 
 describe("collectVariables", () => {
-  it("takes OpenTofu's places in OpenTofu's order", () => {
+  it("reads the same sources as OpenTofu, in the same order", () => {
     writeTestFile("b.auto.tfvars", "x = 5\n");
     writeTestFile("a.auto.tfvars.json", '{"x": 4}');
     writeTestFile("terraform.tfvars", "x = 2\n");
@@ -49,7 +49,7 @@ describe("collectVariables", () => {
     expect(result.diagnostics).toEqual([]);
   });
 
-  it("tells text from expressions", () => {
+  it("treats values from files as expressions and -var values as raw strings", () => {
     writeTestFile("terraform.tfvars", 'name = "a"\nlist = [\n  1, # one\n  2,\n]\n');
     const { inputs } = collect([["var", "name=b = c"]]);
     expect(inputs.map(({ name, text, form }) => [name, text, form])).toEqual([
@@ -59,7 +59,7 @@ describe("collectVariables", () => {
     ]);
   });
 
-  it("makes HCL of JSON", () => {
+  it("converts JSON values to HCL syntax", () => {
     writeTestFile(
       "terraform.tfvars.json",
       String.raw`{"a": "x\b\f\\b\"${"$"}{y}", "b": {"c": [1, null, true]}}`,
@@ -75,17 +75,17 @@ describe("collectVariables", () => {
     ["terraform.tfvars.json", "[1]", "Invalid variables file"],
     ["terraform.tfvars.json", "{", "Invalid JSON"],
     ["terraform.tfvars.json", '{"x": 1, "x": 2}', "Duplicate attribute"],
-  ])("complains about %s with %j", (name, text, summary) => {
+  ])("reports an error if %s contains %j", (name, text, summary) => {
     writeTestFile(name, text);
     expect(collect().diagnostics.map((diagnostic) => diagnostic.summary)).toEqual([summary]);
   });
 
-  it("keeps all digits of JSON's numbers, and leaves its comments out", () => {
+  it("preserves the precision of JSON numbers and ignores comments", () => {
     writeTestFile("terraform.tfvars.json", '{"//": "why", "x": 12345678901234567890.5, "y": 1e400}');
     expect(formatInputs(collect())).toEqual(["x: 12345678901234567890.5", "y: 1e400"]);
   });
 
-  it("knows where in its file a value is written", () => {
+  it("records the source range of each value", () => {
     writeTestFile("terraform.tfvars", "\uFEFFx = 1\ny = [\n  2\n]\n");
     writeTestFile("a.auto.tfvars.json", '{\n  "z": {"a": 1}\n}');
     const places = collect().inputs.map(({ name, range }) => [
@@ -100,7 +100,7 @@ describe("collectVariables", () => {
     ]);
   });
 
-  it("keeps what it understands of a file with mistakes, and knows that there may be more", () => {
+  it("keeps the valid values of a file with syntax errors and marks the result as incomplete", () => {
     writeTestFile("terraform.tfvars", "x = 1\ny = [,]\nblock {\n}\nz = 3\n");
     const { inputs, incomplete } = collect();
     expect(inputs.map(({ name, form }) => [name, form])).toEqual([
@@ -115,19 +115,19 @@ describe("collectVariables", () => {
     expect(collect().incomplete).toBe(true);
   });
 
-  it("takes no file for text that is none", () => {
+  it("rejects a file that is not valid UTF-8", () => {
     writeFileSync(join(directory, "terraform.tfvars"), Buffer.from([0x78, 0x3d, 0x22, 0xff, 0x22]));
     expect(collect().diagnostics.map(({ detail }) => detail)).toEqual([
       "The file is not valid UTF-8. Save it with the UTF-8 encoding.",
     ]);
   });
 
-  it("does not fail where the directory cannot be listed: the configuration says so", () => {
+  it("ignores an unreadable directory, which the configuration loader reports", () => {
     const missing = join(directory, "missing");
     expect(collectVariables(missing, {}, [])).toEqual({ inputs: [], diagnostics: [], incomplete: false });
   });
 
-  it("takes no space around a name for a part of it, nor the one after the equals sign for none", () => {
+  it("rejects spaces around a variable name but preserves spaces in the value", () => {
     for (const argument of ["x = 1", " x=1", "x =1"]) {
       const result = collect([["var", argument]]);
       expect(result.inputs).toEqual([]);
@@ -138,7 +138,7 @@ describe("collectVariables", () => {
     expect(formatInputs(collect([["var", "x= 1=2"]]))).toEqual(["x:  1=2"]);
   });
 
-  it("complains about what is not there, without repeating what may be a secret", () => {
+  it("reports a missing file and a missing variable name without printing the value", () => {
     const { diagnostics } = collect([
       ["var-file", join(directory, "missing")],
       ["var", "s3cret"],

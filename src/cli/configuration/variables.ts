@@ -1,6 +1,6 @@
 /**
- * @module Values of input variables from outside, in OpenTofu's order of precedence: `TF_VAR_*`, `terraform.tfvars`,
- * `*.auto.tfvars`, then `-var` and `-var-file` as given.
+ * @module Collects the values of input variables in OpenTofu's order of precedence: `TF_VAR_*`, `terraform.tfvars`,
+ * `*.auto.tfvars`, and then `-var` and `-var-file` in command-line order.
  * Source: https://opentofu.org/docs/language/values/variables/#variable-definition-precedence
  */
 import { readdirSync } from "node:fs";
@@ -13,8 +13,9 @@ import { type CollectedVariables, createFailedResult, readVariablesFile } from "
 const environmentPrefix = "TF_VAR_";
 
 /**
- * @param directory of the configuration
- * @param lists `-var` and `-var-file`, in the order given
+ * Collects variable values from all sources, ordered from lowest to highest precedence.
+ * @param directory the configuration directory
+ * @param lists the `-var` and `-var-file` options in command-line order
  */
 export function collectVariables(
   directory: string,
@@ -33,7 +34,7 @@ export function collectVariables(
   };
 }
 
-/** The variables of one option; undefined for other options. */
+/** Returns the variables that a `-var` or `-var-file` option sets, or undefined for any other option. */
 export function readVariableOption({
   name,
   value,
@@ -59,7 +60,7 @@ function parseVarOption(argument: string): CollectedVariables {
     if (name !== written) return createFailedResult(paddedNameError(name));
     return { inputs: [{ name, text, source: "-var" }], diagnostics: [], incomplete: false };
   }
-  // The argument may be a secret whose name was forgotten: it is not repeated.
+  // The message omits the argument, because it may be a secret that was passed without a name.
   const detail =
     "The -var option requires a variable name and a value, separated by an equals sign: -var NAME=VALUE.";
   return createFailedResult(
@@ -67,7 +68,9 @@ function parseVarOption(argument: string): CollectedVariables {
   );
 }
 
-/** Who writes `-var 'name = value'` means no space at the start of the value, but would get one. */
+/**
+ * Creates the error for `-var 'name = value'`, which would otherwise add an unintended space to the start of the value.
+ */
 const paddedNameError = (name: string): Diagnostic =>
   errorDiagnostic(
     "invalid-var-option-name",
@@ -75,7 +78,10 @@ const paddedNameError = (name: string): Diagnostic =>
     `The variable name has leading or trailing spaces. Spaces after the equals sign would become part of the value. Use -var '${name}=…'.`,
   );
 
-/** `terraform.tfvars` before `*.auto.tfvars`, those by name; each in its native and its JSON form. */
+/**
+ * Returns the variables files that are loaded automatically: first `terraform.tfvars`, then `*.auto.tfvars` sorted by
+ * name. Their JSON variants are included.
+ */
 function findAutoLoadedFiles(directory: string): string[] {
   const names = listDirectory(directory);
   const always = ["terraform.tfvars", "terraform.tfvars.json"].filter((name) => names.includes(name));
@@ -83,7 +89,10 @@ function findAutoLoadedFiles(directory: string): string[] {
   return [...always, ...automatic].map((name) => join(directory, name));
 }
 
-/** Empty for an unreadable directory, which is reported with the configuration. */
+/**
+ * Returns the sorted entries of a directory. An unreadable directory yields an empty list, because the configuration
+ * loader reports that error.
+ */
 function listDirectory(directory: string): readonly string[] {
   try {
     return readdirSync(directory).sort(compareText);

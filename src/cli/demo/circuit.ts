@@ -1,21 +1,19 @@
-/**
- * @module The configuration that the demo works with: what a first circuit of one's own could look like.
- */
+/** @module Contains the demo's configuration, which resembles a typical first circuit. */
 
-/** How the demo's host is reached, and where on it things are put. */
+/** The connection settings and root directory of the demo host. */
 export interface CircuitHost {
   readonly address: string;
   readonly port: number;
   readonly user: string;
   readonly hostKey: string;
-  /** Directory under which everything of the host lies. */
+  /** The directory that contains all files of the demo host. */
   readonly root: string;
 }
 
-/** Names of the files that make the demo's working directory. */
+/** The names of the files in the demo's working directory. */
 export const files = { circuit: "web.circuit.hcl", template: "web.conf.tftpl", key: "id_demo" } as const;
 
-/** Where the circuit puts the service's configuration. */
+/** Returns the path of the service's configuration file on the demo host. */
 export const configPath = (host: CircuitHost): string => `${host.root}/etc/web.conf`;
 
 export const circuitText = (host: CircuitHost): string => `locals {

@@ -1,6 +1,6 @@
 /**
- * @module The demo: the main job on a throw-away host, told as a story. Every line between its headings comes from the
- * commands themselves, called as a person calls them.
+ * @module Runs a guided demonstration of the core workflow on a temporary host. The output under each heading comes
+ * from the real commands.
  */
 import { readFile, realpath } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -11,30 +11,32 @@ import { mkdtempSync, rm, rmSync, writeFile } from "../../platform/files/write.t
 import { circuitText, configPath, files, templateText } from "./circuit.ts";
 import { type DemoHost, startDemoHost } from "./host/demo-host.ts";
 
-/** What the demo needs of the program around it. */
+/** The terminal output and command runner that the demo uses. */
 export interface DemoRuntime {
   out(text: string): void;
   readonly colors: Colors;
-  /** Aborted when nobody reads what is shown any more. */
+  /** A signal that is aborted when standard output is closed. */
   readonly lost: AbortSignal;
-  /** Runs a command of `conn3x` in the current directory, and gives its exit code. */
+  /** Runs a `conn3x` command in the current directory and returns its exit code. */
   conn3x(args: readonly string[]): Promise<number>;
 }
 
-/** A scene that did not end as it must: the demo stops there. */
+/** An error that stops the demo because it was interrupted or a section had an unexpected result. */
 class DemoError extends Error {
   override readonly name = "DemoError";
 }
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** Plays it from start to end, and removes everything, also after ^C. */
+/**
+ * Runs the demo and returns its exit code. The temporary host and files are removed even if the user presses Ctrl-C.
+ */
 export async function runWalkthrough(stage: DemoRuntime): Promise<0 | 1> {
   const before = process.cwd();
   const host = await startDemoHost({ units: ["web.service"] });
   const directory = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-work-")));
   const directories = [host.root, directory];
-  // A second ^C ends the process at once: what is on the disk goes even then.
+  // A second Ctrl-C exits immediately, so the temporary directories are also removed in an exit handler.
   const sweep = (): void => {
     for (const temporary of directories) rmSync(temporary, { recursive: true, force: true });
   };
@@ -181,7 +183,7 @@ hosts. Then run "conn3x plan" and "conn3x apply". To use the same circuit with O
 `);
 }
 
-/** Shows the id of the service's present start, and says whether it is another one than before. */
+/** Prints and returns the service's current invocation ID. Throws a `DemoError` if it still equals `before`. */
 async function showInvocationId(context: DemoContext, before: string | undefined): Promise<string> {
   const id = await runOnHost(context, "systemctl show -p InvocationID --value web");
   if (before !== undefined) {
@@ -221,7 +223,7 @@ async function runConn3x(
   if (args.includes("-detailed-exitcode")) stage.out(`\nExit code ${status}.\n`);
 }
 
-/** Does on the host what a person does who is logged in to it, and shows it. */
+/** Runs a shell command on the demo host, prints the command and its output, and returns the trimmed output. */
 async function runOnHost({ stage, shell }: DemoContext, command: string): Promise<string> {
   printCommand(stage, command, "demo ");
   const output = await shell.run(command);
@@ -230,12 +232,12 @@ async function runOnHost({ stage, shell }: DemoContext, command: string): Promis
 }
 
 interface Shell {
-  /** @returns what the command wrote, to either stream */
+  /** Runs a command and returns its standard output followed by its standard error. */
   run(command: string): Promise<string>;
   close(): Promise<void>;
 }
 
-/** A login of its own, apart from those of the commands. */
+/** Creates a shell on the demo host that uses a separate connection from the `conn3x` commands. */
 function createShell(host: DemoHost): Shell {
   const pool = createSessionPool();
   const session = pool.session(resolveLogin({ ...host.login, host: "demo" }));

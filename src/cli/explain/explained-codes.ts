@@ -1,8 +1,11 @@
 /**
- * @module The codes that have an explanation. The list is separate from the texts, so that printing a hint does not load them.
+ * @module Lists the diagnostic codes that have an explanation. The list is a separate module, so that printing a hint
+ * does not load the explanations.
  */
 
-/** A repository test checks that each of these codes has exactly one explanation in `topics`. */
+/**
+ * The diagnostic codes that have an explanation. A repository test checks that each appears exactly once in `topics`.
+ */
 export const explainedCodes = [
   "adoption-object-not-found",
   "backend-configuration-changed",

@@ -1,6 +1,4 @@
-/**
- * @module The structure of the explanations that `conn3x explain` prints.
- */
+/** @module Defines the structure of the explanations that `conn3x explain` prints. */
 import type { ExplainedCode } from "./explained-codes.ts";
 
 /** Paragraphs of plain text with code in backticks. A paragraph that starts with `- ` is a list item. */
@@ -8,14 +6,14 @@ export type Paragraphs = readonly string[];
 
 /** Background and advice for one diagnostic code, or for several related codes. */
 export interface Explanation {
-  /** The first code is the heading of the explanation in docs/reference/errors.md. */
+  /** The diagnostic codes that the explanation covers. The first is its heading in docs/reference/errors.md. */
   readonly codes: readonly [ExplainedCode, ...ExplainedCode[]];
   readonly title: string;
   readonly cause: Paragraphs;
-  /** The last paragraph introduces the example. */
+  /** The instructions for fixing the problem. The last paragraph introduces the example. */
   readonly fix: Paragraphs;
   readonly example: { readonly language: "hcl" | "sh" | "text"; readonly text: string };
-  /** Edge cases, which follow the example. */
+  /** Notes about edge cases, which are shown after the example. */
   readonly notes?: Paragraphs;
   /** The name of a page in `docs` that covers the subject. */
   readonly guide?: `${string}.md`;

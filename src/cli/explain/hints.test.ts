@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { createHints } from "./hints.ts";
 
-test("gives one hint for each explained code, and only for errors", () => {
+test("returns one hint for each explained code, and only for errors", () => {
   const diagnostics = [
     warningDiagnostic("host-unreachable", "Summary", "web1"),
     errorDiagnostic("host-unreachable", "Summary", "web1"),

@@ -1,6 +1,4 @@
-/**
- * @module The hint that refers from an error to `conn3x explain`.
- */
+/** @module Creates the hints that suggest running `conn3x explain` after an error. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { explainedCodes } from "./explained-codes.ts";
 

@@ -1,6 +1,4 @@
-/**
- * @module All explanations. Only `conn3x explain` and the documentation generator load this module.
- */
+/** @module Collects all explanations. Only `conn3x explain` and the documentation generator load this module. */
 import type { Topic } from "./explanation.ts";
 import { applying } from "./topics/applying.ts";
 import { configuration } from "./topics/configuration.ts";

@@ -1,6 +1,4 @@
-/**
- * @module What happens to instances as lines of OpenTofu's machine-readable UI.
- */
+/** @module Formats refresh and apply events as lines of OpenTofu's machine-readable UI. */
 import type { Event, EventSubject } from "../../engine/index.ts";
 import { plainJson, type reasonData } from "../../engine/json/index.ts";
 import type { UrnResolver } from "../../values/urn.ts";
@@ -9,13 +7,16 @@ import { getResourceFields, type LineFormatter } from "./ui-line.ts";
 export type ApplyAction = Extract<Event, { kind: "apply_start" }>["action"];
 
 export interface EventLines {
-  /** Undefined for an event that has no line. */
+  /** Formats an event as a JSON line. Returns undefined for diagnostics, which are formatted separately. */
   event(event: Event): string | undefined;
-  /** @param elapsed milliseconds */
+  /** Formats the progress line of a running operation. `elapsed` is in milliseconds. */
   progress(subject: EventSubject, action: ApplyAction, elapsed: number): string;
 }
 
-/** @param reasons what the plan says of an instance, by its address */
+/**
+ * Creates the formatters for event lines. The map contains the planned reasons for each change, keyed by instance
+ * address.
+ */
 export function createEventLines(
   line: LineFormatter,
   urnOf: UrnResolver,
@@ -83,7 +84,9 @@ export function createEventLines(
 
 const getElapsedSeconds = ({ elapsed }: { readonly elapsed: number }): number => Math.round(elapsed / 1000);
 
-/** The suffix by which OpenTofu names an old object that a replacement left. */
+/**
+ * Returns the suffix that OpenTofu appends to the address of a deposed object, or an empty string for a current object.
+ */
 const formatDeposedSuffix = ({ deposed }: { readonly deposed?: string }): string =>
   deposed === undefined ? "" : ` (deposed object ${deposed})`;
 

@@ -1,5 +1,6 @@
 /**
- * @module One line of OpenTofu's machine-readable UI: the frame that all have, and how an instance is named in it.
+ * @module Formats the fields that all lines of OpenTofu's machine-readable UI share, and the fields that identify an
+ * instance.
  */
 import type { EventSubject } from "../../engine/index.ts";
 import { objectJson, plainJson } from "../../engine/json/index.ts";
@@ -8,7 +9,10 @@ import type { UrnResolver } from "../../values/urn.ts";
 
 type Level = "info" | "warn" | "error";
 
-/** @param rest texts of JSON by name @returns the line with its end */
+/**
+ * A function that formats one JSON line, including the newline. `rest` maps additional field names to serialized JSON
+ * values.
+ */
 export type LineFormatter = (
   level: Level,
   message: string,
@@ -16,6 +20,7 @@ export type LineFormatter = (
   rest: Readonly<Record<string, string>>,
 ) => string;
 
+/** Creates a line formatter that reads its timestamps from `now`. */
 export const createLineFormatter =
   (now: () => Date): LineFormatter =>
   (level, message, type, rest) =>
@@ -28,8 +33,9 @@ export const createLineFormatter =
       type: plainJson(type),
     })}\n`;
 
+/** Returns the `resource` object that identifies an instance in a JSON line. */
 export function getResourceFields({ address, host, circuit, member }: EventSubject, urnOf: UrnResolver) {
-  // Behind the address of what is only kept aside stands which one it is.
+  // The address of a deposed object ends with its deposed key, which must be removed before parsing.
   const parsed = parseAddress(withoutDeposedKey(address));
   const resource = parsed === undefined ? address : formatAddress({ ...parsed, modules: [] });
   return {

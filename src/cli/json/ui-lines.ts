@@ -1,7 +1,8 @@
 /**
- * @module What happens in a run as lines of JSON in the form of OpenTofu's machine-readable UI, with host, step and our
- * reasons added.
- * Source: https://opentofu.org/docs/internals/machine-readable-ui/, and what `tofu plan -json` 1.12 prints.
+ * @module Formats a run as JSON lines in the format of OpenTofu's machine-readable UI, extended with the host, the step
+ * and the reasons for each change.
+ * Source: https://opentofu.org/docs/internals/machine-readable-ui/ and the output of `tofu plan -json` in OpenTofu
+ * 1.12.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { diagnosticJson } from "../../diagnostics/json.ts";
@@ -13,19 +14,19 @@ import { createLineFormatter } from "./ui-line.ts";
 import { formatOutcomeLines } from "./ui-outcome-lines.ts";
 import { formatPlanLines } from "./ui-plan-lines.ts";
 
-/** Version of the form of these lines. */
+/** The version of the machine-readable UI format. */
 const uiVersion = "1.2";
 
-/** Makes lines, each with its line end. */
+/** The formatters for the JSON lines of a run. Each line ends with a newline. */
 export interface UiLines extends EventLines {
   version(version: string): string;
   diagnostic(diagnostic: Diagnostic): string;
-  /** Drift and changes of a plan, its summary and outputs. */
+  /** Formats the drift, changes, summary and outputs of a plan. */
   plan(plan: Plan): string;
   outcome(plan: Plan, outcome: ApplyOutcome): string;
 }
 
-/** @param now tests replace it */
+/** Creates the JSON line formatters for one run. Tests can pass `now` to control the timestamps. */
 export function createUiLines(urnOf: UrnResolver, now: () => Date = () => new Date()): UiLines {
   const line = createLineFormatter(now);
   const reasons = new Map<string, ReturnType<typeof reasonData>>();

@@ -1,6 +1,4 @@
-/**
- * @module What an apply did as lines of OpenTofu's machine-readable UI: a summary and outputs.
- */
+/** @module Formats the summary and outputs of an apply as lines of OpenTofu's machine-readable UI. */
 import { type ApplyOutcome, isComplete, type Plan } from "../../engine/index.ts";
 import { exactJson, objectJson, plainJson } from "../../engine/json/index.ts";
 import { typeToJson } from "../../values/json/json.ts";
@@ -45,7 +43,7 @@ function formatSummaryLine(
   return line("info", text, "change_summary", { changes: plainJson({ ...counts, operation, conn3x }) });
 }
 
-/** A sensitive one has no value here, as in OpenTofu's lines. */
+/** Formats the outputs as a JSON object. As in OpenTofu, the values of sensitive outputs are omitted. */
 function formatOutputs(outputs: ReadonlyMap<string, Value>): string {
   const members = [...outputs].map(([name, value]) => {
     const sensitive = isMarked(value, "sensitive");

@@ -1,6 +1,4 @@
-/**
- * @module A plan as lines of OpenTofu's machine-readable UI: drift, changes, a summary and outputs.
- */
+/** @module Formats the drift, changes, summary and outputs of a plan as lines of OpenTofu's machine-readable UI. */
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { getUiReason, plainJson, reasonData, uiActionNames } from "../../engine/json/index.ts";
 import { valuesEqual } from "../../values/equal.ts";
@@ -50,7 +48,7 @@ function formatChangeLine(one: PlannedChange, line: LineFormatter, urnOf: UrnRes
   return [line("info", `${one.address}: Plan to ${action}`, "planned_change", { change: plainJson(change) })];
 }
 
-/** What a plan says of an instance; undefined for one that neither changes nor comes from elsewhere. */
+/** Returns the action name for a planned change, or undefined if the instance is not changed, imported or moved. */
 function getActionName({ decision, movedFrom, importing }: PlannedChange): string | undefined {
   if (decision.action !== "none") return uiActionNames[decision.action];
   if (importing !== undefined) return "import";

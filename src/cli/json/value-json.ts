@@ -1,13 +1,14 @@
-/**
- * @module Values as JSON that is meant to be shown: what is sensitive is not in it.
- */
+/** @module Converts values to JSON for display, with sensitive parts redacted. */
 import type { Json } from "../../engine/json/index.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 import { isHidden } from "../render/value-lines.ts";
 
-/** Sensitive parts are `"(sensitive value)"`; what is not known is null; numbers beyond doubles are texts. */
+/**
+ * Converts a value to JSON. Sensitive parts become `"(sensitive value)"`, unknown values become null, and numbers that
+ * a double cannot represent become strings.
+ */
 export function toRedactedJson(value: Value | undefined): Json {
   if (value === undefined || isUnknown(value)) return null;
   if (isHidden(value)) return "(sensitive value)";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x plugin test`
- */
+/** @module Implements `conn3x plugin test`, which runs the conformance tests against a plug-in program. */
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";

@@ -1,6 +1,4 @@
-/**
- * @module `conn3x plugin new`
- */
+/** @module Implements `conn3x plugin new`, which creates a plug-in from a template. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -27,7 +25,7 @@ export async function runPluginNew({
   try {
     const name = getPluginKindName(directory, prefix);
     const files = listTemplateFiles(language, isProgram);
-    // Fails if it exists, so nothing is overwritten.
+    // This call fails if the directory exists, which prevents existing files from being overwritten.
     mkdirSync(directory);
     for (const [path, source] of files) {
       mkdirSync(dirname(join(directory, path)), { recursive: true });
@@ -49,13 +47,13 @@ export async function runPluginNew({
   return 0;
 }
 
-/** Where the files are in the package, by their path in the new directory. */
+/** Returns a map from each relative path in the new plug-in to the template file in the Conn3x package. */
 function listTemplateFiles(language: string, isProgram: boolean): ReadonlyMap<string, string> {
   const root = join(__dirname, "..");
   const template = join(root, "templates", language);
   const own = readdirSync(template, { recursive: true, encoding: "utf8" })
     .filter((path) => statSync(join(template, path)).isFile())
-    // npm packs no .gitignore.
+    // npm excludes .gitignore files from packages, so the template stores the file without the dot.
     .map((path) => [path === "gitignore" ? ".gitignore" : path, join(template, path)] as const);
   if (!isProgram) return new Map(own);
   return new Map([

@@ -1,6 +1,4 @@
-/**
- * @module The commands for people who write plug-ins.
- */
+/** @module Declares the `conn3x plugin` subcommands for plug-in authors. */
 import { type Command, command } from "../command.ts";
 import { checkDuration, oneOf } from "../command-line/option.ts";
 

@@ -1,6 +1,4 @@
-/**
- * @module The plug-ins of the current directory, made ready before a command reads the configuration.
- */
+/** @module Loads the plug-ins of the working directory before a command reads the configuration. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
@@ -13,7 +11,10 @@ import type { FlagSpec } from "../command-line/option.ts";
 import { getNoExecFlag } from "../programs.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
-/** `init`, the command with `-upgrade`, pins them first. @returns what went wrong */
+/**
+ * Loads the plug-ins and returns any errors. For `init`, which is the only command with `-upgrade`, plug-in programs
+ * are pinned first.
+ */
 export async function preparePlugins({ terminal, options }: Context): Promise<readonly Diagnostic[]> {
   const flag = getNoExecFlag(options);
   const refused = flag && `${flag} is set`;

@@ -1,18 +1,19 @@
-/**
- * @module Ready-made circuits as text for a terminal.
- */
+/** @module Formats the documentation of ready-made circuits for a terminal. */
 import { type Configuration, isGeneratedName, type Variable } from "../../compiler/index.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { formatEntry, formatSummaryList } from "./kind-text.ts";
 
-/** @param pages by name; the paragraph below a page's title describes the circuit */
+/**
+ * Formats the list of circuits from pairs of a name and a README. The first paragraph after the README's title is used
+ * as the summary.
+ */
 export const formatCircuitList = (pages: readonly (readonly [string, string])[], width: number): string =>
   formatSummaryList(
     pages.map(([name, page]) => [name, page.split("\n\n")[1] ?? ""]),
     width,
   );
 
-/** Its page, then its variables and outputs. */
+/** Formats a circuit's README, followed by its variables and outputs. */
 export function formatCircuit(page: string, { variables, outputs }: Configuration, width: number): string {
   const own = <T extends { readonly name: string }>(all: ReadonlyMap<string, T>) =>
     [...all.values()].filter(({ name }) => !isGeneratedName(name));
@@ -27,7 +28,7 @@ export function formatCircuit(page: string, { variables, outputs }: Configuratio
 
 const getSourceText = ({ file, start, end }: SourceRange): string => file.text.slice(start, end);
 
-/** A type of several lines follows the description, with its comments. */
+/** Formats a variable. A multi-line type is printed below the description, including its comments. */
 function formatVariable(variable: Variable, width: number): string {
   const type = variable.type === undefined ? "any" : getSourceText(variable.type);
   const isLong = type.includes("\n");

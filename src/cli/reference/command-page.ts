@@ -1,6 +1,4 @@
-/**
- * @module The page of a command.
- */
+/** @module Renders the reference page of a command. */
 import { type Command, formatUsage } from "../command.ts";
 import { formatOptionTerm } from "../command-line/command-line.ts";
 import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";

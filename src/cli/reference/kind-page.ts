@@ -1,24 +1,25 @@
-/**
- * @module The page of a step kind or handler kind.
- */
+/** @module Renders the reference page of a step or handler kind. */
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { code, codeBlock, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings.ts";
 
-/** Facts are no step: the compiler makes their resource where something in a circuit refers to them. */
+/**
+ * Checks whether a kind is the facts resource, which is not a step. The compiler adds it to circuits that reference
+ * `host.facts`.
+ */
 export const isFacts = ({ type }: KindReference): boolean => type === "conn3x_facts";
 
-/** What its page is called: a handler's kind by the block that is written. */
+/** Returns the title of a kind's reference page. Handler kinds are titled with their block name. */
 export function formatKindTitle(kind: KindReference): string {
   if (isFacts(kind)) return `Facts: ${code("host.facts")}`;
   const { name, role } = kind;
   return role === "action" ? `Handler ${code(getHandlerBlockName(name))}` : `Step ${code(name)}`;
 }
 
-/** `service_action` is written as a `service` block in a handler. */
+/** Returns the block name of a handler kind. For example, `service_action` is written as a `service` block. */
 export const getHandlerBlockName = (name: string): string => name.replace(/_action$/, "");
 
-/** The first sentence of a description, for lists of kinds. */
+/** Returns the first sentence of a description, for use as a summary in lists. */
 export const firstSentence = (text: string): string =>
   /^.*?[.:](?= |$)/s.exec(text)?.[0].replace(/:$/, ".") ?? text;
 

@@ -4,21 +4,24 @@ import { formatKind, formatKindList } from "./kind-text.ts";
 
 const all = [...kinds.values()];
 
-describe("kinds in a terminal", () => {
-  it("lists each kind by what a circuit writes, on lines that fit", () => {
+describe("the kind reference for terminals", () => {
+  it("lists each kind by its block name and wraps lines to the given width", () => {
     const lines = formatKindList(all, 60).split("\n");
     expect(lines.every((line) => line.length <= 60)).toBe(true);
     expect(lines).toContainEqual(expect.stringMatching(/^file +Manages a regular file/));
     expect(lines).toContainEqual(expect.stringMatching(/^handler service +Restarts or reloads/));
   });
 
-  it.each(all.map((kind) => [kind.type, kind] as const))("%s has each setting and an example", (_, kind) => {
-    const text = formatKind(kind, 80);
-    for (const name of Object.keys(kind.schema.attributes)) expect(text).toContain(`\n  ${name} (`);
-    expect(text).toContain("Example\n\n  step ");
-  });
+  it.each(all.map((kind) => [kind.type, kind] as const))(
+    "shows every setting and an example for %s",
+    (_, kind) => {
+      const text = formatKind(kind, 80);
+      for (const name of Object.keys(kind.schema.attributes)) expect(text).toContain(`\n  ${name} (`);
+      expect(text).toContain("Example\n\n  step ");
+    },
+  );
 
-  it("says what is required, sensitive, and read from the host", () => {
+  it("marks settings that are required, sensitive or checked for drift", () => {
     const text = formatKind(kinds.get("conn3x_file")!, 80);
     expect(text).toContain("  path (string, required, forces replacement)\n");
     expect(text).toMatch(/ {2}secret_content \(string, .*sensitive/);

@@ -1,6 +1,4 @@
-/**
- * @module The reference of step kinds as text for a terminal, from the same definitions as the pages.
- */
+/** @module Formats the reference of step kinds for a terminal, using the same definitions as the Markdown pages. */
 
 import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
@@ -9,27 +7,23 @@ import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../..
 import { friendlyConstraintName } from "../../values/type-text.ts";
 import { firstSentence, getHandlerBlockName, isFacts } from "./kind-page.ts";
 
-/** Texts are wrapped at this width even where there is more room: longer lines are hard to read. */
+/** The maximum line width in columns. It also applies to wider terminals, because longer lines are hard to read. */
 const maxWidth = 100;
 
-/** What a user calls the kind: the block in a step, `handler NAME` for an action, `host.facts` for facts. */
+/** Returns the user-facing name of a kind: the block name for a step, `handler NAME` for a handler, or `host.facts`. */
 export function getKindDisplayName(kind: KindReference): string {
   if (isFacts(kind)) return "host.facts";
   return kind.role === "action" ? `handler ${getHandlerBlockName(kind.name)}` : kind.name;
 }
 
-/**
- * One kind a line, with the first sentence of its description.
- *
- * @param width columns
- */
+/** Formats a list of kinds, each with the first sentence of its description. `width` is in columns. */
 export const formatKindList = (all: readonly KindReference[], width: number): string =>
   formatSummaryList(
     all.map((kind) => [getKindDisplayName(kind), firstSentence(kind.schema.description)]),
     width,
   );
 
-/** Names in one column, their summaries in the next. */
+/** Formats names and their summaries as two aligned columns. */
 export function formatSummaryList(rows: readonly (readonly [string, string])[], width: number): string {
   const column = Math.max(...rows.map(([name]) => name.length)) + 2;
   return rows
@@ -37,11 +31,7 @@ export function formatSummaryList(rows: readonly (readonly [string, string])[], 
     .join("");
 }
 
-/**
- * All of a kind: what it is, an example, its settings, what can be referred to.
- *
- * @param width columns
- */
+/** Formats the description, example, settings and read-only attributes of a kind. `width` is in columns. */
 export function formatKind(kind: KindReference, width: number): string {
   const { schema, type, example } = kind;
   const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
@@ -97,7 +87,7 @@ function formatHangingIndent(head: string, text: string, indent: number, width: 
   return `${head}${body.slice(displayWidth(head))}`;
 }
 
-/** Descriptions are Markdown: of a link its text is shown; backquotes stay around what is written literally. */
+/** Replaces Markdown links with their text. Backticks around code are preserved. */
 const stripLinks = (markdown: string): string => markdown.replace(/\[([^\]]+)\]\([^)]+\)/g, "$1");
 
 const indentLines = (text: string): string => `${text.replace(/^(?=.)/gm, "  ")}\n`;

@@ -1,6 +1,4 @@
-/**
- * @module The manual page conn3x(1), in the macros of groff_man(7).
- */
+/** @module Generates the conn3x(1) manual page with the macros from groff_man(7). */
 import { type Command, formatUsage } from "../command.ts";
 import { formatOptionTerm } from "../command-line/command-line.ts";
 import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
@@ -50,7 +48,10 @@ const optionItems = (options: readonly OptionSpec[]): readonly string[] =>
 
 const item = (term: string, text: string): string => `.TP\n${toRoff(`\`${term}\``)}\n${toRoff(`${text}.`)}`;
 
-/** Characters that roff would interpret, or typeset so that they cannot be pasted into a shell: groff_char(7). */
+/**
+ * Escapes for the characters that roff would interpret, or typeset in a form that cannot be pasted into a shell.
+ * Source: groff_char(7).
+ */
 const escapes: Readonly<Record<string, string>> = {
   "\\": "\\e",
   "-": "\\-",
@@ -59,7 +60,7 @@ const escapes: Readonly<Record<string, string>> = {
   "~": "\\(ti",
 };
 
-/** One line of text; what is in backquotes becomes bold. */
+/** Converts text to a single escaped line of roff. Code in backticks is set in bold. */
 const toRoff = (text: string): string =>
   text
     .trim()

@@ -1,8 +1,6 @@
-/**
- * @module Pieces of Markdown.
- */
+/** @module Provides helpers for generating Markdown. */
 
-/** A table; nothing when it has no rows. Cells are Markdown. */
+/** Renders a table whose cells contain Markdown. Returns an empty string if there are no rows. */
 export function table(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return "";
   const line = (cells: readonly string[]): string => `| ${cells.map(cell).join(" | ")} |\n`;
@@ -16,7 +14,7 @@ export const code = (text: string): string => `\`${text}\``;
 export const codeBlock = (language: string, text: string): string =>
   `\`\`\`${language}\n${text.endsWith("\n") ? text : `${text}\n`}\`\`\`\n`;
 
-/** Parts with an empty line between; empty ones are left out. */
+/** Joins the non-empty parts of a page with blank lines. */
 export const page = (...parts: readonly string[]): string =>
   parts
     .filter((part) => part !== "")

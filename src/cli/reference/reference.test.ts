@@ -22,7 +22,7 @@ const listCommittedPages = (): string[] =>
     statSync(join(root, name)).isFile(),
   );
 
-test("what is written is up to date: npm run docs", () => {
+test("the committed reference pages are up to date (npm run docs)", () => {
   // The list of diagnostics is generated from the source text, and test/repo/diagnostic-codes.test.ts checks it.
   expect(listCommittedPages().sort()).toEqual(
     [...pages.keys(), "diagnostics.md", ...handwrittenPages].sort(),
@@ -30,19 +30,19 @@ test("what is written is up to date: npm run docs", () => {
   for (const [path, text] of pages) expect(readFileSync(join(root, path), "utf8"), path).toBe(text);
 });
 
-test("the kinds of conn3x/constructs are up to date: npm run docs", () => {
+test("the kinds in conn3x/constructs are up to date (npm run docs)", () => {
   expect(readFileSync(join(root, "../../src/sdk/constructs/kinds.generated.ts"), "utf8")).toBe(
     constructKinds("source"),
   );
 });
 
-test("the ready-made circuits of conn3x/constructs are up to date: npm run docs", async () => {
+test("the ready-made circuits in conn3x/constructs are up to date (npm run docs)", async () => {
   expect(readFileSync(join(root, "../../src/sdk/constructs/circuits.generated.ts"), "utf8")).toBe(
     await constructCircuits("source"),
   );
 });
 
-test("every link leads to a page", () => {
+test("every link points to an existing page", () => {
   for (const [path, text] of pages) {
     for (const [, target = ""] of text.matchAll(/\]\(([^)#]+)\)/g)) {
       const file = normalize(join(dirname(path), target));
@@ -53,7 +53,7 @@ test("every link leads to a page", () => {
 });
 
 describe("examples", () => {
-  test("of handlers have a handler, and a step that notifies it", () => {
+  test("each handler example contains a handler and a step that notifies it", () => {
     const handlers = [...pages].filter(([path]) => path.startsWith("handlers/"));
     expect(handlers).toHaveLength(2);
     for (const [path, text] of handlers) {
@@ -62,7 +62,7 @@ describe("examples", () => {
     }
   });
 
-  test.each([...kinds.values()])("of $type is valid and formatted", async ({ example = "" }) => {
+  test.each([...kinds.values()])("the example for $type is valid and formatted", async ({ example = "" }) => {
     expect(example).not.toBe("");
     const body = example.replace(/^(?=.)/gm, "  ");
     const text = `circuit "web" {\n  hosts = { web1 = "192.0.2.1" }\n\n${body}\n}\n`;

@@ -1,11 +1,9 @@
-/**
- * @module A page for each rule of the shipped analyzers, and their list.
- */
+/** @module Renders a reference page for each built-in analyzer rule, and an index of the rules. */
 import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
 import type { BuiltInRule } from "../../analyzers/rules/rule.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
 
-/** Texts by their paths in `docs/reference`. */
+/** Returns the path, relative to `docs/reference`, and the content of each rule page and of the index. */
 export function rulePages(): readonly [string, string][] {
   const all = [...builtInAnalyzers].flatMap(([name, rules]) =>
     rules.map((rule) => ({ id: `${name}/${rule.id}`, rule })),

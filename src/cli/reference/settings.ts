@@ -1,12 +1,10 @@
-/**
- * @module The settings of a kind as tables: arguments, and attributes to refer to.
- */
+/** @module Renders the settings and read-only attributes of a kind as Markdown tables. */
 import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { friendlyConstraintName } from "../../values/type-text.ts";
 import { code, table } from "./markdown.ts";
 
-/** Settings that the configuration may hold. */
+/** Renders the table of a block's configurable settings. */
 export function settingsTable(schema: BlockSchema): string {
   const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
   return table(
@@ -19,7 +17,7 @@ export function settingsTable(schema: BlockSchema): string {
   );
 }
 
-/** A section for each block that may stand in it. */
+/** Renders a section for each nested block of a schema. */
 export const blockSections = (schema: BlockSchema): readonly string[] =>
   Object.entries(schema.blocks).flatMap(([name, block]) => [
     `## The ${code(name)} block`,
@@ -27,7 +25,7 @@ export const blockSections = (schema: BlockSchema): readonly string[] =>
     settingsTable(block),
   ]);
 
-/** Computed attributes, which cannot be set. */
+/** Renders the table of a block's read-only attributes. */
 export function attributesTable(schema: BlockSchema): string {
   const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
   return table(

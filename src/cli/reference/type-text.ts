@@ -1,14 +1,13 @@
-/**
- * @module Types as the text of TypeScript, for the generated modules of `conn3x/constructs`.
- */
+/** @module Formats HCL types as TypeScript source code for the generated modules of `conn3x/constructs`. */
 import type { Type } from "../../values/type.ts";
 
 /**
- * `source` is the compact module in the repository. `declarations` is what the package has for it: the same types with all
- * descriptions, which editors show.
+ * The variant of a generated module. `source` is the compact module in the repository. `declarations` is the published
+ * variant, which includes the descriptions as doc comments for editors.
  */
 export type ModuleForm = "source" | "declarations";
 
+/** Joins the lines of a generated module. Doc comments are removed from the `source` variant. */
 export function renderModule(form: ModuleForm, lines: readonly string[]): string {
   const text = `${lines.join("\n")}\n`;
   return form === "source" ? text.replace(/\n\/\*\* .*? \*\/\n/gs, "") : text;

@@ -1,6 +1,4 @@
-/**
- * @module How the deployment that a plan leads to differs from a snapshot. Pure.
- */
+/** @module Compares the result of a plan with a snapshot. This module performs no I/O. */
 import { providerSchema } from "../../core/index.ts";
 import type { Plan } from "../../engine/index.ts";
 import { exactJson, type SnapshotFile } from "../../engine/json/index.ts";
@@ -14,7 +12,7 @@ import { getEntries } from "../render/value-lines.ts";
 export interface Difference {
   readonly address: string;
   readonly status: "added" | "removed" | "changed";
-  /** Of what changed: the settings that differ, in the snapshot and in the plan. */
+  /** For a changed instance, the differing settings in the snapshot (`before`) and in the plan (`after`). */
   readonly sides?: { readonly before: Value; readonly after: Value };
 }
 
@@ -22,10 +20,14 @@ export interface Comparison {
   readonly file: string;
   readonly differences: readonly Difference[];
   readonly unchanged: number;
-  /** Whether one of the two is a part of its deployment: what it lacks is then no difference. */
+  /**
+   * Whether the plan or the snapshot covers only some instances. Instances outside that selection are not reported as
+   * differences.
+   */
   readonly isPartial: boolean;
 }
 
+/** Returns the instances that the planned result adds, removes or changes relative to a snapshot. */
 export function compareWithSnapshot(plan: Plan, { file, objects, isPartial }: SnapshotFile): Comparison {
   const unmatched = new Map([...objects].filter(([, value]) => exists(value)));
   const differences: Difference[] = [];
@@ -51,10 +53,13 @@ export function compareWithSnapshot(plan: Plan, { file, objects, isPartial }: Sn
 
 const exists = (object: Value): boolean => !isNull(object) && getPath(object, at("when"))?.data !== false;
 
-/** What says when something ran rather than what it is, and what the compiler derives from other steps. */
+/**
+ * The attributes that are excluded from the comparison, because they only control when a step runs or are derived from
+ * other steps.
+ */
 const bookkeepingAttributes = ["triggers", "when", "managed", "removed_later"];
 
-/** Only these show that the local file behind a `source` has changed. */
+/** The computed attributes that reveal a change to the local file that `source` refers to. */
 const contentHashes = ["sha256", "source_sha256", "files"];
 
 function diffSettings(type: string, before: Value, after: Value): Difference["sides"] {
@@ -66,7 +71,7 @@ function diffSettings(type: string, before: Value, after: Value): Difference["si
     const attribute = schema?.attributes[name];
     const isResult =
       attribute?.computed && !attribute.optional && !(hasSource && contentHashes.includes(name));
-    // What the host fills in is not known before the first apply.
+    // Values that the host supplies are unknown until the first apply, so they cannot be compared.
     const isNotYetKnown =
       (attribute?.computed ?? schema === undefined) &&
       (isUnknown(b) || (a !== undefined && !isWhollyKnown(a)));

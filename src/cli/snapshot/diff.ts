@@ -1,6 +1,4 @@
-/**
- * @module `plan -diff=SNAPSHOT`
- */
+/** @module Implements `conn3x plan -diff=SNAPSHOT`, which compares a plan with a snapshot. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Plan } from "../../engine/index.ts";
 import { readSnapshot } from "../../engine/json/index.ts";
@@ -10,7 +8,10 @@ import type { Terminal } from "../terminal/terminal.ts";
 import { compareWithSnapshot } from "./compare.ts";
 import { formatComparison, formatComparisonJson } from "./show-comparison.ts";
 
-/** Reads the snapshot now, before any host is asked. @returns what shows the comparison, or why there can be none */
+/**
+ * Reads the snapshot before planning starts, so that errors are reported without connecting to hosts.
+ * @returns a function that prints the comparison, or an error if the snapshot or the options are invalid
+ */
 export function prepareDiff(
   file: string,
   options: Options<FlagSpec<"json"> | ValueSpec<"format">>,

@@ -1,6 +1,4 @@
-/**
- * @module A comparison with a snapshot, for people and as a line of JSON. Nothing sensitive is in either.
- */
+/** @module Formats a snapshot comparison as text or as a JSON line. Sensitive values are redacted in both formats. */
 import type { Colors } from "picocolors/types";
 import { getInstanceSubject } from "../../engine/index.ts";
 import { plainJson } from "../../engine/json/index.ts";
@@ -18,7 +16,7 @@ const marks = { added: "+", changed: "~", removed: "-" } as const;
 const style = { ...defaultFormatter, requiresReplace: [], drifted: [] };
 const maxListedHosts = 10;
 
-/** Equal differences of a step are shown once for all of their hosts. */
+/** Formats a comparison as text. Hosts that have identical differences in a step are grouped together. */
 export function formatComparison(comparison: Comparison, colors: Colors): string {
   const entries = comparison.differences.map(({ address, status, sides }) => ({
     ...getDisplayName(address),

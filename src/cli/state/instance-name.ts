@@ -1,12 +1,13 @@
 /**
- * @module Names of instances in arguments and output: an address, or the longer name that includes the workspace.
+ * @module Parses instance names on the command line. A name is either a resource address or a URN, which includes the
+ * workspace.
  */
 
 import { selectedWorkspace } from "../../engine/index.ts";
 import { formatAddress } from "../../values/address.ts";
 import { defaultWorkspace, parseUrn } from "../../values/urn.ts";
 
-/** What is wrong with a name that begins as one of ours; undefined when it is fine, or an address. */
+/** Returns an error message if a URN is malformed or refers to another workspace. Other strings are not checked. */
 function checkName(text: string): string | undefined {
   if (!/^urn:/i.test(text)) return undefined;
   const name = parseUrn(text);
@@ -18,11 +19,11 @@ function checkName(text: string): string | undefined {
     : `must refer to the workspace ${[...workspaces].join(" or ")}, but "${text}" is in the workspace ${name.namespace}`;
 }
 
-/** The address; text that is not a name is returned as it is. */
+/** Converts a URN to an address. Any other string is returned unchanged. */
 function resolveAddress(text: string): string {
   const name = parseUrn(text);
   return name === undefined ? text : formatAddress(name.address);
 }
 
-/** How an option or argument takes an address. */
+/** The `check` and `read` functions for an option or argument that accepts an address or a URN. */
 export const instanceNameParser = { check: checkName, read: resolveAddress } as const;

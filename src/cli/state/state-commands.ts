@@ -1,6 +1,4 @@
-/**
- * @module `conn3x state …`: the commands that look at the state or change it by itself.
- */
+/** @module Declares the `conn3x state` subcommands, which inspect or modify the state without connecting to hosts. */
 import { type Command, command } from "../command.ts";
 import { engine, flag, lockOptions, state, stateEngine } from "../command-line/shared-options.ts";
 import { instanceNameParser } from "./instance-name.ts";

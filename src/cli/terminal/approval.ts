@@ -1,22 +1,20 @@
-/**
- * @module Asks for approval: always with the same words, and only "yes" counts.
- */
+/** @module Prompts the user for approval. Only the response "yes" is accepted. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** A question to a person. */
+/** The wording of an approval prompt. */
 export interface ApprovalPrompt {
-  /** The command's name as it begins a sentence: `ApplySteps`. */
+  /** The capitalized command name for use in messages, such as `Apply`. */
   readonly command: string;
   readonly question: string;
   readonly explanation: string;
-  /** Option that goes without asking. */
+  /** The option that skips the prompt, such as `-auto-approve`. */
   readonly unasked: `-${string}`;
 }
 
 /**
- * @param signal ends the asking
- * @returns whether the answer was "yes"; anything else was reported
+ * Prompts for approval and returns whether the user entered "yes". Otherwise, it prints that the command was cancelled.
+ * @param signal cancels the prompt
  */
 export async function promptForApproval(
   terminal: Terminal,
@@ -34,6 +32,7 @@ export async function promptForApproval(
   return false;
 }
 
+/** Creates the error for a command that requires approval when interactive input is not available. */
 export const approvalRequiredError = ({ command, unasked }: Pick<ApprovalPrompt, "command" | "unasked">) =>
   errorDiagnostic(
     "approval-required",

@@ -1,6 +1,4 @@
-/**
- * @module `-format=markdown` and `-format=html`: a run as one document, written when the run has ended.
- */
+/** @module Implements `-format=markdown` and `-format=html`, which write a single report after the run has ended. */
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -15,23 +13,27 @@ import type { Terminal } from "./terminal.ts";
 
 type DocumentOptions = Options<ValueSpec<"format"> | ValueSpec<"out"> | FlagSpec<"json">>;
 
-/** Says what the document is to be of; the last call counts. The report is only made where a document was asked for. */
+/**
+ * A function that sets the content of the report. The last call wins, and its callback is evaluated only if a report
+ * was requested.
+ */
 export type Publish = (report: () => RunReport) => void;
 
 interface DocumentContext {
   readonly terminal: Terminal;
   readonly options: DocumentOptions;
-  /** Whether the run changes something: its plan, question and progress are then shown meanwhile. */
+  /**
+   * Whether the run applies changes. If so, the plan, the prompt and the progress are also displayed during the run.
+   */
   readonly acts?: boolean;
   /** Whether `-out` names the file of a saved plan. */
   readonly saves?: boolean;
 }
 
 /**
- * Runs a command, and writes the document that its options ask for, if any: also after a failure.
- *
- * @param run gets a terminal that leaves standard output to the document
- * @returns 1 when the document cannot be written, else what `run` does
+ * Runs a command and writes a Markdown or HTML report if the options request one, even if the command fails.
+ * @param run receives a terminal that keeps standard output free if the report is written there
+ * @returns the exit code of `run`, or 1 if the report cannot be written
  */
 export async function withDocument(
   { terminal, options, acts = false, saves = false }: DocumentContext,
@@ -89,7 +91,10 @@ function checkDocumentOptions(options: DocumentOptions, file: string | undefined
   );
 }
 
-/** Asked before the run: the result of an apply cannot be had a second time. */
+/**
+ * Returns an error if the report file is not writable. This is checked before the run, because the result of an apply
+ * cannot be reproduced.
+ */
 function checkWritable(file: string): Diagnostic | undefined {
   try {
     const stats = statSync(file || ".", { throwIfNoEntry: false });
@@ -113,7 +118,10 @@ const collectDiagnostics = (terminal: Terminal, all: Diagnostic[]): Terminal => 
   },
 });
 
-/** Errors are on standard error as ever; so is all else that somebody needs to approve and follow a run that acts. */
+/**
+ * Wraps a terminal so that standard output is reserved for the report. Errors still go to standard error. Other output
+ * is redirected there if the run applies changes, and is otherwise discarded.
+ */
 function reserveStdout(terminal: Terminal, acts: boolean): Terminal {
   const out = acts ? terminal.err : () => {};
   return {

@@ -1,14 +1,12 @@
-/**
- * @module Secrets that a person types: asked on the terminal, not shown, never read from a pipe.
- */
+/** @module Reads secrets from the terminal without echoing them. Secrets are never read from a pipe. */
 import { StringDecoder } from "node:string_decoder";
 
-/** Whether there is a terminal to ask on. */
+/** Checks whether both standard input and standard error are terminals. */
 export const canPromptHidden = (): boolean => process.stdin.isTTY === true && process.stderr.isTTY === true;
 
 /**
- * @param question shown on standard error, since standard output may go elsewhere
- * @returns undefined when the input ended or ^C was typed, which reaches the program as always
+ * Reads a line without echoing it. The prompt is written to standard error, because standard output may be redirected.
+ * @returns the input, or undefined if the input ends or the user presses Ctrl-C, which also raises SIGINT as usual
  */
 export function promptHidden(question: string): Promise<string | undefined> {
   const { stdin, stderr } = process;
@@ -33,7 +31,7 @@ export function promptHidden(question: string): Promise<string | undefined> {
         if (character === "\r" || character === "\n") {
           const rest = characters.slice(at + 1).join("");
           finish(typed.join(""));
-          // What was typed ahead is for the next question.
+          // Keep any type-ahead input for the next prompt.
           if (rest !== "") stdin.unshift(Buffer.from(rest));
           return;
         }

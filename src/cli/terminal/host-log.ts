@@ -1,6 +1,4 @@
-/**
- * @module `-v` and `-log DIR`: requests to hosts and their answers, as they happen.
- */
+/** @module Implements `-v` and `-log DIR`, which log the requests to hosts and their responses in real time. */
 
 import type { Configuration } from "../../compiler/index.ts";
 import { createProvider, version } from "../../core/index.ts";
@@ -14,20 +12,20 @@ import type { ConfigurationWithVariables } from "../configuration/configuration.
 import { hostEventLine, hostEventText } from "../render/host-event.ts";
 import { type LogDirectory, openLogDirectory } from "./log-directory.ts";
 
-/** For `createSessionPool`; empty where nothing is to be logged. */
+/** The logging options for `createSessionPool`. The object is empty if logging is disabled. */
 export interface HostLog {
   readonly tracing?: Tracing;
 }
 
 export interface HostLogContext extends Pick<ConfigurationWithVariables, "configuration" | "variables"> {
-  /** Writes on standard error. */
+  /** Writes text to standard error. */
   readonly err: (text: string) => void;
   readonly report: (diagnostics: readonly Diagnostic[]) => void;
   /** Whether to omit the user's commands from the log, because they may contain secrets that cannot be masked. */
   readonly hidesCommands: boolean;
 }
 
-/** @returns an error when the directory cannot be had */
+/** Sets up logging according to `-v` and `-log`. Returns an error if the log directory cannot be created. */
 export function openHostLog(options: Options<HostLogOption>, context: HostLogContext): HostLog | Diagnostic {
   const { configuration, variables, err, report, hidesCommands } = context;
   const path = options.value("log");
@@ -53,7 +51,7 @@ export function openHostLog(options: Options<HostLogOption>, context: HostLogCon
         try {
           directory?.append(event.host, hostEventText(event, new Date()));
         } catch (error) {
-          // The run goes on: it is what matters.
+          // A logging failure must not stop the run, so disable the log files and report a warning.
           directory = undefined;
           report([{ ...writeFailedError(error), severity: "warning" }]);
         }
@@ -64,7 +62,9 @@ export function openHostLog(options: Options<HostLogOption>, context: HostLogCon
 
 export const isLogProblem = (log: HostLog | Diagnostic): log is Diagnostic => "severity" in log;
 
-/** No log shows the values of sensitive and ephemeral variables, wherever they turn up. */
+/**
+ * Registers the values of sensitive and ephemeral variables with the session pool, so that they are masked in all logs.
+ */
 export function concealVariables(
   { conceal }: SessionPool,
   configuration: Configuration,

@@ -1,25 +1,29 @@
 /**
- * @module ^C: the first one ends a run in order, the second at once. Nobody reading the output any more is like the first.
+ * @module Handles Ctrl-C. The first interrupt stops a run gracefully, and the second aborts it. Closing standard output
+ * counts as a first interrupt.
  */
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Terminal } from "./terminal.ts";
 
 const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** What a command is doing. `reading`: nothing is changed on any host; `waiting`: for another engine, which does the work. */
+/**
+ * The current activity of a command: reading hosts without changing them, prompting for approval, applying changes, or
+ * waiting for an external engine.
+ */
 export type Phase = "reading" | "asking" | "acting" | "waiting";
 
 export interface Interrupts {
-  /** Aborted by the first. */
+  /** A signal that is aborted by the first interrupt. */
   readonly signal: AbortSignal;
-  /** Says what the run does now: `reading` until this is called. */
+  /** Sets the current phase of the run. The initial phase is `reading`. */
   enter(phase: Phase): void;
   phase(): Phase;
-  /** Stops listening. */
+  /** Removes the signal handlers. */
   close(): void;
 }
 
-/** How long the run has after the second one to save the state and release its lock. Milliseconds. */
+/** The time in milliseconds that a run has after the second interrupt to save the state and release its lock. */
 const gracePeriodMs = 5000;
 
 const firstInterruptMessages: Record<Phase, string> = {
@@ -39,7 +43,11 @@ const secondInterruptMessages: Record<Phase, string> = {
   waiting: "\nTerminating the engine.\n",
 };
 
-/** @param abandon called at the second: closes what is open, so that whatever runs fails at once */
+/**
+ * Installs handlers for SIGINT, SIGTERM and SIGHUP. A third signal exits the process immediately.
+ * @param abandon called on the second signal. It must close all connections, so that running operations fail
+ *   immediately.
+ */
 export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<void>): Interrupts {
   const controller = new AbortController();
   let phase: Phase = "reading";
@@ -52,7 +60,7 @@ export function listenForInterrupts(terminal: Terminal, abandon: () => Promise<v
       controller.abort();
     } else if (count === 2) {
       print(secondInterruptMessages[phase]);
-      // Whether that worked shows in how the run ends.
+      // The error can be ignored, because the outcome of the run reflects any failure.
       abandon().catch(() => {});
       setTimeout(() => process.exit(1), gracePeriodMs).unref();
     } else {

@@ -1,30 +1,29 @@
-/**
- * @module Draws the progress of a run at the bottom of a terminal, while everything else scrolls above it.
- */
+/** @module Draws the progress of a run at the bottom of the terminal while other output scrolls above it. */
 import type { EventSink, Plan } from "../../engine/index.ts";
 import { LiveStatus } from "../render/live-status.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** Milliseconds between drawings. */
+/** The time between redraws, in milliseconds. */
 const redrawIntervalMs = 100;
 
 export interface LiveDisplay {
-  /** The terminal to write to while lines are drawn. */
+  /** A terminal that erases the progress lines before each write. Use it for all output while the display is open. */
   readonly terminal: Terminal;
   readonly events: EventSink;
-  /** The plan that is now acted on. */
+  /** Sets the plan whose progress is displayed. */
   act(plan: Plan): void;
-  /** Takes the lines away. */
+  /** Stops redrawing and erases the progress lines. */
   close(): void;
 }
 
 /**
- * Moves the cursor up by some lines and clears from there. To the first column before: the terminal's echo of `^C` has moved it.
+ * Returns the escape sequence that erases the given number of lines above the cursor. It starts with a carriage return,
+ * because an echoed `^C` may have moved the cursor.
  * Source: ECMA-48, CUU and ED.
  */
 const eraseLines = (lines: number): string => (lines === 0 ? "" : `\r\x1b[${lines}A\x1b[J`);
 
-/** On anything but a terminal nothing is drawn. */
+/** Opens the live progress display. It draws nothing if standard output is not a terminal. */
 export function openLiveDisplay(terminal: Terminal): LiveDisplay {
   const plain: LiveDisplay = { terminal, events: () => {}, act: () => {}, close: () => {} };
   return terminal.live ? startDrawing(terminal) : plain;
@@ -40,7 +39,7 @@ function startDrawing(terminal: Terminal): LiveDisplay {
   const draw = (): void => {
     const lines = model.lines(performance.now(), terminal.width, terminal.colors, terminal.height);
     if (lines.length === 0 && drawn === 0) return;
-    // In one write, or it flickers. The model has made its texts safe to show.
+    // Use a single write to avoid flicker. The model has already sanitized the lines.
     terminal.data(eraseLines(drawn) + lines.map((line) => `${line}\n`).join(""));
     drawn = lines.length;
   };

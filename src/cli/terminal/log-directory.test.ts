@@ -22,7 +22,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const getMode = (path: string): number => statSync(path).mode & 0o777;
 
-test("a directory is made for its owner alone, and so are its files", () => {
+test("creates the directory and its log files with owner-only permissions", () => {
   const directory = join(root, "a/b");
   const log = openLogDirectory(directory, "# head\n");
   log.append("web1", "one\n");
@@ -33,7 +33,7 @@ test("a directory is made for its owner alone, and so are its files", () => {
   ]);
 });
 
-test("a directory that is there keeps its mode, a file its text, and nobody else may read that any more", () => {
+test("keeps the mode of an existing directory, and appends to an existing file after making it private", () => {
   mkdirSync(join(root, "logs"));
   chmodSync(join(root, "logs"), 0o755);
   writeFileSync(join(root, "logs/web1.log"), "before\n", { mode: 0o644 });
@@ -42,7 +42,7 @@ test("a directory that is there keeps its mode, a file its text, and nobody else
   expect([getMode(join(root, "logs")), getMode(join(root, "logs/web1.log"))]).toEqual([0o755, 0o600]);
 });
 
-test("names of hosts lead nowhere else, and different hosts have different files", () => {
+test("maps each host name to a distinct file inside the directory", () => {
   const log = openLogDirectory(join(root, "logs"), "");
   const hosts = ["../../etc/passwd", "..", ".", "", "fe80::1%eth0", "fe80__1_eth0", "-x", "h".repeat(5000)];
   for (const host of hosts) log.append(host, `${host}\n`);
@@ -53,14 +53,14 @@ test("names of hosts lead nowhere else, and different hosts have different files
   expect(readdirSync(root)).toEqual(["logs"]);
 });
 
-test("a link is not followed", () => {
+test("does not follow a symbolic link", () => {
   writeFileSync(join(root, "target"), "");
   symlinkSync("target", join(root, "web1.log"));
   expect(() => openLogDirectory(root, "").append("web1", "one\n")).toThrow(/ELOOP/);
   expect(readFileSync(join(root, "target"), "utf8")).toBe("");
 });
 
-test("where a file is in the way there is no directory", () => {
+test("throws if the directory path is an existing file", () => {
   writeFileSync(join(root, "file"), "");
   expect(() => openLogDirectory(join(root, "file"), "")).toThrow(/EEXIST/);
 });

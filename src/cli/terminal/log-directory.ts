@@ -1,19 +1,18 @@
-/**
- * @module The directory of `-log`: a file for each host, which only its owner may read.
- */
+/** @module Manages the `-log` directory, which contains one file per host. Only the owner can read the files. */
 import { constants } from "node:fs";
 import { join } from "node:path";
 import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { appendFileSync, chmodSync } from "../../platform/files/write.ts";
 
 export interface LogDirectory {
-  /** @throws Error of the system when it cannot be written */
+  /** Appends text to a host's log file. Throws a system error if the file cannot be written. */
   append(host: string, text: string): void;
 }
 
 /**
- * @param heading what comes before the first text of each file
- * @throws Error of the system when the directory does not exist and cannot be made
+ * Opens the log directory and creates it if necessary.
+ * @param heading the text that precedes this run's first entry in each file
+ * @throws Error if the directory cannot be created
  */
 export function openLogDirectory(directory: string, heading: string): LogDirectory {
   makeDirectory(directory, 0o700);
@@ -25,14 +24,17 @@ export function openLogDirectory(directory: string, heading: string): LogDirecto
     const path = join(directory, claimName(host, taken));
     paths.set(host, path);
     append(path, heading);
-    // It may have been there, readable for others.
+    // The file may have existed with permissions that allow other users to read it.
     chmodSync(path, 0o600);
     return path;
   };
   return { append: (host, text) => append(getLogPath(host), text) };
 }
 
-/** Opened each time: a fleet has more hosts than a process may have open files. Never through a link. */
+/**
+ * Appends text to a file without following symbolic links. The file is reopened for each write, because the number of
+ * hosts can exceed the open file limit.
+ */
 const append = (path: string, text: string): void =>
   appendFileSync(path, text, {
     mode: 0o600,
@@ -42,7 +44,10 @@ const append = (path: string, text: string): void =>
       constants.O_NOFOLLOW) as unknown as string,
   });
 
-/** Hosts outside of circuits are called by their addresses, which may hold anything. */
+/**
+ * Reserves a safe, unique file name for a host. Hosts outside circuits are named by their address, which can contain
+ * any character.
+ */
 function claimName(host: string, taken: Set<string>): string {
   const safe = host
     .replace(/[^A-Za-z0-9._-]/g, "_")

@@ -18,7 +18,7 @@ function open() {
   return { stdout, stderr, output: openOutput(stdout, stderr) };
 }
 
-test("a reader that had enough is no problem, but nothing more is written", () => {
+test("stops writing without an error when the reader closes the pipe", () => {
   const { stdout, output } = open();
   output.out("a");
   stdout.fail("EPIPE");
@@ -26,14 +26,14 @@ test("a reader that had enough is no problem, but nothing more is written", () =
   expect([stdout.written, output.lost.aborted, output.problem()]).toEqual([["a"], true, undefined]);
 });
 
-test("a full disk is one, and said once", () => {
+test("reports a full disk and keeps only the first error", () => {
   const { stdout, output } = open();
   stdout.fail("ENOSPC");
   stdout.fail("EIO");
   expect(output.problem()?.detail).toContain("no space left on device");
 });
 
-test("losing standard error changes nothing", () => {
+test("does not abort the run when standard error is closed", () => {
   const { stderr, output } = open();
   stderr.fail("EPIPE");
   output.err("x");

@@ -1,30 +1,32 @@
 /**
- * @module Standard output and standard error, which whoever reads them may close (`conn3x plan | head`) and a disk may
- * refuse.
+ * @module Wraps standard output and standard error to handle write failures, such as a closed pipe
+ * (`conn3x plan | head`) or a full disk.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 
 export interface Output {
-  /** Standard output. What is written after it was lost goes nowhere. */
+  /** Writes text to standard output. After a write failure, further text is discarded. */
   out(text: string): void;
-  /** Standard error; losing it changes nothing. */
+  /** Writes text to standard error. Write failures are ignored. */
   err(text: string): void;
-  /** Aborted when standard output can be written no more: whatever runs then ends as it does on ^C. */
+  /**
+   * A signal that is aborted when writing to standard output fails. The run then stops as if Ctrl-C had been pressed.
+   */
   readonly lost: AbortSignal;
-  /** Why it was lost; undefined while it is there, and where its reader merely had enough. */
+  /** Returns the write error of standard output, or undefined if no write failed or the reader only closed the pipe. */
   problem(): Diagnostic | undefined;
 }
 
 let shared: Output | undefined;
 
-/** The process has one: it is lost for everybody at once. */
+/** Returns the process-wide `Output`, which is shared so that all callers observe the same write failure. */
 export function processOutput(): Output {
   shared ??= openOutput(process.stdout, process.stderr);
   return shared;
 }
 
-/** A stream as far as it is used here. */
+/** The subset of a writable stream that `openOutput` needs. */
 export interface OutputStream {
   write(text: string): unknown;
   on(event: "error", listener: (error: NodeJS.ErrnoException) => void): unknown;

@@ -7,7 +7,7 @@ const unreachableWarning = (host: string) =>
   warningDiagnostic("host-unreachable", "Host is unreachable", `${host} refused.`, { host });
 
 describe("createReporter", () => {
-  it("shows each diagnostic once, however it comes", () => {
+  it("shows a diagnostic only once if it is reported repeatedly", () => {
     const shown: Diagnostic[] = [];
     const report = createReporter({ report: (diagnostics) => void shown.push(...diagnostics) });
     report([errorDiagnostic("test-problem", "E", "x", { host: "a" })]);
@@ -18,7 +18,7 @@ describe("createReporter", () => {
     expect(shown.map(({ host }) => host)).toEqual(["a", "b"]);
   });
 
-  it("says once what several instances of a host fail of; to programs for each of them", () => {
+  it("reports a host error once per host, or once per instance if each is set", () => {
     const lost = (address: string) =>
       errorDiagnostic("test-problem", "Host lost", "web1 is gone.", { address, host: "web1" });
     const all = [lost("a"), lost("b"), { ...lost("c"), attribute: [{ attribute: "path" }] }];
@@ -31,7 +31,7 @@ describe("createReporter", () => {
     expect(getReportedAddresses({ each: true })).toEqual(["a", "b", "c"]);
   });
 
-  it("leaves out what warnings explain, and of errors nothing, when warnings are to be compact", () => {
+  it("omits the details of warnings but not of errors in compact mode", () => {
     const shown: Diagnostic[] = [];
     const report = createReporter(
       { report: (diagnostics) => void shown.push(...diagnostics) },
@@ -51,7 +51,7 @@ describe("createReporter", () => {
 });
 
 describe("foldWarnings", () => {
-  it("tells of each other host what is the matter there", () => {
+  it("lists the hosts that have a different cause separately", () => {
     const settings = (host: string, detail: string) =>
       warningDiagnostic("invalid-login-settings", "Invalid login settings", detail, { host });
     const [folded, ...more] = foldWarnings([
@@ -77,7 +77,7 @@ On other hosts:
     );
   });
 
-  it("says of many hosts at once what is the same", () => {
+  it("merges the same warning from several hosts into one", () => {
     expect(
       foldWarnings([
         unreachableWarning("a"),
@@ -91,14 +91,14 @@ On other hosts:
     ]);
   });
 
-  it("counts hosts that are too many to name", () => {
+  it("truncates a long list of hosts and counts the remainder", () => {
     const [folded] = foldWarnings(Array.from({ length: 24 }, (_, i) => unreachableWarning(`h${i + 10}`)));
     expect(folded?.detail).toMatch(
       /^h10 refused\.\n\nThis also affects 23 more hosts: h11, .*, h30 and 3 more\.$/,
     );
   });
 
-  it("names hosts in order, whichever answered first, and wherever in the configuration they were met", () => {
+  it("sorts hosts by name, regardless of the order and location of their warnings", () => {
     const file = new SourceFile("main.tf", "a = b\nc = d\n");
     const warningAt = (host: string, start: number) => ({
       ...unreachableWarning(host),
@@ -109,7 +109,7 @@ On other hosts:
     ]);
   });
 
-  it("never says of a host what was found on another", () => {
+  it("does not merge warnings about different problems on different hosts", () => {
     const unread = (host: string, path: string) =>
       warningDiagnostic("host-read-failed", "Cannot be read on the host", `${path} is below a file.`, {
         host,
@@ -121,7 +121,7 @@ On other hosts:
     ]);
   });
 
-  it("leaves errors apart, and a warning that a host has twice", () => {
+  it("keeps errors separate and removes a duplicate warning for the same host", () => {
     const errors = [
       errorDiagnostic("test-problem", "E", "", { host: "a" }),
       errorDiagnostic("test-problem", "E", "", { host: "b" }),

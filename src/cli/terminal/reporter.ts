@@ -1,6 +1,6 @@
 /**
- * @module Shows every diagnostic once, though it comes from several sources (as an event, with the plan, at the end), and
- * what many hosts have in common once for all of them.
+ * @module Deduplicates diagnostics, which can arrive as events, with the plan, and at the end of a run. It also merges
+ * warnings that several hosts share.
  */
 import { isHostLevelDiagnostic } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -12,12 +12,15 @@ import type { Terminal } from "./terminal.ts";
 export type Reporter = (diagnostics: readonly Diagnostic[]) => void;
 
 export interface ReporterOptions {
-  /** Whether of warnings only that is shown what happened and where (`-compact-warnings`). Default false. */
+  /** Whether to show only the summary and subject of each warning (`-compact-warnings`). Defaults to false. */
   readonly compact?: boolean;
-  /** Whether a host's problem is reported for each of its instances that fail of it, as programs want it. Default false. */
+  /**
+   * Whether to report a host's problem once for each affected instance, as needed for JSON output. Defaults to false.
+   */
   readonly each?: boolean;
 }
 
+/** Creates a function that prints diagnostics and skips any that it has already printed. */
 export function createReporter(
   terminal: Pick<Terminal, "report">,
   { compact = false, each = false }: ReporterOptions = {},
@@ -33,7 +36,10 @@ export function createReporter(
   };
 }
 
-/** Whether it is about the host of an instance rather than about a setting: all that fail of it say the same. */
+/**
+ * Checks whether a diagnostic concerns a host rather than a setting. Such a diagnostic is identical for all instances
+ * on the host.
+ */
 const isAboutHost = ({ host, attribute, range }: Diagnostic): boolean =>
   host !== undefined && attribute === undefined && range === undefined;
 
@@ -57,7 +63,7 @@ const getDeduplicationKey = ({
     range?.start,
   ]);
 
-/** What an error is about is never left out. */
+/** Removes the detail and source range from a warning. Errors are returned unchanged. */
 function withoutDetail(diagnostic: Diagnostic): Diagnostic {
   if (diagnostic.severity === "error") return diagnostic;
   const { range: _, ...rest } = diagnostic;
@@ -65,8 +71,9 @@ function withoutDetail(diagnostic: Diagnostic): Diagnostic {
 }
 
 /**
- * Warnings that say of several hosts that each cannot be worked with, or the same about the same location, become that of
- * the first host by name, which names the others. Errors stay: each of them has to be dealt with.
+ * Merges warnings from several hosts if they report the same host-level failure, or the same message at the same
+ * location. The alphabetically first host's warning is kept and lists the other hosts. Errors are not merged, because
+ * each needs attention.
  */
 export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const groups = new Map<string, Diagnostic[]>();
@@ -79,14 +86,19 @@ export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   return [...groups.values()].map(mergeGroup);
 }
 
-/** What warnings of several hosts have in common that become one; undefined where each stands for itself. */
+/**
+ * Returns the key by which warnings from different hosts are merged, or undefined if the diagnostic must stay separate.
+ */
 function getGroupingKey({ severity, code, summary, detail, host, range }: Diagnostic): string | undefined {
   if (severity !== "warning" || host === undefined) return undefined;
   if (isHostLevelDiagnostic({ code })) return summary;
   return JSON.stringify([summary, detail, range?.file.name, range?.start]);
 }
 
-/** What differs from the first of them has a line of its own: another cause needs another cure. */
+/**
+ * Merges a group of warnings into one. A host with a different cause is listed on its own line, because it needs a
+ * different fix.
+ */
 function mergeGroup(group: readonly Diagnostic[]): Diagnostic {
   const sorted = [...group].sort((a, b) => compareText(a.host ?? "", b.host ?? ""));
   const first = sorted[0]!;
@@ -106,7 +118,10 @@ const formatHostLine = ({ host, detail }: Diagnostic): string => `    ${host}: $
 
 const firstLine = (detail: string): string => detail.split("\n", 1)[0]!;
 
-/** What it says, whichever host and address it is about. */
+/**
+ * Returns the first line of a diagnostic's detail, with host names and addresses replaced by a placeholder for
+ * comparison.
+ */
 function normalizeDetail({ host = "-", detail }: Diagnostic): string {
   const isAbout = (word: string): boolean =>
     addressPattern.test(word) || word === host || word.startsWith(`${host}.`) || word.startsWith(`${host}:`);
@@ -116,5 +131,5 @@ function normalizeDetail({ host = "-", detail }: Diagnostic): string {
     .join(" ");
 }
 
-/** IPv4, IPv6, a fingerprint, with what stands around it. */
+/** Matches a word that contains an IPv4 address, an IPv6 address or a key fingerprint. */
 const addressPattern = /\d{1,3}(?:\.\d{1,3}){3}|^\[?[\da-f]*:[\da-f]*:|^SHA256:/i;

@@ -1,6 +1,4 @@
-/**
- * @module Secrets for logins that a person is asked for: `-ask-become-pass`, and passphrases of keys.
- */
+/** @module Prompts for login secrets: the password for `-ask-become-pass` and the passphrases of private keys. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SessionPoolOptions } from "../../host/ssh/index.ts";
@@ -10,7 +8,11 @@ import { canPromptHidden, promptHidden } from "./hidden-input.ts";
 
 export type PromptedSecrets = Pick<SessionPoolOptions, "ask" | "becomePassword">;
 
-/** @returns options for `createSessionPool`; an error when something has to be asked and there is no terminal */
+/**
+ * Prompts for the become password if `-ask-become-pass` is set, and enables passphrase prompts if a terminal is
+ * available.
+ * @returns the options for `createSessionPool`, or an error if the password is empty or cannot be prompted for
+ */
 export async function promptForSecrets(options: Options<LoginOption>): Promise<PromptedSecrets | Diagnostic> {
   const canPrompt = canPromptHidden() && options.declaring<InputOption>("input")?.flag("input") !== false;
   const ask = canPrompt ? { ask: promptHidden } : {};

@@ -12,7 +12,7 @@ const subject = (host: string): EventSubject => ({
   member: "config",
 });
 
-test("what runs long is told every ten seconds from its beginning, until it ends", () => {
+test("reports a running operation every ten seconds until it ends", () => {
   const reports: string[] = [];
   const still = reportStillRunning((event, elapsed) => void reports.push(`${event.subject.host} ${elapsed}`));
   const start = (host: string) =>
@@ -30,7 +30,7 @@ test("what runs long is told every ten seconds from its beginning, until it ends
   expect(reports).toHaveLength(3);
 });
 
-test("the second half of a replacement begins anew", () => {
+test("restarts the timer for the second operation of a replacement", () => {
   const reports: number[] = [];
   const still = reportStillRunning((_, elapsed) => void reports.push(elapsed));
   for (const action of ["delete", "create"] as const) {

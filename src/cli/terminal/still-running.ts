@@ -1,5 +1,6 @@
 /**
- * @module Prints at intervals which instances are still running, for output without status lines, such as a CI log.
+ * @module Periodically reports the instances that are still being applied. This shows progress in output that has no
+ * live display, such as a CI log.
  */
 import type { Event, EventSink } from "../../engine/index.ts";
 
@@ -10,10 +11,13 @@ export interface StillRunningReporter {
   close(): void;
 }
 
-/** How often. Milliseconds; OpenTofu's. */
+/** The time between reports, in milliseconds. It matches OpenTofu's interval. */
 const reportIntervalMs = 10_000;
 
-/** @param report called each time with how long it has run by then, in milliseconds */
+/**
+ * Creates an event sink that calls `report` every ten seconds for each running operation, with the elapsed time in
+ * milliseconds.
+ */
 export function reportStillRunning(
   report: (start: StartEvent, elapsed: number) => void,
 ): StillRunningReporter {

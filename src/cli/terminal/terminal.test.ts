@@ -18,12 +18,12 @@ afterEach(() => {
   }
 });
 
-describe("the width of lines", () => {
+describe("line width", () => {
   it.each([
     [120, 120],
     [0, 78],
     [undefined, 78],
-  ])("of a terminal that says %s is %i", (columns, width) => {
+  ])("for a terminal that reports %s columns is %i", (columns, width) => {
     vi.stubEnv("COLUMNS", "40");
     standardOutput({ columns, isTTY: true });
     expect(processTerminal(false).width).toBe(width);
@@ -35,7 +35,7 @@ describe("the width of lines", () => {
     ["0", Number.POSITIVE_INFINITY],
     ["wide", Number.POSITIVE_INFINITY],
     ["120", 120],
-  ])("of a file or a program with COLUMNS=%s is %d", (columns, width) => {
+  ])("for redirected output with COLUMNS=%s is %d", (columns, width) => {
     vi.stubEnv("COLUMNS", columns);
     standardOutput({ columns: undefined, isTTY: false });
     expect(processTerminal(false).width).toBe(width);
@@ -45,7 +45,7 @@ describe("the width of lines", () => {
 it.each([
   ["1", "\x1b[33m~\x1b[39m"],
   ["2", "\x1b[38;5;136m~\x1b[39m"],
-])("yellow is darker where the terminal has 256 colours: level %s", (level, expected) => {
+])("uses a darker yellow only if the terminal supports 256 colours (FORCE_COLOR=%s)", (level, expected) => {
   vi.stubEnv("NO_COLOR", undefined);
   vi.stubEnv("TERM", "xterm");
   vi.stubEnv("FORCE_COLOR", level);

@@ -1,6 +1,4 @@
-/**
- * @module Where a command's text goes, and how it may look there.
- */
+/** @module Provides the terminal through which commands print output and read input. */
 import { fstatSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
 import { WriteStream } from "node:tty";
@@ -14,35 +12,40 @@ import { createHints } from "../explain/hints.ts";
 import { type Output, processOutput } from "./output.ts";
 
 /**
- * `out` is for results, `err` for errors: texts for people, in which whatever could control a terminal is made visible, but
- * for our own colours. A name or value that came here as it is, from a host or from somebody else's files, does no harm.
- * Both also escape the logging commands of CI runners.
+ * The input and output of a command.
+ * `out` prints results and `err` prints errors. Both escape control characters, except for Conn3x's own colour
+ * sequences, so text from hosts or untrusted files is safe to print. Both also escape the logging commands of CI
+ * runners.
  */
 export interface Terminal extends Output {
-  /** Writes on standard output what is for programs, or moves the cursor: exactly as it is. */
+  /** Writes text to standard output without escaping. Use it for machine-readable data and cursor movement. */
   data(text: string): void;
-  /** Writes JSON on standard output. Of its strings, what controls a terminal or the direction of text is written as escapes. */
+  /**
+   * Writes JSON to standard output. Terminal control characters and bidirectional formatting characters are escaped.
+   */
   json(text: string): void;
-  /** Colours of standard output; none unless it is a terminal. */
+  /** The colour functions for standard output. They have no effect unless it is a terminal. */
   readonly colors: Colors;
-  /** Columns; a terminal may get others at any time. Infinity: no line needs to be broken. */
+  /**
+   * The current width in columns, which changes if the terminal is resized. Infinity means that lines are not wrapped.
+   */
   readonly width: number;
-  /** Rows, likewise. Infinity: not known. */
+  /** The current height in rows, or Infinity if it is unknown. */
   readonly height: number;
   /** Whether standard output is a terminal. */
   readonly live: boolean;
-  /** Whether there is somebody to ask: standard input is a terminal, or a pipe or file with answers in it. */
+  /** Whether prompts can be used, which requires standard input to be a terminal, a pipe or a file. */
   readonly interactive: boolean;
   /** Shows warnings on standard output and errors on standard error, as OpenTofu does. */
   report(diagnostics: readonly Diagnostic[]): void;
-  /** One line from a person; undefined when the input ended or `signal` was aborted. */
+  /** Prints a prompt and reads one line. Returns undefined if the input ends or `signal` is aborted. */
   ask(question: string, signal?: AbortSignal): Promise<string | undefined>;
 }
 
-/** Diagnostics that no terminal shows have lines as long as OpenTofu makes them. */
+/** The width of diagnostics when the terminal width is unknown. It matches OpenTofu's default. */
 const plainWidth = 78;
 
-/** @param color false: `-no-color` was given */
+/** Creates the terminal for the standard streams of this process. `color` is false if `-no-color` is set. */
 export function processTerminal(color: boolean): Terminal {
   const { stdout, stderr, env } = process;
   const output = processOutput();
@@ -63,7 +66,7 @@ export function processTerminal(color: boolean): Terminal {
       ),
     colors,
     get width() {
-      // A terminal whose size nobody has set says 0.
+      // A terminal whose size has not been set reports 0 columns.
       return stdout.isTTY === true ? stdout.columns || plainWidth : parseColumns(env.COLUMNS);
     },
     get height() {
@@ -84,21 +87,27 @@ export function processTerminal(color: boolean): Terminal {
   };
 }
 
-/** The yellow of most palettes cannot be read on white. Colour 136 of 256, a dark gold, can on white and on black. */
+/**
+ * Creates the colour functions for a stream. The standard yellow is hard to read on white, so 256-colour terminals use
+ * colour 136, a dark gold that is legible on both white and black.
+ */
 function createStreamColors(stream: NodeJS.WriteStream, wanted: boolean): Colors {
   const colors = pico.createColors(wanted && stream.isTTY === true);
   if (!colors.isColorSupported || !WriteStream.prototype.hasColors(256)) return colors;
   return { ...colors, yellow: (text) => colors.yellow(text).replaceAll("\x1b[33m", "\x1b[38;5;136m") };
 }
 
-/** What goes to a file or a program stays a line each, for `grep` and the like, unless `COLUMNS` asks for a width. */
+/**
+ * Parses `COLUMNS` as the width of redirected output. Without a valid value, lines are not wrapped, which suits tools
+ * such as `grep`.
+ */
 const parseColumns = (columns = ""): number => (/^[1-9]\d{0,4}$/.test(columns) ? Number(columns) : Infinity);
 
 const unicodeEscape = (character: string): string =>
   `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
-/** The sequences of our colours. Those that hide text are not among them. Source: ECMA-48, SGR. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: an escape sequence begins with one
+/** Matches the colour sequences that Conn3x emits. Sequences that hide text are excluded. Source: ECMA-48, SGR. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: Escape sequences start with a control character.
 const colorSequencePattern = /(\x1b\[(?:0|1|2|4|22|24|3[1-6]|38;5;136|39|90)m)/;
 
 function sanitizeOutput(text: string, colored: boolean): string {
@@ -109,7 +118,7 @@ function sanitizeOutput(text: string, colored: boolean): string {
     .join("");
 }
 
-/** `/dev/null` answers nothing; neither does an input that is closed. */
+/** Checks whether standard input can supply a response to a prompt. `/dev/null` and a closed input cannot. */
 function canReadInput(): boolean {
   if (process.stdin.isTTY === true) return true;
   try {
@@ -121,7 +130,7 @@ function canReadInput(): boolean {
 
 async function promptForLine(question: string, signal?: AbortSignal): Promise<string | undefined> {
   const lines = createInterface({ input: process.stdin, output: process.stdout });
-  // readline keeps ^C to itself; the run's own handler must see it.
+  // readline intercepts Ctrl-C, so raise the signal again for the run's interrupt handler.
   lines.on("SIGINT", () => process.kill(process.pid, "SIGINT"));
   const ended = new Promise<undefined>((resolve) => lines.once("close", () => resolve(undefined)));
   try {

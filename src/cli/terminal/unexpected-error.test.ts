@@ -12,7 +12,7 @@ function catchError(act: () => unknown): unknown {
 const formatBothWays = (error: unknown) =>
   [false, true].map((isTraced) => formatUnexpectedError(error, isTraced));
 
-test("says what it was and where, and how to get more", () => {
+test("reports the error type and location, and explains how to enable the stack trace", () => {
   const [line, trace] = formatBothWays(catchError(() => (undefined as unknown as string[]).length));
   expect(line).toMatch(
     /^\nError: Internal error in Conn3x: TypeError at .*unexpected\.test\.ts:\d+:\d+\)?\nThis is a bug in Conn3x\. Run the command again with CONN3X_TRACE=1 /,
@@ -21,16 +21,16 @@ test("says what it was and where, and how to get more", () => {
 });
 
 test.each([
-  ["text that is no JSON", () => JSON.parse("hunter2-word")],
-  ["a value that Node refuses", () => new URL("http://hunter2:word@host:port")],
+  ["invalid JSON", () => JSON.parse("hunter2-word")],
+  ["a URL that Node.js rejects", () => new URL("http://hunter2:word@host:port")],
   [
-    "a message that looks like a stack",
+    "a message that resembles a stack trace",
     () => {
       throw new Error("first\n    at hunter2 (word:1:1)");
     },
   ],
-  ["something that is no error", () => "hunter2"],
-])("quotes nothing of %s", (_, act) => {
+  ["a value that is not an Error", () => "hunter2"],
+])("does not leak the content of %s", (_, act) => {
   for (const text of formatBothWays(catchError(act))) {
     expect(text).toContain("Internal error in Conn3x");
     expect(text).not.toContain("hunter2");

@@ -1,9 +1,10 @@
-/**
- * @module What is reported of an error that no layer expected.
- */
+/** @module Formats uncaught errors, which indicate a bug in Conn3x. */
 import { describeErrorLocation, formatStackTrace } from "../../diagnostics/internal-error.ts";
 
-/** @param isTraced whether all of the stack is wanted, to report it with */
+/**
+ * Formats an uncaught error without its message, which could contain secrets. The full stack trace is included if
+ * `isTraced` is true.
+ */
 export function formatUnexpectedError(error: unknown, isTraced: boolean): string {
   const advice = isTraced
     ? formatStackTrace(error)

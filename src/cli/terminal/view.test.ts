@@ -50,7 +50,7 @@ function open() {
   return { view: openView({ terminal, options, engine: embeddedEngine }), text: () => text };
 }
 
-test("what is said between two lines of progress stands apart from both", () => {
+test("separates a diagnostic from the surrounding progress lines with blank lines", () => {
   const { view, text } = open();
   const done = (at: number) =>
     view.events({ kind: "apply_complete", subject, action: "create", at, elapsed: 0 });
@@ -62,7 +62,7 @@ test("what is said between two lines of progress stands apart from both", () => 
   expect(text()).toBe(`${line}\nError: Bad\n\n${line}${line}`);
 });
 
-test("a rollout that stops says so once, and nothing of what follows a failure", () => {
+test("reports a stopped rollout once and omits steps that were skipped after a failure", () => {
   const { view, text } = open();
   view.events({ kind: "apply_errored", subject, action: "create", at: 0, elapsed: 0 });
   for (const because of [`${subject.address} failed`, ...Array<string>(95).fill("the rollout stopped")])

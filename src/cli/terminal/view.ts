@@ -1,6 +1,4 @@
-/**
- * @module How a run is shown: as text for people, or as lines of JSON for programs.
- */
+/** @module Displays a run as human-readable text or as JSON lines. */
 
 import { version } from "../../core/index.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
@@ -37,19 +35,22 @@ import type { Terminal } from "./terminal.ts";
 export interface View {
   readonly events: EventSink;
   readonly report: Reporter;
-  /** Where other output goes meanwhile. */
+  /** The terminal to use for other output while the view is open. */
   readonly terminal: Terminal;
   planned(plan: Plan): void;
-  /** Acting on the plan begins. */
+  /** Notifies the view that the apply is starting. */
   acting(plan: Plan): void;
   applied(plan: Plan, outcome: ApplyOutcome): void;
-  /** Ends what goes on by itself. */
+  /** Stops the timers that display progress. */
   close(): void;
 }
 
 type ViewContext = Pick<Context<SessionOption>, "terminal" | "options" | "engine">;
 
-/** @param publish is given the plan, and then what became of it */
+/**
+ * Opens the JSON view if `-json` is set, and otherwise the text view.
+ * @param publish receives the report of the plan, and later the report of the apply
+ */
 export function openView(context: ViewContext, publish: Publish = () => {}): View {
   return context.options.flag("json") ? openJsonView(context) : openTextView(context, publish);
 }
@@ -67,7 +68,7 @@ function openTextView({ terminal: plain, options }: ViewContext, publish: Publis
   let followsDiagnostic = false;
   const print = (line: string | undefined): void => {
     if (line === undefined) return;
-    // What was reported in between stands apart from the lines around it.
+    // A blank line separates a progress line from a preceding diagnostic.
     const shown = plain.live ? wrapToString(line, plain.width) : line;
     terminal.out(followsDiagnostic ? `\n${shown}` : shown);
     followsDiagnostic = false;
@@ -84,7 +85,7 @@ function openTextView({ terminal: plain, options }: ViewContext, publish: Publis
         report([event.diagnostic]);
         followsDiagnostic = true;
       }
-      // Reads are too many to be shown one by one.
+      // Print a single message, because a line for each read would flood the output.
       if (event.kind === "refresh_start" && !reading) {
         reading = true;
         terminal.out("Reading the hosts...\n");
@@ -116,7 +117,7 @@ function openTextView({ terminal: plain, options }: ViewContext, publish: Publis
       const results = record.results(plan, outcome);
       publish(() => applyReport(plan, outcome, results));
       terminal.out(renderOutcome(plan, outcome, { ...terminal, results, format: getPlanFormat(options) }));
-      // As with OpenTofu: not where something failed.
+      // As in OpenTofu, outputs are not shown after a failure.
       if (isComplete(outcome) && outcome.outputs.size > 0)
         terminal.out(`\nOutputs:\n\n${outputText(outcome.outputs)}`);
     },
@@ -127,7 +128,10 @@ function openTextView({ terminal: plain, options }: ViewContext, publish: Publis
   };
 }
 
-/** The steps of a replacement are those of resources. */
+/**
+ * Returns the format for plans and progress. `-show-replace-steps` implies the resources format, because replacement
+ * operations belong to resources.
+ */
 const getPlanFormat = (options: Options<SessionOption>): "circuits" | "resources" =>
   options.value("format") === "resources" || options.flag("verbose") || options.flag("show-replace-steps")
     ? "resources"

@@ -1,5 +1,6 @@
 /**
- * @module The processes of a demo host: one per channel, its streams and its end carried over as sshd does.
+ * @module Runs one process for each SSH channel of the demo host, and forwards its streams and exit status as sshd
+ * does.
  */
 
 import type { ChildProcess } from "node:child_process";
@@ -9,21 +10,21 @@ import { startProgram } from "../../../platform/process/start.ts";
 import { createSender } from "./sender.ts";
 
 export interface CommandSettings {
-  /** Working directory. */
+  /** The working directory of the commands. */
   readonly directory: string;
-  /** Called with `-c COMMAND`. */
+  /** The path of the shell, which is started with `-c COMMAND`. */
   readonly shell: string;
-  /** The whole environment. */
+  /** The complete environment of the commands. No variables are inherited. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
 export interface CommandRunner {
   /**
-   * Runs a command on a channel.
-   * @param listen is given what to call for a signal of the client, by its name without `SIG`
+   * Runs a command and connects it to a channel.
+   * @param listen registers the handler for signals from the client, which are named without the `SIG` prefix
    */
   run(command: string, channel: ServerChannel, listen: (onSignal: (name: string) => void) => void): void;
-  /** Kills what still runs, with its children, and waits until it is gone. */
+  /** Kills all running commands and their child processes, and waits for the commands to exit. */
   end(): Promise<void>;
 }
 
@@ -34,7 +35,7 @@ export function createCommandRunner(settings: CommandSettings): CommandRunner {
 
   return {
     run(command, channel, listen) {
-      // A process group of its own, as sshd gives: so that it can be ended with its children.
+      // Like sshd, start a new process group, so that the command can be killed together with its children.
       const child = startProgram(settings.shell, ["-c", command], {
         cwd: settings.directory,
         env: { ...settings.environment },
@@ -46,7 +47,7 @@ export function createCommandRunner(settings: CommandSettings): CommandRunner {
       child.on("error", () => alive.delete(child));
       child.on("exit", () => {
         alive.delete(child);
-        // The number of a group that is empty may soon be another's.
+        // Track only groups that still have members, because the ID of an empty group can be reused.
         if (signalGroup(child.pid, 0)) orphanedGroups.add(child.pid!);
       });
     },
@@ -63,14 +64,17 @@ export function createCommandRunner(settings: CommandSettings): CommandRunner {
   };
 }
 
-/** Streams, the exit status as soon as the command ends, and the close when nothing can be written any more. */
+/**
+ * Connects a process to a channel. The exit status is sent when the process exits, and the channel ends when its output
+ * streams close.
+ */
 function connectStreams(child: ChildProcess, channel: ServerChannel): void {
   let open = true;
   const ignore = (): void => {};
   child.stdin!.on("error", ignore);
   channel.on("error", ignore);
   channel.stderr.on("error", ignore);
-  // Always read, also when the command reads no more: else the end of the channel would never be seen.
+  // Keep reading after the command closes its input. Otherwise, the channel would never emit its end event.
   channel.on("data", (chunk: Buffer) => {
     if (child.stdin!.writable) child.stdin!.write(chunk);
   });
@@ -97,7 +101,7 @@ function connectStreams(child: ChildProcess, channel: ServerChannel): void {
     if (open) sender.end();
   });
   channel.on("close", () => {
-    // As with sshd, the command is not killed: it finds its streams closed.
+    // Like sshd, close the command's streams instead of killing it.
     open = false;
     child.stdin!.destroy();
     child.stdout!.destroy();
@@ -105,7 +109,7 @@ function connectStreams(child: ChildProcess, channel: ServerChannel): void {
   });
 }
 
-/** Whether there was anything to signal; 0 only looks. */
+/** Sends a signal to a process group and returns whether that succeeded. Signal 0 only checks that the group exists. */
 function signalGroup(group: number | undefined, signal: NodeJS.Signals | 0): boolean {
   if (group === undefined) return false;
   try {

@@ -21,27 +21,27 @@ afterAll(async () => {
   await host.close();
 });
 
-/** Status and output of a command on the host. */
+/** Runs a command on the demo host and returns its exit status and output. */
 async function sh(command: string): Promise<[number, string]> {
   const { status, stdout, stderr } = await session.ask(raw(command));
   return [status, stdout.toString() + stderr.toString()];
 }
 
 describe("the demo host", () => {
-  it("runs commands with its directory as home and working directory, and its own tools first", async () => {
+  it("uses its root as the home and working directory, and puts its own tools first in PATH", async () => {
     const { stdout } = await session.run({ script: 'echo "$HOME $PWD $USER $COLOUR"; command -v systemctl' });
     expect(stdout.toString()).toBe(
       `${host.root} ${host.root} ${host.user} green\n${host.root}/bin/systemctl\n`,
     );
   });
 
-  it("gives nothing of this process's environment to its commands", async () => {
+  it("does not pass the parent's environment variables to commands", async () => {
     process.env.CONN3X_TEST_SECRET = "leak";
     expect((await session.run({ script: "env" })).stdout.toString()).not.toContain("leak");
     delete process.env.CONN3X_TEST_SECRET;
   });
 
-  it("carries output of both streams that waits for the client, in full", async () => {
+  it("delivers large output on both streams without losing data", async () => {
     const script =
       "i=0; while [ $i -lt 60 ]; do printf '%0100000d' $i; printf '%070000d' $i >&2; i=$((i+1)); done";
     const { stdout, stderr } = await session.run({ script });
@@ -51,7 +51,7 @@ describe("the demo host", () => {
     expect(stderr.toString() === expected(70_000)).toBe(true);
   });
 
-  it("ends with everything that it started, and leaves nothing", async () => {
+  it("kills background processes and removes its directory when it is closed", async () => {
     const brief = await startDemoHost();
     const own = createSessionPool();
     const { stdout } = await own
@@ -65,7 +65,7 @@ describe("the demo host", () => {
     expect(existsSync(brief.root)).toBe(false);
   });
 
-  /** A zombie that nobody has reaped yet counts as gone. */
+  /** Checks whether a process is running. A zombie process counts as terminated. */
   function isAlive(pid: number): boolean {
     try {
       process.kill(pid, 0);
@@ -78,11 +78,11 @@ describe("the demo host", () => {
   }
 });
 
-describe("its systemctl", () => {
+describe("the simulated systemctl", () => {
   const show = async (unit: string, ...names: string[]): Promise<string[]> =>
     (await sh(`systemctl show -p ${names.join(",")} --value ${unit}`))[1].split("\n").slice(0, -1);
 
-  it("starts, stops and tells what is active", async () => {
+  it("starts and stops a unit and reports whether it is active", async () => {
     expect(await sh("systemctl is-active web")).toEqual([3, "inactive\n"]);
     expect(await sh("systemctl start web.service")).toEqual([0, ""]);
     expect(await sh("systemctl is-active web")).toEqual([0, "active\n"]);
@@ -91,7 +91,7 @@ describe("its systemctl", () => {
     expect(await show("web", "ActiveState", "SubState", "InvocationID")).toEqual(["inactive", "dead", ""]);
   });
 
-  it("has another invocation after each start, not after a second start or a reload", async () => {
+  it("changes the invocation ID on a restart, but not on a reload or a redundant start", async () => {
     const invocation = async (): Promise<string> => (await show("web", "InvocationID"))[0]!;
     await sh("systemctl start web");
     const first = await invocation();
@@ -107,7 +107,7 @@ describe("its systemctl", () => {
     expect((await sh("systemctl reload web"))[0]).toBe(1);
   });
 
-  it("enables, disables and masks", async () => {
+  it("enables, disables and masks a unit", async () => {
     expect(await sh("systemctl is-enabled worker")).toEqual([1, "disabled\n"]);
     await sh("systemctl enable --now worker");
     expect(await show("worker", "UnitFileState", "ActiveState")).toEqual(["enabled", "active"]);
@@ -123,7 +123,7 @@ describe("its systemctl", () => {
     expect(await sh("systemctl start worker")).toEqual([0, ""]);
   });
 
-  it("shows several units apart, in the form of the real one", async () => {
+  it("separates units with an empty line, like the real systemctl show", async () => {
     expect(await sh("systemctl show --property=Id --property=LoadState web.service nothing.service")).toEqual(
       [0, "Id=web.service\nLoadState=loaded\n\nId=nothing.service\nLoadState=not-found\n"],
     );
@@ -135,7 +135,7 @@ describe("its systemctl", () => {
     expect((await sh("systemctl is-enabled nothing"))[0]).toBe(1);
   });
 
-  it("sees that a unit file changed since it was loaded", async () => {
+  it("detects that a unit file has changed since it was loaded", async () => {
     await sh("systemctl start web");
     expect(await show("web", "NeedDaemonReload")).toEqual(["no"]);
     writeFileSync(join(host.root, "etc/systemd/system/web.service"), "[Unit]\nDescription=changed\n");
@@ -146,7 +146,7 @@ describe("its systemctl", () => {
     expect(await sh("systemctl start new && systemctl is-active new")).toEqual([0, "active\n"]);
   });
 
-  it("says what it does not know", async () => {
+  it("fails for an unsupported or missing command", async () => {
     expect((await sh("systemctl edit web"))[0]).toBe(1);
     expect((await sh("systemctl"))[0]).toBe(1);
     expect(await sh("systemctl is-system-running")).toEqual([0, "running\n"]);

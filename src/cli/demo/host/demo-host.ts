@@ -1,9 +1,8 @@
 /**
- * @module A throw-away SSH host inside this process, for `conn3x demo` and for tests that need no root.
- *
- * Commands are run by this machine's `/bin/sh` as the current user, with HOME and the working directory in a temporary
- * directory; nothing keeps them from leaving it. Services are managed by a small stand-in for `systemctl` that comes
- * first on the host's PATH and keeps its state under that directory.
+ * @module Provides a temporary in-process SSH host for `conn3x demo` and for tests that do not need root.
+ * Commands run in the local `/bin/sh` as the current user. Their home and working directory is a temporary directory,
+ * but they are not sandboxed. A simulated `systemctl` comes first in the host's PATH and stores its state in that
+ * directory.
  */
 import { realpath } from "node:fs/promises";
 import type { AddressInfo, Server, Socket } from "node:net";
@@ -20,15 +19,15 @@ import { generateKeyPair } from "./key-pair.ts";
 import systemctlScript from "./systemctl.sh";
 
 export interface DemoHostOptions {
-  /** How many channels one connection may have, as sshd's `MaxSessions`; 10. */
+  /** The maximum number of channels per connection, like `MaxSessions` in sshd. Defaults to 10. */
   readonly maxSessions?: number;
-  /** What runs the command of a request, as a login shell would: called with `-c COMMAND`. `/bin/sh`. */
+  /** The login shell, which is started with `-c COMMAND`. Defaults to `/bin/sh`. */
   readonly loginShell?: string;
-  /** Variables of every command, besides HOME, PATH and USER. */
+  /** Environment variables for every command, in addition to HOME, PATH and USER. */
   readonly environment?: Readonly<Record<string, string>>;
-  /** Units that `systemctl` knows from the start, each with a unit file: `web.service`. */
+  /** The units that exist when the host starts, such as `web.service`. A unit file is created for each. */
   readonly units?: readonly string[];
-  /** A password that logs in, besides the key. */
+  /** A password that the host accepts as an alternative to the key. */
   readonly password?: string;
 }
 
@@ -36,25 +35,27 @@ export interface DemoHost {
   readonly address: "127.0.0.1";
   readonly port: number;
   readonly user: string;
-  /** `ssh-ed25519 AAAA…` */
+  /** The public host key, in the form `ssh-ed25519 AAAA…`. */
   readonly hostKey: string;
-  /** The key that logs in, in OpenSSH's format. */
+  /** The private key for logging in, in OpenSSH format. */
   readonly privateKey: string;
-  /** The temporary directory: the host's HOME, and where all that belongs to it lies. Absolute, no symbolic links. */
+  /**
+   * The absolute, resolved path of the temporary directory that serves as the host's home and contains all its files.
+   */
   readonly root: string;
-  /** Settings that reach the host, for `resolveLogin`. */
+  /** The connection settings to pass to `resolveLogin`. */
   readonly login: Partial<Login> & { readonly address: string };
-  /** Connections that are open now. */
+  /** Returns the number of open connections. */
   connections(): number;
-  /** Drops every connection at once, as a crash of the host would. */
+  /** Drops all connections immediately to simulate a crash of the host. */
   drop(): void;
-  /** Ends connections and commands and removes the directory. */
+  /** Closes all connections, kills running commands, and removes the temporary directory. */
   close(): Promise<void>;
 }
 
 /**
- * Starts a host on a free port of 127.0.0.1.
- * @throws Error when the temporary directory or the port cannot be had
+ * Starts a demo host on a free port of 127.0.0.1.
+ * @throws Error if the temporary directory cannot be created or the server cannot listen
  */
 export async function startDemoHost(options: DemoHostOptions = {}): Promise<DemoHost> {
   const root = await realpath(mkdtempSync(join(tmpdir(), "conn3x-demo-")));
@@ -77,10 +78,11 @@ export async function startDemoHost(options: DemoHostOptions = {}): Promise<Demo
   } satisfies CommandSettings);
   const sockets = new Set<Socket>();
   const server = createServer({ hostKeys: [hostKey.private] }, userKey.public, options, commands);
-  // The listening socket of `ssh2` is a plain `net.Server` inside; its own events hand out no socket.
+  // The events of the `ssh2` server do not expose sockets, so listen on its internal `net.Server`.
   const tcp = (server as unknown as { _srv: Server })._srv;
   tcp.on("connection", (socket: Socket) => {
-    // As sshd does: an answer in several small pieces would wait for acknowledgements.
+    // Disable Nagle's algorithm, as sshd does. Otherwise, a response in several small packets would wait for
+    // acknowledgements.
     socket.setNoDelay(true);
     sockets.add(socket);
     socket.on("close", () => sockets.delete(socket));
@@ -107,7 +109,7 @@ export async function startDemoHost(options: DemoHostOptions = {}): Promise<Demo
       hostKey: hostKey.public,
       privateKey: userKey.private,
       agent: false,
-      // Whatever this machine's user has set up for other hosts.
+      // Ignore the local user's SSH configuration, which is meant for other hosts.
       sshConfigFile: "none",
     },
     connections: () => sockets.size,
@@ -125,10 +127,10 @@ export async function startDemoHost(options: DemoHostOptions = {}): Promise<Demo
   };
 }
 
-/** Directories of hosts that have not been closed. */
+/** The root directories of the demo hosts that are still open. */
 const roots = new Set<string>();
 
-/** For a process that ends without closing its hosts. */
+/** Schedules a directory for removal in case the process exits without closing its host. */
 function removeAtExit(root: string): void {
   if (roots.size === 0) process.once("exit", removeAll);
   roots.add(root);
@@ -138,7 +140,7 @@ function removeAll(): void {
   for (const root of roots) rmSync(root, { recursive: true, force: true });
 }
 
-/** Directories and the stand-in tools. */
+/** Creates the host's directories, unit files and simulated `systemctl`. */
 async function populateRoot(root: string, units: readonly string[]): Promise<void> {
   const unitDirectory = join(root, "etc/systemd/system");
   for (const directory of [join(root, "bin"), unitDirectory]) makeDirectory(directory);
@@ -150,7 +152,7 @@ async function populateRoot(root: string, units: readonly string[]): Promise<voi
   );
 }
 
-/** One user, who logs in with the key or the password, and may run commands. */
+/** Creates an SSH server that accepts the user's key or password and runs commands. */
 function createServer(
   config: ServerConfig,
   userKey: string,
@@ -172,7 +174,7 @@ function createServer(
 function mayLogIn(attempt: AuthContext, key: ParsedKey, password: string | undefined): boolean {
   if (attempt.method === "password") return password !== undefined && attempt.password === password;
   if (attempt.method !== "publickey" || !attempt.key.data.equals(key.getPublicSSH())) return false;
-  // Without a signature the client asks whether the key would do.
+  // A request without a signature only checks whether the server would accept the key.
   return !attempt.signature || key.verify(attempt.blob!, attempt.signature, attempt.hashAlgo) === true;
 }
 

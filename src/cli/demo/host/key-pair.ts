@@ -1,15 +1,16 @@
-/**
- * @module Fresh ed25519 keys in OpenSSH's format.
- */
+/** @module Generates Ed25519 key pairs in OpenSSH format. */
 import ssh2 from "ssh2";
 
 export interface KeyPair {
-  /** `ssh-ed25519 AAAA…` */
+  /** The public key, in the form `ssh-ed25519 AAAA…`. */
   readonly public: string;
   readonly private: string;
 }
 
-/** A key that `ssh2` can read: about one in two hundred that it makes is malformed. */
+/**
+ * Generates a key pair. It retries until the keys can be parsed, because about 1 in 200 keys that `ssh2` generates is
+ * malformed.
+ */
 export function generateKeyPair(): KeyPair {
   for (;;) {
     const pair = ssh2.utils.generateKeyPairSync("ed25519");

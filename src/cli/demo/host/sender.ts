@@ -1,20 +1,19 @@
 /**
- * @module Writes a command's two output streams to its channel, one piece at a time.
- *
- * `ssh2` keeps a piece that waits for the client's window in the channel, and forgets neither which stream waits nor that
- * the piece has been sent: with both streams waiting, one is sent twice and the other never. So only one waits at a time,
- * and what was kept is dropped after each.
+ * @module Writes a command's standard output and standard error to its SSH channel, one chunk at a time.
+ * This works around a bug in `ssh2`, which buffers a chunk while the client's window is full but does not clear the
+ * buffer after sending it. If both streams are blocked, one chunk is sent twice and the other is lost. This module
+ * allows only one pending write and clears the buffer after each write.
  */
 import type { ServerChannel } from "ssh2";
 
 export interface Sender {
-  /** Sends after what was queued before; `sent` is called when the next piece is welcome. */
+  /** Queues a chunk for sending. `sent` is called after the chunk has been written. */
   send(stream: "stdout" | "stderr", chunk: Buffer, sent: () => void): void;
-  /** Ends the channel after what was queued. */
+  /** Ends the channel after all queued chunks have been sent. */
   end(): void;
 }
 
-/** What `ssh2` keeps of a write that waited. */
+/** The private fields in which an `ssh2` channel buffers a blocked write. */
 interface PendingWriteFields {
   _chunk: unknown;
   _chunkcb: unknown;
