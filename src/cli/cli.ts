@@ -39,9 +39,9 @@ async function dispatchCommand(parsed: ParsedCommandLine, terminal: Terminal): P
     return 1;
   }
   if (parsed.kind === "help") {
-    if (parsed.asked) terminal.out(parsed.text);
+    if (parsed.isRequested) terminal.out(parsed.text);
     else terminal.err(parsed.text);
-    return parsed.asked ? 0 : 1;
+    return parsed.isRequested ? 0 : 1;
   }
   const { command, options, args } = parsed;
   const globals: Options<GlobalOption> = options;

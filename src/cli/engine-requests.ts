@@ -35,7 +35,7 @@ export const getLockTimeout = (options: Options<LockOption>): number =>
  * Returns the selection that the options describe. An option that the command does not declare does not restrict the
  * selection.
  */
-export function selectionOf(options: Options<never>): SelectionNames {
+export function getSelectionNames(options: Options<never>): SelectionNames {
   const names = (name: Exclude<SelectionOption["name"], "with-earlier">): readonly string[] =>
     options.declaring<SelectionOption>(name)?.list(name) ?? [];
   return {

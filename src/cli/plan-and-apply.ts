@@ -11,7 +11,7 @@ import { type PlannedRun, withPlan } from "./run-session.ts";
 import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
 
 /** The wording of the prompt that requests approval for a plan. */
-export type PlanPrompt = Omit<ApprovalPrompt, "unasked">;
+export type PlanPrompt = Omit<ApprovalPrompt, "skipOption">;
 
 /** Applies the saved plan at `path`. No approval is requested, because the plan was reviewed when it was created. */
 export async function applySavedPlan(
@@ -47,15 +47,15 @@ export async function planAndApply(
   const approved = options.flag("auto-approve");
   const isJson = options.flag("json");
   if (!approved && (isJson || !terminal.interactive || !options.flag("input"))) {
-    terminal.report([isJson ? missingAutoApproveError : approvalRequiredError({ ...question, unasked })]);
+    terminal.report([isJson ? missingAutoApproveError : approvalRequiredError({ ...question, skipOption })]);
     return 1;
   }
   return withPlan(context, { mode, operation: "OperationTypeApply" }, async (planned) => {
     const { plan, interrupts, view } = planned;
     view.planned(plan);
     if (planHasChanges(plan) && !approved) {
-      interrupts.enter("asking");
-      if (!(await promptForApproval(view.terminal, { ...question, unasked }, interrupts.signal))) return 1;
+      interrupts.enter("prompting");
+      if (!(await promptForApproval(view.terminal, { ...question, skipOption }, interrupts.signal))) return 1;
     }
     interrupts.enter("acting");
     return apply(planned);
@@ -72,7 +72,7 @@ async function apply({ run, plan, view }: PlannedRun): Promise<ExitCode> {
   return complete && !hasErrors(outcome.diagnostics) && wereAllHostsReachedByApply(plan, outcome) ? 0 : 1;
 }
 
-const unasked = "-auto-approve";
+const skipOption = "-auto-approve";
 
 const missingAutoApproveError = errorDiagnostic(
   "missing-auto-approve",

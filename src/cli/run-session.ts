@@ -13,7 +13,7 @@ import { getActiveAnalyzerOptions } from "./command-line/analyzer-options.ts";
 import type { FlagSpec } from "./command-line/option.ts";
 import type { RunOption, SessionOption } from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
-import { getLockTimeout, selectionOf, toProject } from "./engine-requests.ts";
+import { getLockTimeout, getSelectionNames, toProject } from "./engine-requests.ts";
 import { preparePoolOptions, withSessions } from "./sessions.ts";
 import { withDocument } from "./terminal/document.ts";
 import { concealVariables } from "./terminal/host-log.ts";
@@ -116,7 +116,7 @@ async function planWithSessions(
       ...planning,
       project,
       connections,
-      selection: selectionOf(options),
+      selection: getSelectionNames(options),
       refresh: options.flag("refresh"),
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
       lockTimeout: getLockTimeout(options),

@@ -19,13 +19,13 @@ export async function lint(
   source: ConfigurationWithVariables,
   selection: AnalyzerSelection,
 ): Promise<Analysis> {
-  if (hasErrors(source.diagnostics)) return invalid(source.diagnostics);
+  if (hasErrors(source.diagnostics)) return failWithErrors(source.diagnostics);
   // Building a static plan sends no requests, so this pool never opens a connection.
   const { plan, diagnostics } = buildStaticPlan({
     ...source,
     provider: createProvider({ sessions: createSessionPool() }),
   });
-  if (hasErrors(diagnostics)) return invalid(diagnostics);
+  if (hasErrors(diagnostics)) return failWithErrors(diagnostics);
   const analyzers = await openAnalyzers(
     { ...source, mode: "lint" },
     { ...selection, defaults: [...builtInAnalyzers.keys()] },
@@ -69,5 +69,5 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
 }
 
 /** Creates the result for an invalid configuration. Warnings are omitted, because `conn3x validate` reports them. */
-const invalid = (diagnostics: readonly Diagnostic[]): Analysis =>
+const failWithErrors = (diagnostics: readonly Diagnostic[]): Analysis =>
   createFailedAnalysis(diagnostics.filter(({ severity }) => severity === "error"));

@@ -220,10 +220,10 @@ describe("parseCommandLine", () => {
     expect(parseError("box", "opne")).toBe(
       'Unknown command "box opne". Did you mean "open"? Run "conn3x help box" to list the available commands.',
     );
-    expect(parse("help", "box")).toMatchObject({ kind: "help", asked: true });
+    expect(parse("help", "box")).toMatchObject({ kind: "help", isRequested: true });
     expect(parse("help", "box", "open")).toMatchObject({
       kind: "help",
-      asked: true,
+      isRequested: true,
       text: expect.stringContaining("Usage: conn3x box open [options] WHAT [MORE...]"),
     });
   });
@@ -242,12 +242,12 @@ describe("parseCommandLine", () => {
     "shows the help for %s %s",
     (...argv) => {
       const parsed = parse(...argv.filter((argument) => argument !== undefined));
-      expect(parsed).toMatchObject({ kind: "help", asked: true });
+      expect(parsed).toMatchObject({ kind: "help", isRequested: true });
     },
   );
 
   it("shows the help as an error if the command is missing", () => {
-    expect(parse()).toMatchObject({ kind: "help", asked: false });
+    expect(parse()).toMatchObject({ kind: "help", isRequested: false });
   });
 
   it("lists options in OpenTofu's syntax in the help", () => {

@@ -17,7 +17,7 @@ export type ParsedCommandLine =
       readonly options: Options<OptionSpec>;
       readonly args: readonly string[];
     }
-  | { readonly kind: "help"; readonly text: string; readonly asked: boolean }
+  | { readonly kind: "help"; readonly text: string; readonly isRequested: boolean }
   | { readonly kind: "problem"; readonly problem: Diagnostic };
 
 /**
@@ -47,10 +47,12 @@ export function parseCommandLine(argv: readonly string[], set: CommandSet): Pars
       return { kind: "problem", problem: translateParserError(error, argv, normalized, set) };
     const problem = error.exitCode === 0 ? undefined : checkConsumedCommand(argv, set);
     return problem === undefined
-      ? { kind: "help", text: help, asked: error.exitCode === 0 }
+      ? { kind: "help", text: help, isRequested: error.exitCode === 0 }
       : { kind: "problem", problem };
   }
-  return called === undefined ? { kind: "help", text: help, asked: false } : { kind: "command", ...called };
+  return called === undefined
+    ? { kind: "help", text: help, isRequested: false }
+    : { kind: "command", ...called };
 }
 
 /**

@@ -15,7 +15,7 @@ import type {
   StateOption,
 } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
-import { selectionOf, toProject } from "../engine-requests.ts";
+import { getSelectionNames, toProject } from "../engine-requests.ts";
 import { toRedactedJson } from "../json/value-json.ts";
 import { type DriftedInstance, findDriftedInstances, renderDrift } from "../render/drift.ts";
 import { planReport } from "../render/report.ts";
@@ -56,7 +56,7 @@ async function showDrift(context: Context<DriftOption>, publish: Publish): Promi
   const use = { terminal, report, pool: opened.pool };
   return withSessions(use, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
-    const found = await engine.detectDrift({ project, connections, selection: selectionOf(options) });
+    const found = await engine.detectDrift({ project, connections, selection: getSelectionNames(options) });
     const all = [...diagnostics, ...found.diagnostics];
     if (connections.interrupts.signal.aborted) return reportFailure(terminal, json, all);
     report(found.diagnostics);

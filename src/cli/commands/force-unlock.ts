@@ -24,7 +24,7 @@ async function confirmUnlock({ terminal, options }: Context<UnlockOption>, name:
     command: "Force-unlock",
     question: "Do you really want to force-unlock?",
     explanation: `Conn3x will remove the lock on ${name}. If a run is still in progress, two runs could then write the state at the same time.`,
-    unasked: "-force",
+    skipOption: "-force",
   } as const;
   if (terminal.interactive) return promptForApproval(terminal, question);
   terminal.report([approvalRequiredError(question)]);

@@ -9,7 +9,7 @@ export interface ApprovalPrompt {
   readonly question: string;
   readonly explanation: string;
   /** The option that skips the prompt, such as `-auto-approve`. */
-  readonly unasked: `-${string}`;
+  readonly skipOption: `-${string}`;
 }
 
 /**
@@ -25,7 +25,7 @@ export async function promptForApproval(
   terminal.out(
     `\n${bold(question.question)}\n  ${question.explanation}\n  Only 'yes' will be accepted to approve.\n\n`,
   );
-  const response = await terminal.ask(`  ${bold("Enter a value:")} `, signal);
+  const response = await terminal.prompt(`  ${bold("Enter a value:")} `, signal);
   if (response === "yes") return true;
   if (response === undefined && signal?.aborted !== true) terminal.report([approvalRequiredError(question)]);
   terminal.out(`\n${question.command} cancelled.\n`);
@@ -33,9 +33,12 @@ export async function promptForApproval(
 }
 
 /** Creates the error for a command that requires approval when interactive input is not available. */
-export const approvalRequiredError = ({ command, unasked }: Pick<ApprovalPrompt, "command" | "unasked">) =>
+export const approvalRequiredError = ({
+  command,
+  skipOption,
+}: Pick<ApprovalPrompt, "command" | "skipOption">) =>
   errorDiagnostic(
     "approval-required",
     `${command} requires approval`,
-    `Conn3x cannot prompt for approval because interactive input is not available. Run the command in a terminal, or pass ${unasked} to skip the prompt.`,
+    `Conn3x cannot prompt for approval because interactive input is not available. Run the command in a terminal, or pass ${skipOption} to skip the prompt.`,
   );

@@ -135,9 +135,9 @@ function reserveStdout(terminal: Terminal, acts: boolean): Terminal {
         else out(`\n${diagnosticText(diagnostic)}\n`);
       }
     },
-    ask(question, signal) {
+    prompt(question, signal) {
       out(question);
-      return terminal.ask("", signal);
+      return terminal.prompt("", signal);
     },
   };
 }

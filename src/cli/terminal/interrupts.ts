@@ -11,7 +11,7 @@ const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
  * The current activity of a command: reading hosts without changing them, prompting for approval, applying changes, or
  * waiting for an external engine.
  */
-export type Phase = "reading" | "asking" | "acting" | "waiting";
+export type Phase = "reading" | "prompting" | "acting" | "waiting";
 
 export interface Interrupts {
   /** A signal that is aborted by the first interrupt. */
@@ -28,7 +28,7 @@ const gracePeriodMs = 5000;
 
 const firstInterruptMessages: Record<Phase, string> = {
   reading: "\nStopping. Nothing was changed.\n",
-  asking: "",
+  prompting: "",
   acting: "\nStopping after the running operations finish. Press Ctrl-C again to abort them.\n",
   waiting: "\nStopping. Waiting for the engine to exit. Press Ctrl-C again to terminate it.\n",
 };
@@ -38,7 +38,7 @@ const abortOperationsMessage =
 
 const secondInterruptMessages: Record<Phase, string> = {
   reading: "\nClosing all connections.\n",
-  asking: "\nClosing all connections.\n",
+  prompting: "\nClosing all connections.\n",
   acting: abortOperationsMessage,
   waiting: "\nTerminating the engine.\n",
 };

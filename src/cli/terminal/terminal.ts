@@ -39,7 +39,7 @@ export interface Terminal extends Output {
   /** Shows warnings on standard output and errors on standard error, as OpenTofu does. */
   report(diagnostics: readonly Diagnostic[]): void;
   /** Prints a prompt and reads one line. Returns undefined if the input ends or `signal` is aborted. */
-  ask(question: string, signal?: AbortSignal): Promise<string | undefined>;
+  prompt(question: string, signal?: AbortSignal): Promise<string | undefined>;
 }
 
 /** The width of diagnostics when the terminal width is unknown. It matches OpenTofu's default. */
@@ -83,7 +83,7 @@ export function processTerminal(color: boolean): Terminal {
         if (trace !== undefined) err(`${sanitizeText(trace)}\n`);
       }
     },
-    ask: promptForLine,
+    prompt: promptForLine,
   };
 }
 

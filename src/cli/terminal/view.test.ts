@@ -38,7 +38,7 @@ function open() {
     report: (diagnostics) => {
       for (const { summary } of diagnostics) text += `\nError: ${summary}\n`;
     },
-    ask: async () => undefined,
+    prompt: async () => undefined,
   };
   const options: Options<SessionOption> = {
     flag: () => false,
