@@ -1,6 +1,6 @@
 /**
- * @module A provider whose plans warn of what they overwrite: a plain engine shows "will be created" for an object that is on
- * its host already.
+ * @module Warns when a plan adopts an existing object and overwrites its settings. OpenTofu and Terraform show only
+ * "will be created" for such an object.
  */
 
 import type { PlanResponse, Provider } from "../src/core/index.ts";
@@ -12,7 +12,10 @@ import { isConfigurable, type ResourceSchema } from "../src/values/schema/schema
 import { isNull, type Value } from "../src/values/value.ts";
 import { isWhollyKnown } from "../src/values/walk.ts";
 
-/** Only names of settings are in the warning: a provider is not told which values are sensitive. The engine adds the address. */
+/**
+ * Wraps a provider so that its plans warn about adopted objects. The warning lists only setting names, because the
+ * protocol does not indicate which values are sensitive. The engine adds the address.
+ */
 export const withAdoptionWarnings = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {
@@ -26,8 +29,8 @@ export const withAdoptionWarnings = (provider: Provider): Provider => ({
       response,
     );
     const warning = warningDiagnostic(
-      // Engines show one of all warnings with the same summary.
       "object-will-be-adopted",
+      // The summary names the settings, because engines show only one warning per summary.
       `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
       `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run conn3x plan -engine=tofu (or terraform) to list all adopted objects with their differences.`,
     );
@@ -35,7 +38,10 @@ export const withAdoptionWarnings = (provider: Provider): Provider => ({
   },
 });
 
-/** Configured settings that differ on the host, by themselves or by what is computed of them. */
+/**
+ * Returns the configured settings that differ on the host, either directly or through an attribute that is computed
+ * from them.
+ */
 function findOverwrittenSettings(
   { attributes }: ResourceSchema,
   config: Value,

@@ -1,9 +1,9 @@
 /**
- * @module A provider that refuses to plan what contradicts an instance that it has planned before in the same run: an
- * engine asks about one instance after the other, and nobody else sees several of them.
+ * @module Reports a planned instance that conflicts with another instance of the same run. An engine plans instances
+ * one at a time, so only the provider can compare them.
  *
- * The protocol does not say which instance a call is about: messages name the kind, the object and the settings of both,
- * and the engine adds the address of the later one.
+ * The protocol does not include the address of the instance in a call. Messages therefore name the resource type,
+ * object and settings of both instances, and the engine adds the address of the one that was planned later.
  */
 import {
   type ConflictIndex,
@@ -21,15 +21,18 @@ import { isNull, type Value } from "../src/values/value.ts";
 import { getPath } from "../src/values/walk.ts";
 
 /**
- * @param conflicts shared by all providers of a run
- * @param isActive whether it compares and remembers now: where a whole plan is compared afterwards, that is needless
+ * Wraps a provider so that planning an instance fails if it conflicts with an instance that was planned earlier.
+ *
+ * @param conflicts the index of planned instances, shared by all providers of a run
+ * @param isActive returns whether the check is enabled. It is unnecessary if the caller checks the complete plan
+ *   afterwards.
  */
 export function withConflictChecks(
   provider: Provider,
   conflicts: ConflictIndex,
   isActive: () => boolean = () => true,
 ): Provider {
-  /** Other names that hosts have for objects, as reads found them. */
+  /** The alternative names that hosts reported for objects during reads, keyed by {@link hostObjectKey}. */
   const namesFromReads = new Map<string, RealNames>();
   return {
     ...provider,
@@ -53,8 +56,8 @@ export function withConflictChecks(
 }
 
 /**
- * The same for a process of the provider: a walk of an engine through its graph begins with configuring it, and what an
- * earlier walk planned is nothing that the next one contradicts.
+ * Applies {@link withConflictChecks} separately to each of the engine's graph walks. Every walk starts by configuring
+ * the provider, and its instances must not be compared with those of an earlier walk.
  */
 export function withConflictChecksPerWalk(provider: Provider): Provider {
   let walk = withConflictChecks(provider, createConflictIndex());
@@ -94,7 +97,10 @@ function toConflictEntry(
   };
 }
 
-/** One object of one host, however its settings are. */
+/**
+ * Returns a key that identifies an object on a host by its type, ID, SSH address and port. Other settings do not affect
+ * the key.
+ */
 export function hostObjectKey(type: string, object: Value): string {
   const [id, address, port] = [at("id"), at("ssh", "address"), at("ssh", "port")].map((path) =>
     isNull(object) ? null : (getPath(object, path)?.data ?? null),

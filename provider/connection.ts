@@ -12,12 +12,16 @@ import * as resourceCalls from "./rpc/resource-calls.ts";
 import { type AnyRpc, handleRpc, type RpcContext } from "./rpc/rpc.ts";
 import { createUncaughtErrorGuard, type UncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
+/** The dependencies of a connection. */
 export interface ConnectionOptions {
   /** Creates the connection's provider on the first call that needs one. It is closed when the connection ends. */
   readonly openProvider: () => Provider | Promise<Provider>;
   readonly log: Log;
   readonly faults?: UncaughtErrorGuard;
-  /** Called when the client requests the end of the process. An attached client never does. */
+  /**
+   * Called when the client requests that the process shut down. A client that attached to a running provider never
+   * requests this.
+   */
   readonly onShutdown?: () => void;
 }
 
@@ -41,7 +45,8 @@ export function openConnection(socket: Socket, options: ConnectionOptions): Conn
     }));
     return context;
   };
-  // No limits: the other side is the program that runs us, and a plan of large files is large.
+  // Message sizes are unlimited, because the client is the trusted engine and a plan that contains large files is
+  // large.
   const server = new Server({ "grpc.max_receive_message_length": -1, "grpc.max_send_message_length": -1 });
   addProviderService(server, (call, request) => handleRpc(call, request, open, { log, faults }));
   const services = addPluginServices(server, onShutdown);
@@ -65,7 +70,10 @@ export function openConnection(socket: Socket, options: ConnectionOptions): Conn
   };
 }
 
-/** Any other method gets the status Unimplemented, which tells the engine that it is not supported. */
+/**
+ * Registers the provider's RPCs. gRPC responds to any other method with the status Unimplemented, which the engine
+ * treats as unsupported.
+ */
 function addProviderService(
   server: Server,
   respond: (call: AnyRpc, request: Buffer) => Promise<Buffer>,

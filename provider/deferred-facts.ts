@@ -1,13 +1,17 @@
 /**
- * @module A provider whose first plan of a host promises only the facts that no step changes. An engine plans again during the
- * apply, in a new provider process and after earlier resources have changed the host, and refuses any other value then:
- * "Provider produced inconsistent final plan".
+ * @module Limits the first plan of `conn3x_facts` to the facts that no step can change. An engine plans again during
+ * the apply, in a new provider process and after earlier resources have changed the host. If a value differs at that
+ * point, the engine fails with "Provider produced inconsistent final plan".
  */
 import type { Provider } from "../src/core/index.ts";
 import { getFields } from "../src/revision/proposed-object.ts";
 import { wasSkipped } from "../src/revision/skip.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 
+/**
+ * Wraps a provider so that changeable facts are unknown in the first plan of a `conn3x_facts` instance, unless
+ * `known_in_plan` is set.
+ */
 export const withDeferredFacts = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {

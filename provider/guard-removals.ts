@@ -30,7 +30,7 @@ import { getPath } from "../src/values/walk.ts";
 import { hostObjectKey } from "./conflict-checks.ts";
 import { createMemberCheck } from "./member-check.ts";
 
-/** Returns a provider whose plans include these diagnostics. */
+/** Wraps a provider so that its plans report data loss and the removal of objects that are still declared. */
 export function guardRemovals(provider: Provider): Provider {
   let claims = new ObjectClaims();
   let checkMembers = createMemberCheck();
@@ -41,12 +41,16 @@ export function guardRemovals(provider: Provider): Provider {
     return {
       type: { name: type, schema: provider.schema.resources.get(type)! },
       planned: object,
-      // The protocol has no addresses. Both plans of a replacement have the same configuration.
+      // The protocol has no addresses, so the configuration identifies the instance. It is the same in both plans of a
+      // replacement.
       address: valueKey(config),
       ...(realNames && { realNames }),
     };
   };
-  /** Terraform may plan a destroy before it reads the object, and no engine reads it with `-refresh=false`. */
+  /**
+   * Reads the alternative names of an object that will be destroyed. Terraform may plan a destroy before it reads the
+   * object, and no engine reads it with `-refresh=false`.
+   */
   const namesOfDestroyed = async ({ type, prior, config, priorPrivate }: PlanRequest) => {
     if (!isNull(config) || namesFromReads.has(hostObjectKey(type, prior)) || !removalDeletesData(type, prior))
       return undefined;
@@ -74,7 +78,7 @@ export function guardRemovals(provider: Provider): Provider {
   return {
     ...provider,
     configure(config) {
-      // Each walk through the engine's graph starts with this call, and is a plan of its own.
+      // Each of the engine's graph walks starts with this call and produces a separate plan.
       claims = new ObjectClaims();
       checkMembers = createMemberCheck();
       return provider.configure(config);
@@ -93,13 +97,19 @@ export function guardRemovals(provider: Provider): Provider {
   };
 }
 
-/** The engine adds no address to the diagnostics of a resource that is no longer configured, so messages name the object. */
+/**
+ * Returns a name for an object in messages. The engine adds no address to the diagnostics of a resource that is no
+ * longer configured.
+ */
 function objectName(type: string, object: Value): string {
   const id = getPath(object, at("id"))?.data;
   return typeof id === "string" ? `${type} "${id}"` : type;
 }
 
-/** The summary names the object because engines show only one of the warnings that have the same summary. */
+/**
+ * Creates the warning for a change that deletes data. The summary names the object, because engines show only one
+ * warning per summary.
+ */
 const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic =>
   warningDiagnostic(
     "data-will-be-deleted",

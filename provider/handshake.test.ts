@@ -5,12 +5,12 @@ import { handshakeLine, magicCookie, readHandshake } from "./handshake.ts";
 const pluginEnvironment = { [magicCookie.name]: magicCookie.value, PLUGIN_PROTOCOL_VERSIONS: "5,6" };
 
 describe("the handshake", () => {
-  it("knows being started by hand", () => {
+  it("returns undefined if the magic cookie is missing or wrong", () => {
     expect(readHandshake({})).toBeUndefined();
     expect(readHandshake({ ...pluginEnvironment, [magicCookie.name]: "x" })).toBeUndefined();
   });
 
-  it("reads what the client wants", () => {
+  it("reads the client certificate and the socket directory from the environment", () => {
     expect(
       readHandshake({ ...pluginEnvironment, PLUGIN_CLIENT_CERT: "PEM", PLUGIN_UNIX_SOCKET_DIR: "/run/x" }),
     ).toEqual({
@@ -25,13 +25,13 @@ describe("the handshake", () => {
     });
   });
 
-  it.each(["5", "", "16", "4,5"])("sees that versions %j are not ours", (versions) => {
+  it.each(["5", "", "16", "4,5"])("reports the protocol versions %j as incompatible", (versions) => {
     expect(readHandshake({ ...pluginEnvironment, PLUGIN_PROTOCOL_VERSIONS: versions })?.compatible).toBe(
       false,
     );
   });
 
-  it("answers in one line of six fields, the certificate without padding", () => {
+  it("formats a line with six fields and an unpadded base64 certificate", () => {
     expect(handshakeLine("/tmp/a/s", undefined)).toBe("1|6|unix|/tmp/a/s|grpc|\n");
     const certificate = selfSignedCertificate();
     const line = handshakeLine("/tmp/a/s", certificate);

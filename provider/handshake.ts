@@ -1,31 +1,41 @@
 /**
- * @module How OpenTofu and a provider process find each other: environment variables in, one line on stdout out.
- * A provider that is already running is announced in `TF_REATTACH_PROVIDERS` instead.
+ * @module The handshake between OpenTofu and a provider process. The engine passes environment variables, and the
+ * provider responds with one line on stdout. A provider that is already running is announced in `TF_REATTACH_PROVIDERS`
+ * instead.
  * Source: the plugin protocol of OpenTofu and go-plugin's documentation of its handshake.
  */
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
 
-/** Not a secret: it only shows that OpenTofu started this process, and not a person. */
+/**
+ * The environment variable which shows that an engine, rather than a user, started this process. Its value is not
+ * secret.
+ */
 export const magicCookie = {
   name: "TF_PLUGIN_MAGIC_COOKIE",
   value: "d602bf8f470bc67ca7faa0386276bbdd4330efaf76d1a219cb4d6991ca9872b2",
 } as const;
 
-/** The plugin protocol's major version. Minor ones are not negotiated. */
+/** The major version of the plugin protocol. Minor versions are not negotiated. */
 export const protocolVersion = 6;
-/** Version of the line itself. */
+/** The format version of the handshake line. */
 const handshakeVersion = 1;
 
+/** The connection parameters that the engine passes in environment variables. */
 export interface Handshake {
-  /** The certificate that the client will show; absent when it wants no TLS. */
+  /** The certificate that the client will present, or undefined if the client does not use TLS. */
   readonly clientCertificatePem: string | undefined;
-  /** Where the socket must be made, when the client says it. */
+  /** The directory in which the socket must be created, if the client specifies one. */
   readonly socketDirectory: string | undefined;
-  /** False when the client speaks other versions only. It says so to its user itself, when it sees ours in the line. */
+  /**
+   * Whether the client supports this provider's protocol version. If not, the client reports the error after reading
+   * the handshake line.
+   */
   readonly compatible: boolean;
 }
 
-/** What the client says. Undefined when the process was not started by one. */
+/**
+ * Reads the handshake parameters from the environment. Returns undefined if the process was not started by an engine.
+ */
 export function readHandshake(environment: NodeJS.ProcessEnv): Handshake | undefined {
   if (environment[magicCookie.name] !== magicCookie.value) return undefined;
   const versions = (environment.PLUGIN_PROTOCOL_VERSIONS ?? "").split(",").map(Number);
@@ -36,19 +46,22 @@ export function readHandshake(environment: NodeJS.ProcessEnv): Handshake | undef
   };
 }
 
-/** The line that says to the client where to connect, and which certificate to expect there. */
+/** Formats the line that gives the client the socket path and the server certificate to expect. */
 export function handshakeLine(socketPath: string, certificate: Certificate | undefined): string {
   const encoded = certificate?.der.toString("base64").replace(/=+$/, "") ?? "";
   return `${handshakeVersion}|${protocolVersion}|unix|${socketPath}|grpc|${encoded}\n`;
 }
 
-/** The provider's address, written out with its host, so that OpenTofu and Terraform understand each other's states. */
+/**
+ * The provider's source address. It includes the registry host so that OpenTofu and Terraform can use each other's
+ * state files.
+ */
 export const providerAddress = "registry.opentofu.org/conn3x/conn3x";
 
 /**
- * The value of `TF_REATTACH_PROVIDERS` that leads to a socket served by `serve` without TLS.
+ * Returns the value of `TF_REATTACH_PROVIDERS` that attaches an engine to a socket opened by `serve` without TLS.
  *
- * @param pid the process that serves, whose end shows OpenTofu that the provider is gone
+ * @param pid the ID of the serving process, which OpenTofu monitors to detect that the provider has exited
  */
 export function reattachVariable(socketPath: string, pid = process.pid): string {
   return JSON.stringify({
@@ -56,7 +69,7 @@ export function reattachVariable(socketPath: string, pid = process.pid): string 
       Protocol: "grpc",
       ProtocolVersion: protocolVersion,
       Pid: pid,
-      // Says that the provider is not OpenTofu's to end.
+      // This flag prevents OpenTofu from terminating the provider process.
       Test: true,
       Addr: { Network: "unix", String: socketPath },
     },

@@ -5,7 +5,7 @@ import type { Kind } from "../src/resources/framework/kind.ts";
 import { kinds as shippedKinds } from "../src/resources/index.ts";
 import { withInternalErrorLogging } from "./internal-error-logging.ts";
 
-it("a defect that became a diagnostic is in the log with its trace, and an expected failure is not", async () => {
+it("logs an internal error with its stack trace, but does not log an expected failure", async () => {
   const logged: string[] = [];
   const faulty = {
     ...shippedKinds.get("conn3x_file")!,

@@ -1,5 +1,6 @@
 /**
- * @module A provider whose defects are in the log, with where they happened: the protocol carries no more than their words.
+ * @module Writes the stack traces of internal errors to the log, because diagnostics in the plugin protocol cannot
+ * carry them.
  */
 import type { Provider } from "../src/core/index.ts";
 import type { Diagnostic } from "../src/diagnostics/diagnostic.ts";
@@ -10,6 +11,7 @@ interface WithDiagnostics {
   readonly diagnostics: readonly Diagnostic[];
 }
 
+/** Wraps a provider so that every internal error in its diagnostics is logged with its stack trace. */
 export function withInternalErrorLogging(provider: Provider, log: Log): Provider {
   const logging =
     <Arguments extends readonly unknown[], Response extends WithDiagnostics>(

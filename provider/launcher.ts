@@ -1,17 +1,17 @@
 /**
- * @module What the provider's file consists of: the bundle of `main.ts` as text, which is run with a code cache. An engine
- * starts its provider several times for each command. The cache cannot lie beside the program, since the lock file has a checksum
- * of that directory.
+ * @module The entry point of the provider executable. It runs the embedded bundle of `main.ts` with a V8 code cache,
+ * because an engine starts its provider several times per command. The cache cannot be stored next to the executable,
+ * since the dependency lock file has a checksum of that directory.
  */
 import { createUserCache } from "../src/platform/v8/cache-file.ts";
 import { runCached } from "../src/platform/v8/code-cache.ts";
 
-/** Defined by `scripts/bundle.mjs`. */
+/** Returns the source code of the bundle. `scripts/bundle.mjs` defines this function. */
 declare function readBundleSource(): string;
 declare const bundleSha256: string;
 
-// ^C goes to the whole process group: a provider that it ends while it still loads would leave OpenTofu with a program that
-// reported nothing, and its user with a page about that.
+// Ctrl-C signals the whole process group. If it killed the provider during startup, OpenTofu would receive no handshake
+// and print a long, misleading error.
 process.on("SIGINT", () => undefined);
 
 const provider = runCached(__filename, readBundleSource(), createUserCache(bundleSha256));

@@ -9,7 +9,7 @@ function logAtEveryLevel(environment: NodeJS.ProcessEnv): string[] {
 }
 
 describe("the provider's log", () => {
-  it("is lines of JSON with go-hclog's keys and its form of a time", () => {
+  it("writes JSON lines with go-hclog's keys and timestamp format", () => {
     const written: string[] = [];
     createLog({}, (line) => written.push(line))("error", "two\nlines", { "@host": "web1", count: 2 });
     expect(written).toHaveLength(1);

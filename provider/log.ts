@@ -1,10 +1,15 @@
 /**
- * @module The provider's log: lines of JSON on stderr in the form of go-hclog, which OpenTofu sorts into its own log.
+ * @module The provider's log. It consists of JSON lines on stderr in go-hclog format, which OpenTofu merges into its
+ * own log.
  */
 
 export type LogLevel = "trace" | "debug" | "info" | "warn" | "error";
 
-/** @param fields never hold a value of a resource: it may be sensitive */
+/**
+ * Writes one log entry.
+ *
+ * @param fields additional data. Never pass the value of a resource attribute, because it may be sensitive.
+ */
 export type Log = (
   level: LogLevel,
   message: string,
@@ -14,8 +19,8 @@ export type Log = (
 const levels: readonly LogLevel[] = ["trace", "debug", "info", "warn", "error"];
 
 /**
- * A log that leaves out lines that OpenTofu would drop, as `TF_LOG_PROVIDER` and `TF_LOG` say. Without either only
- * warnings and errors are written.
+ * Creates a logger that omits entries below the level set in `TF_LOG_PROVIDER` or `TF_LOG`, which OpenTofu would
+ * discard anyway. If neither variable is set, only warnings and errors are written.
  */
 export function createLog(environment: NodeJS.ProcessEnv, write: (line: string) => void): Log {
   const minLevel = levels.indexOf(readLogLevel(environment));
@@ -25,7 +30,7 @@ export function createLog(environment: NodeJS.ProcessEnv, write: (line: string) 
       "@level": level,
       "@message": message,
       "@module": "conn3x",
-      // Exactly six digits of a second: a line with another time is taken for plain text.
+      // The timestamp needs exactly six fractional digits. Otherwise the engine treats the line as plain text.
       "@timestamp": new Date().toISOString().replace("Z", "000Z"),
       ...fields,
     };
@@ -35,7 +40,7 @@ export function createLog(environment: NodeJS.ProcessEnv, write: (line: string) 
 
 function readLogLevel(environment: NodeJS.ProcessEnv): LogLevel {
   const text = (environment.TF_LOG_PROVIDER || environment.TF_LOG || "").toLowerCase();
-  // `json` means the lowest level in another format.
+  // `TF_LOG=json` selects the trace level with JSON output.
   if (text === "json") return "trace";
   return levels.find((level) => level === text) ?? "warn";
 }

@@ -5,7 +5,7 @@ import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
 import { runProviderProcess } from "./process.ts";
 
 void runProviderProcess({
-  // The handshake does not wait for the resources and the SSH client to be loaded.
+  // These modules load lazily so that the resource kinds and the SSH client do not delay the handshake.
   openProvider: async () => {
     const [
       { createProvider },

@@ -14,7 +14,7 @@ export function createMemberCheck(): (change: ObjectChange) => readonly Diagnost
   return ({ type, decision, before, after }) => {
     const declared = membersOnHost(type, after);
     if (decision.action === "none") return recordAndFindConflicts(declared, kept, dropped);
-    // Members are unknown if the settings that name them are, and may then be dropped.
+    // If the settings that name the members are unknown, any former member may be dropped.
     const former = decision.keeps === undefined ? membersOnHost(type, before) : [];
     return recordAndFindConflicts(
       former.filter((member) => !declared.includes(member)),

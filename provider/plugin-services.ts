@@ -1,6 +1,6 @@
 /**
- * @module The services that go-plugin's client expects of every plugin, beside the provider itself. What they could be
- * used for is not used by OpenTofu: callbacks through the broker, and output copied over a stream.
+ * @module The gRPC services that go-plugin's client requires of every plugin, in addition to the provider service. The
+ * broker and stdio services are stubs, because OpenTofu does not depend on callbacks or streamed output.
  */
 import type {
   MethodDefinition,
@@ -23,15 +23,19 @@ const healthRequest = createCodec(HealthCheckRequestSchema);
 const healthResponse = createCodec(HealthCheckResponseSchema);
 const serving = () => healthResponse.encode({ status: ServingStatus.SERVING });
 
-/** Names that the client may ask the health of: the whole server, and the name that go-plugin uses. */
+/**
+ * The service names that the health check accepts: the empty name for the whole server, and the name that go-plugin
+ * uses.
+ */
 const healthyServices = new Set(["", "plugin"]);
 
 const passThrough = (bytes: Buffer): Buffer => bytes;
 
 /**
- * Defines a gRPC method whose messages stay bytes. Its handler decodes them, so that it can respond to invalid ones.
+ * Defines a gRPC method whose messages are passed as raw bytes. The handler decodes them itself, so that it can respond
+ * to invalid messages.
  *
- * @param streams The sides that send any number of messages instead of one.
+ * @param streams whether the request and the response are streams instead of single messages
  */
 export function defineRawMethod(
   service: string,
@@ -49,12 +53,17 @@ export function defineRawMethod(
   };
 }
 
+/** A handle for the go-plugin services of one connection. */
 export interface PluginServices {
   /** Ends the streams that are held open, so that the connection can close. */
   endStreams(): void;
 }
 
-/** @param shutdown called after the client asked for it and was answered */
+/**
+ * Registers go-plugin's controller, broker, stdio and health services on a server.
+ *
+ * @param shutdown called after the server has responded to the client's shutdown request
+ */
 export function addPluginServices(server: Server, shutdown: () => void): PluginServices {
   const openStreams = new Set<{ end(): void }>();
   const keepOpen = (

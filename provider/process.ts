@@ -1,6 +1,6 @@
 /**
- * @module The life of a provider process that OpenTofu started: handshake, serving, and an end that leaves nothing
- * behind.
+ * @module Runs a provider process that an engine has started: performs the handshake, serves requests and cleans up on
+ * exit.
  */
 import type { Provider } from "../src/core/index.ts";
 import { formatStackTrace } from "../src/diagnostics/internal-error.ts";
@@ -12,19 +12,23 @@ import { createLog } from "./log.ts";
 import { type ProviderServer, serve } from "./serve.ts";
 import { createUncaughtErrorGuard } from "./uncaught-error-guard.ts";
 
+/** The dependencies of {@link runProviderProcess}. */
 export interface ProviderProcessOptions {
-  /** Makes the provider; called after the handshake, which need not wait for it. */
+  /** Creates the provider. It is called after the handshake, so it does not delay startup. */
   readonly openProvider: () => Provider | Promise<Provider>;
   /** Returns the version for the message that a user sees after starting the program by hand. */
   readonly loadVersion: () => Promise<string>;
 }
 
-/** go-plugin kills a process that has not ended two seconds after it was asked to. */
+/**
+ * The time limit for a graceful shutdown, in milliseconds. go-plugin kills a process two seconds after its shutdown
+ * request.
+ */
 const shutdownTimeoutMs = 1500;
-/** How often it is looked whether OpenTofu is still there, in milliseconds. */
+/** The interval between checks that the parent process is still running, in milliseconds. */
 const parentCheckIntervalMs = 2000;
 
-/** Runs until OpenTofu asks the process to end; then the process exits. */
+/** Starts serving the plugin protocol. The process keeps running until the engine requests a shutdown or exits. */
 export async function runProviderProcess({
   openProvider,
   loadVersion,
@@ -35,7 +39,7 @@ export async function runProviderProcess({
     process.exitCode = 1;
     return;
   }
-  // When OpenTofu is gone, nobody reads, and that must not end us before we have cleaned up.
+  // Writes to these pipes fail once OpenTofu has exited. That must not terminate the process before it has cleaned up.
   process.stdout.on("error", () => undefined);
   process.stderr.on("error", () => undefined);
   const log = createLog(process.env, (line) => process.stderr.write(line));
@@ -73,7 +77,7 @@ export async function runProviderProcess({
     });
     process.stdout.write(handshakeLine(socketDirectory.path, certificate));
   } catch (error) {
-    // Shown to the user as it is, unlike what is on stderr.
+    // The engine shows stdout to the user verbatim, but does not show stderr.
     process.stdout.write(`The Conn3x provider failed to listen on a socket: ${systemErrorText(error)}\n`);
     end(1);
   }
@@ -85,7 +89,10 @@ function tlsOptions(handshake: Handshake, certificate: Certificate | undefined) 
   return { tls: { certificate, clientCertificatePem } };
 }
 
-/** Ends the process in order: connections first, then the socket. What takes too long is left. */
+/**
+ * Returns a function that closes the connections, removes the socket and exits the process. It stops waiting for
+ * connections after a timeout.
+ */
 function createShutdown(
   socketDirectory: () => SocketDirectory | undefined,
   serving: () => ProviderServer | undefined,
@@ -101,9 +108,10 @@ function createShutdown(
 }
 
 function exitOnSignalOrParentExit(end: (status: number) => void): void {
-  // ^C goes to the whole process group. OpenTofu then asks us to stop, and what is in flight must be able to end.
+  // Ctrl-C signals the whole process group. OpenTofu then sends a stop request, and calls in progress must be able to
+  // finish.
   process.on("SIGINT", () => undefined);
-  // Statuses as a shell gives them: 128 and the signal's number.
+  // The exit statuses follow the shell convention of 128 plus the signal number.
   process.on("SIGTERM", () => end(143));
   process.on("SIGHUP", () => end(129));
   const parent = process.ppid;

@@ -70,7 +70,8 @@ test("closes while a client has not finished its TLS handshake", async () => {
   const { socketPath, serving } = await startServer();
   const silent = connect(socketPath).resume();
   const closed = once(silent, "close");
-  // Connections are accepted in order, so the server has the silent one by now.
+  // Connections are accepted in order, so once this later client is served, the server has also accepted the silent
+  // one.
   expect(await isServed(socketPath, announced)).toBe(true);
   await serving.close();
   await closed;

@@ -1,9 +1,9 @@
 /**
- * @module Serves the plugin protocol on a unix socket, to OpenTofu that started this process as well as to one that
- * has the address to attach to.
+ * @module Serves the plugin protocol on a Unix socket, either to the engine that started this process or to an engine
+ * that attaches to it.
  *
- * Every connection gets a provider of its own: an attached OpenTofu opens one for each provider configuration (alias),
- * and what one is configured with must never reach the resources of another.
+ * Every connection has a separate provider instance. An attached engine opens one connection per provider configuration
+ * (alias), and one configuration must never affect the resources of another.
  */
 
 import { X509Certificate } from "node:crypto";
@@ -13,25 +13,31 @@ import { systemErrorText } from "../src/diagnostics/system-error.ts";
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
 import type { Connection, ConnectionOptions } from "./connection.ts";
 
+/** The options of {@link serve}. */
 export interface ServeOptions extends ConnectionOptions {
-  /** In a directory that nobody else may enter. */
+  /** The path of the socket. Its directory must be inaccessible to other users. */
   readonly socketPath: string;
-  /** Both sides prove who they are. Without it whoever can open the socket is served. */
+  /** The certificates for mutual TLS. Without them, the server accepts any client that can open the socket. */
   readonly tls?: { readonly certificate: Certificate; readonly clientCertificatePem: string };
 }
 
+/** A running server for the plugin protocol. */
 export interface ProviderServer {
-  /** Ends what is in flight, then all connections and their providers, and stops listening. */
+  /** Stops listening, cancels the calls in progress, and closes all connections and their providers. */
   close(): Promise<void>;
 }
 
-/** @throws Error when the socket cannot be made or TLS does not take the certificates */
+/**
+ * Starts a server for the plugin protocol and resolves once it is listening.
+ *
+ * @throws Error if the socket cannot be created or the TLS certificates are invalid
+ */
 export async function serve(options: ServeOptions): Promise<ProviderServer> {
   const { tls, log } = options;
   const connections = new Set<Promise<Connection>>();
   const accept = (socket: Socket): void => {
     socket.on("error", (error) => log("debug", "connection failed", { error: systemErrorText(error) }));
-    // The handshake line does not wait for the gRPC and protobuf libraries to load.
+    // The gRPC and protobuf libraries load lazily so that they do not delay the handshake line.
     const connection = import("./connection.ts").then(({ openConnection }) =>
       openConnection(socket, options),
     );
@@ -42,7 +48,7 @@ export async function serve(options: ServeOptions): Promise<ProviderServer> {
     });
   };
   const listener = tls === undefined ? createServer(accept) : createMutualTlsServer(tls, accept);
-  // These include the sockets whose TLS handshake has not finished, which would keep the listener from closing.
+  // This set includes sockets whose TLS handshake has not finished, which would keep the listener from closing.
   const sockets = new Set<Socket>();
   listener.on("connection", (socket) => {
     sockets.add(socket);
@@ -79,7 +85,7 @@ function createMutualTlsServer(
   const settings = {
     cert: certificate.certificatePem,
     key: certificate.privateKeyPem,
-    // An omitted list would stand for the built-in root certificates.
+    // If `ca` were omitted, Node.js would load its built-in root certificates.
     ca: [],
     requestCert: true,
     rejectUnauthorized: false,

@@ -9,7 +9,7 @@ const planDiagnostics = async (besides: readonly string[] | undefined) => {
   return (await provider.planResource({} as PlanRequest)).diagnostics;
 };
 
-test("what else changes is a warning, where there is anything", async () => {
+test("warns about side effects only if there are any, and lists at most 40", async () => {
   expect(await planDiagnostics(undefined)).toEqual([]);
   expect(await planDiagnostics(["removes exim4 4.96"])).toMatchObject([
     {

@@ -1,13 +1,14 @@
 /**
- * @module A provider whose plans report in a warning what else happens on the host: the protocol carries nothing but objects
+ * @module Reports the side effects of a planned change as a warning, because the plugin protocol carries only objects
  * and diagnostics.
  */
 import type { Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 
-/** More lines than these are counted. */
+/** The maximum number of side effects that a warning lists. Any others are only counted. */
 const maxLines = 40;
 
+/** Wraps a provider so that its plans warn about side effects on the host, such as packages that are removed. */
 export const withSideEffectWarnings = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {

@@ -7,15 +7,15 @@
  * forever after such an error, so each of them fails with a diagnostic.
  */
 export interface UncaughtErrorGuard {
-  /** Settles as `work` does, or rejects with what is raised before. */
+  /** Returns a promise that settles like `work`, but rejects early if `raise` is called first. */
   guard<T>(work: Promise<T>): Promise<T>;
-  /** Rejects all that is being guarded now. */
+  /** Rejects all guarded promises that are still pending. */
   raise(error: unknown): void;
 }
 
 /** Creates the {@link UncaughtErrorGuard} that all connections of a process share. */
 export function createUncaughtErrorGuard(): UncaughtErrorGuard {
-  // Not a race with one long-lived promise: that would keep every answer in memory.
+  // Racing each call against one long-lived promise would keep every response in memory.
   const waiting = new Set<(error: unknown) => void>();
   return {
     guard: (work) =>

@@ -1,4 +1,7 @@
-/** Engines say whether they keep write-only settings out of what they store: one that does not is given none. */
+/**
+ * Engines declare whether they support write-only settings. The provider rejects these settings for an engine that
+ * would store them.
+ */
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { createProvider } from "../src/core/create-provider.ts";
@@ -11,7 +14,10 @@ import { toWireValue } from "./wire/values.ts";
 
 const typeName = "conn3x_file";
 
-/** What is wrong with a file, for an engine that can or cannot, or that does not say. */
+/**
+ * Validates a `conn3x_file` configuration for an engine with the given write-only capability, and returns the
+ * diagnostics.
+ */
 async function validateFile(content: PlainObject, supportsWriteOnly: boolean | undefined) {
   const provider = createProvider({ sessions: createSessionPool() });
   const schema = provider.schema.resources.get(typeName)!;
@@ -34,20 +40,20 @@ async function validateFile(content: PlainObject, supportsWriteOnly: boolean | u
 const error = 1;
 
 test.each([false, undefined])(
-  "secret_content is refused where an engine would store it (%s)",
+  "rejects secret_content if the engine's write-only capability is %s",
   async (supportsWriteOnly) => {
     const [problem, ...others] = await validateFile({ secret_content: "hidden-4711" }, supportsWriteOnly);
     expect(problem).toEqual([
       error,
       "Write-only setting would be stored in the state",
-      expect.stringMatching(/^secret_content is write-only/),
+      expect.stringMatching(/^The setting secret_content is write-only/),
     ]);
     expect(others).toEqual([]);
     expect(String(problem)).not.toContain("hidden-4711");
   },
 );
 
-test("it is taken where the engine does not store it, and other content by any", async () => {
+test("accepts secret_content if the engine supports write-only settings, and content with any engine", async () => {
   expect(await validateFile({ secret_content: "hidden-4711" }, true)).toEqual([]);
   expect(await validateFile({ content: "open" }, undefined)).toEqual([]);
 });

@@ -16,7 +16,7 @@ const capabilities = {
   planDestroy: true,
   /** The engine may reuse a schema from another process of this provider. */
   getProviderSchemaOptional: true,
-  /** The provider itself reports why a `moved` block between resource types is invalid. */
+  /** This lets the provider report its own error for a `moved` block between resource types. */
   moveResourceState: true,
 };
 

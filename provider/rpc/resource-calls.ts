@@ -25,7 +25,10 @@ export const validateResourceConfig = rpc(Provider.method.validateResourceConfig
   failed: diagnosticsResponse,
 });
 
-/** An engine that does not support write-only settings would store their values. */
+/**
+ * Returns an error for each write-only setting that is set. Used for engines that lack write-only support and would
+ * store the values.
+ */
 function rejectWriteOnlySettings(schema: BlockSchema, object: Value): readonly Diagnostic[] {
   return writeOnlySettings(schema)
     .filter(({ name }) => {
@@ -92,7 +95,7 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
       prior: fromKnownWireValue(request.priorState, type),
       config: fromWireValue(request.config, type),
       priorPrivate: request.priorPrivate,
-      // Destroys are planned one after the other.
+      // The engine plans destroys sequentially.
       mayFollow: true,
     });
     return {

@@ -1,5 +1,6 @@
 /**
- * @module What one call of the plugin protocol is made of, and how it is answered: always, whatever happens inside.
+ * @module Declares and dispatches the RPCs of the plugin protocol. Every call gets a response, even if its handler
+ * throws.
  */
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
 import type { Provider } from "../../src/core/index.ts";
@@ -18,7 +19,7 @@ import type { UncaughtErrorGuard } from "../uncaught-error-guard.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
 import { WireValueError } from "../wire/values.ts";
 
-/** What calls of one connection share. */
+/** The provider and logger that all calls on one connection share. */
 export interface RpcContext {
   readonly provider: Provider;
   readonly log: Log;
@@ -34,23 +35,23 @@ export interface RpcHandler<Request extends DescMessage, Response extends DescMe
   failed(diagnostics: readonly Diagnostic[]): MessageInitShape<Response>;
 }
 
-/** Declares a call. Its types follow from the generated method. */
+/** Declares an RPC. Its request and response types are inferred from the generated method descriptor. */
 export const rpc = <Request extends DescMessage, Response extends DescMessage>(
   method: MethodSchema<Request, Response>,
   handler: NoInfer<RpcHandler<Request, Response>>,
 ): Method<Request, Response> & RpcHandler<Request, Response> => ({ ...createMethod(method), ...handler });
 
-/** A call with any request and response type, as the server sees it. */
+/** An RPC with any request and response type. */
 export type AnyRpc = Method<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
 
-/** Builds a response that has no other field than its diagnostics. */
+/** Builds a response that contains only diagnostics. */
 export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
   diagnostics: toWireDiagnostics(diagnostics),
 });
 
 /**
- * Bytes of a request to bytes of the response. Never rejects: whatever goes wrong inside becomes a diagnostic, because
- * a broken call would leave OpenTofu with "the plugin did not respond" and nothing to go by.
+ * Decodes a request, runs its handler and returns the encoded response. The promise never rejects. Any error becomes a
+ * diagnostic, because OpenTofu reports a failed call only as "the plugin did not respond".
  */
 export async function handleRpc(
   call: AnyRpc,
@@ -75,7 +76,10 @@ export async function handleRpc(
   }
 }
 
-/** The other side is at fault, or a state that it read. */
+/**
+ * Creates the diagnostic for an invalid value in a request. The cause is the engine or its state file, not a bug in the
+ * provider.
+ */
 const invalidValueError = (name: string, { message, path }: WireValueError): Diagnostic =>
   errorDiagnostic(
     "invalid-value",
@@ -97,13 +101,13 @@ function cachedSchemaType(schema: BlockSchema): Type {
   return type;
 }
 
-/** The type of the provider's configuration. */
+/** Returns the object type of the provider's configuration. */
 export const providerType = ({ provider }: RpcContext): Type => cachedSchemaType(provider.schema.provider);
 
 /**
- * The type of a resource's objects.
+ * Returns the object type of a resource type.
  *
- * @throws Error when there is no such resource, which core checks before
+ * @throws Error if the resource type does not exist. The engine normally checks this first.
  */
 export function resourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.resources.get(name);
@@ -112,9 +116,9 @@ export function resourceType(name: string, { provider }: RpcContext): Type {
 }
 
 /**
- * The type of a data source's objects.
+ * Returns the object type of a data source.
  *
- * @throws Error when there is no such data source, which core checks before
+ * @throws Error if the data source does not exist. The engine normally checks this first.
  */
 export function dataSourceType(name: string, { provider }: RpcContext): Type {
   const schema = provider.schema.dataSources.get(name);

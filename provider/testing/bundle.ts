@@ -1,6 +1,4 @@
-/**
- * @module Bundles a program for a test, as `scripts/build.mjs` bundles the real ones.
- */
+/** @module Bundles a provider for tests in the same way that `scripts/build.mjs` bundles the released one. */
 import { copyFileSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,8 +6,10 @@ import { buildProvider } from "../../scripts/bundle.mjs";
 import { sharedBundle } from "../../test/support/bundles.ts";
 
 /**
- * @param entry path of the program's source, from the repository's root
- * @returns a new directory with the program in it as `terraform-provider-conn3x`; the caller removes the directory
+ * Bundles a provider into a new temporary directory as `terraform-provider-conn3x`. The caller must remove the
+ * directory.
+ *
+ * @param entry the path of the entry point, relative to the repository root
  */
 export async function bundleProvider(
   entry: string,

@@ -1,6 +1,4 @@
-/**
- * @module The other side of the protocol for tests: starts a provider process as go-plugin does, and calls it.
- */
+/** @module A plugin protocol client for tests. It starts a provider process as go-plugin does and calls its RPCs. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
@@ -9,14 +7,15 @@ import { type Certificate, selfSignedCertificate } from "../../src/platform/grpc
 import type { Method } from "../../src/platform/grpc/protobuf.ts";
 import { magicCookie } from "../handshake.ts";
 
+/** A running provider process and the client that is connected to it. */
 export interface StartedProvider {
   readonly process: ChildProcess;
   readonly socketPath: string;
-  /** All of the process's first line. */
+  /** The handshake line that the process printed. */
   readonly line: string;
   readonly stderr: () => string;
   readonly client: ProviderClient;
-  /** Settles with the exit status, or the signal that ended it. */
+  /** Resolves to the exit status of the process, or to the signal that terminated it. */
   readonly exited: Promise<number | NodeJS.Signals>;
 }
 
@@ -25,7 +24,7 @@ export interface ProviderClient {
     rpc: Method<Request, Response>,
     request: NoInfer<MessageInitShape<Request>>,
   ): Promise<MessageShape<Response>>;
-  /** @returns the response's bytes */
+  /** Sends an encoded request and returns the encoded response. */
   raw(path: string, request?: Buffer): Promise<Buffer>;
   readonly grpc: Client;
   close(): void;
@@ -33,13 +32,17 @@ export interface ProviderClient {
 
 export interface StartOptions {
   readonly environment?: NodeJS.ProcessEnv;
-  /** Without mutual TLS, as an old client. */
+  /** Whether to connect without mutual TLS, as older clients do. */
   readonly plain?: boolean;
-  /** The certificate that is shown, when it is another one than the announced. */
+  /** Whether the client presents a different certificate from the one that it announced. */
   readonly impostor?: boolean;
 }
 
-/** @throws Error with stderr when the process ends before its first line */
+/**
+ * Starts a provider process and connects a client to it.
+ *
+ * @throws Error with the process's stderr if it exits before printing the handshake line
+ */
 export async function startProvider(program: string, options: StartOptions = {}): Promise<StartedProvider> {
   const announced = selfSignedCertificate();
   const child = spawn(process.execPath, [program], {
@@ -88,7 +91,11 @@ function firstLine({ stdout }: ChildProcess): Promise<string | undefined> {
   });
 }
 
-/** @param server the certificate to expect; without it no TLS is used */
+/**
+ * Connects a client to a provider's socket.
+ *
+ * @param server the expected server certificate. Without it, the client does not use TLS.
+ */
 export function connectProvider(
   socketPath: string,
   server?: X509Certificate,

@@ -1,6 +1,4 @@
-/**
- * @module A provider process as OpenTofu starts it, with the memory provider inside.
- */
+/** @module The entry point of a test provider process that serves the memory provider. */
 import { runProviderProcess } from "../process.ts";
 import { createMemoryProvider } from "./memory-provider.ts";
 

@@ -1,6 +1,6 @@
 /**
- * @module A provider whose "host" is a JSON file, so that what the protocol layer does can be seen without SSH. It
- * keeps to every rule of core's, and some of its resources' contents ask it to misbehave.
+ * @module A fake provider that uses a JSON file as its host, for testing the protocol layer without SSH. It follows the
+ * engine's rules for providers, except that certain values of the `text` setting trigger failures.
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -36,7 +36,10 @@ const note: ResourceSchema = {
   description: "A note on the host.",
   attributes: {
     name: string({ required: true, identity: true, description: "Its name." }),
-    text: string({ optional: true, description: "What it says; some texts ask for trouble." }),
+    text: string({
+      optional: true,
+      description: "The content of the note. Certain values trigger failures.",
+    }),
     secret: string({ optional: true, sensitive: true, description: "Not shown." }),
     weight: number({ optional: true, description: "Any number." }),
     lines: stringList({ optional: true, description: "More of it." }),
@@ -72,7 +75,11 @@ const getString = (object: Value, name: string): string | undefined => {
   return typeof data === "string" ? data : undefined;
 };
 
-/** @param hostFile what is on the "host": an object of notes by name; made when it is missing */
+/**
+ * Creates the fake provider.
+ *
+ * @param hostFile the path of the JSON file that stores the notes by name. It is created on the first write.
+ */
 export function createMemoryProvider(hostFile: string): Provider {
   const load = (): Record<string, string> => {
     try {
@@ -128,7 +135,7 @@ export function createMemoryProvider(hostFile: string): Provider {
     },
     readResource: async ({ current, private: kept }: ReadRequest) => {
       const found = stored(getString(current, "name") ?? "");
-      // The plan of the same run sees what a read keeps.
+      // The private data counts reads, so tests can check that it reaches the plan of the same run.
       const reads = Number(Buffer.from(kept).toString() || "0") + 1;
       return { state: found ?? nullValue(noteType), private: bytes(String(reads)), diagnostics: [] };
     },

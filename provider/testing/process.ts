@@ -1,25 +1,24 @@
-/**
- * @module Provider processes for a test file: a program, bundled once, started as often as wanted.
- */
+/** @module Bundles a provider once per test file and starts processes of it on demand. */
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, afterEach, beforeAll, vi } from "vitest";
 import { bundleProvider } from "./bundle.ts";
 import { type StartedProvider, type StartOptions, startProvider } from "./client.ts";
 
+/** A test fixture that starts provider processes. */
 export interface ProviderProcesses {
-  /** The bundled program. In tests only. */
+  /** Returns the path of the bundled program. Call it only inside a test. */
   program(): string;
-  /** A directory for the file's own use, removed in the end. In tests only. */
+  /** Returns a temporary directory that is removed after the file's last test. Call it only inside a test. */
   directory(): string;
-  /** Starts a process, which is ended after the test whatever happens. */
+  /** Starts a provider process, which is killed after the test even if the test fails. */
   start(options?: StartOptions): Promise<StartedProvider>;
 }
 
 /**
- * Call it once, at the top of a test file.
+ * Registers the hooks that bundle the provider and clean up its processes. Call it once, at the top of a test file.
  *
- * @param entry the program's source, from the repository's root: the memory provider's by default
+ * @param entry the entry point, relative to the repository root. The default is the memory provider.
  */
 export function useProviderProcesses(entry = "provider/testing/memory-process.ts"): ProviderProcesses {
   // The machine may be busy with other tests, and each test starts processes.

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { toWireDiagnostics } from "./diagnostics.ts";
 
-test("host output in a diagnostic reaches the engine without CI logging commands", () => {
+test("escapes CI logging commands in host output before sending a diagnostic to the engine", () => {
   const failure = errorDiagnostic(
     "test-problem",
     "Failed",

@@ -1,6 +1,4 @@
-/**
- * @module Diagnostics and paths on the wire.
- */
+/** @module Converts diagnostics and attribute paths to protocol messages. */
 import { create } from "@bufbuild/protobuf";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { escapeCiCommands } from "../../src/diagnostics/terminal-text.ts";
@@ -29,15 +27,15 @@ export function onDiagnosticSent(listener: SentListener): () => void {
 }
 
 /**
- * Core adds the resource's address and the source range itself, so they are not sent. Values of the configuration are
- * not either: core knows which of them are sensitive, and shows the others beside the location.
+ * Converts diagnostics to protocol messages. The resource address and source range are omitted, because the engine adds
+ * them. Configuration values are also omitted, because only the engine can determine which of them are sensitive.
  */
 export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagnostic[] {
   return diagnostics.map(({ severity, code, summary, detail, withoutValues, shortReason, attribute }) => {
     const sent = create(DiagnosticSchema, {
       severity: severity === "error" ? Severity.ERROR : Severity.WARNING,
       summary: escapeCiCommands(summary),
-      // Engines print the detail as it is, and it can contain output of a host.
+      // Engines print the detail verbatim, and it can contain output from a host.
       detail: escapeCiCommands(withoutValues ?? detail),
       attribute: attribute === undefined || attribute.length === 0 ? undefined : toWirePath(attribute),
     });

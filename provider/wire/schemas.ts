@@ -16,15 +16,21 @@ import {
   StringKind,
 } from "./tfplugin6.generated.ts";
 
-/** @param version The version of the stored form. A provider's own schema has none. */
+/**
+ * Converts a schema to its protocol message.
+ *
+ * @param version the version of the resource's state format. The provider's configuration schema has no version.
+ */
 export function toWireSchema(schema: BlockSchema, version = 0): MessageInitShape<typeof SchemaSchema> {
   return { version: BigInt(version), block: encodeBlock(schema) };
 }
 
-/** A thousand attributes share a few types. */
+/** Encodes a type as JSON. The result is cached, because about a thousand attributes share a few types. */
 const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type))));
 
-/** Each block is encoded only once. All kinds share the `ssh` block, and an attached engine requests all schemas repeatedly. */
+/**
+ * The cache of encoded blocks. All kinds share the `ssh` block, and an attached engine requests all schemas repeatedly.
+ */
 const encodedBlocks = new WeakMap<BlockSchema, Uint8Array>();
 
 function encodeBlock(schema: BlockSchema): Uint8Array {

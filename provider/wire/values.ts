@@ -1,6 +1,4 @@
-/**
- * @module Values on the wire: a `DynamicValue` and the value of a known type that it stands for.
- */
+/** @module Converts between typed values and the protocol's `DynamicValue` messages. */
 import { create } from "@bufbuild/protobuf";
 import { fromJson, parseJson } from "../../src/values/json/json.ts";
 import { decodeMsgpack, encodeMsgpack } from "../../src/values/msgpack/msgpack.ts";
@@ -11,18 +9,22 @@ import { nullValue, type Value } from "../../src/values/value.ts";
 import { isElements, isEntries, isWhollyKnown } from "../../src/values/walk.ts";
 import { type DynamicValue, DynamicValueSchema } from "./tfplugin6.generated.ts";
 
-/** @throws MsgpackValueError when the value is not of the type */
+/**
+ * Encodes a value as a `DynamicValue` in MessagePack format.
+ *
+ * @throws MsgpackValueError if the value does not conform to the type
+ */
 export function toWireValue(value: Value, type: Type): DynamicValue {
   return create(DynamicValueSchema, { msgpack: encodeMsgpack(value, type) });
 }
 
-/** What was sent is no value that the call can take. */
+/** The error for a request that contains an invalid value. */
 export class WireValueError extends Error {
   override readonly name = "WireValueError";
 
   constructor(
     message: string,
-    /** Where in the value: the attribute. */
+    /** The path of the invalid attribute within the value. */
     readonly path: Path,
     options?: ErrorOptions,
   ) {
@@ -31,9 +33,9 @@ export class WireValueError extends Error {
 }
 
 /**
- * The value; null of the type when nothing was sent.
+ * Decodes a `DynamicValue`. A missing or empty message yields a null of the given type.
  *
- * @throws WireValueError when what was sent is not a value of the type
+ * @throws WireValueError if the message does not contain a value of the type
  */
 export function fromWireValue(wire: DynamicValue | undefined, type: Type): Value {
   if (wire === undefined) return nullValue(type);
@@ -57,9 +59,9 @@ function fromMsgpack(bytes: Uint8Array, type: Type): Value {
 }
 
 /**
- * The value where everything is known: of what is stored, and of a configuration that is applied.
+ * Decodes a `DynamicValue` that must be wholly known, such as a prior state or the configuration during an apply.
  *
- * @throws WireValueError also when something in it is unknown
+ * @throws WireValueError if the value is invalid or any part of it is unknown
  */
 export function fromKnownWireValue(wire: DynamicValue | undefined, type: Type): Value {
   const value = fromWireValue(wire, type);
@@ -68,7 +70,7 @@ export function fromKnownWireValue(wire: DynamicValue | undefined, type: Type): 
   throw new WireValueError(`${path.length === 0 ? "the value" : formatPath(path)} is unknown`, path);
 }
 
-/** Where the first unknown part is; undefined when there is none. */
+/** Returns the path of the first unknown part of a value, or undefined if the value is wholly known. */
 function findUnknownPath(value: Value, path: Path): Path | undefined {
   const { data } = value;
   if (isWhollyKnown(value)) return undefined;

@@ -12,7 +12,7 @@ import {
 import { anyAddress, fileAddress } from "./testing/addresses.ts";
 
 describe("an address", () => {
-  test("in text", () => {
+  test("is formatted and parsed with module keys and escapes", () => {
     const address = fileAddress('a"${b}\\', [
       { name: "site", key: "a.b[0]" },
       { name: "inner", key: 2 },
@@ -22,7 +22,7 @@ describe("an address", () => {
     expect(parseAddress(text)).toEqual(address);
   });
 
-  test("shows what nobody would see in a key, as OpenTofu does", () => {
+  test("escapes non-printable characters in a key, as OpenTofu does", () => {
     expect(formatAddress(fileAddress("a \u009b2J\u202e\u00a0\u001b👍", []))).toBe(
       'conn3x_file.web__config["a \\u009b2J\\u202e\\u00a0\\u001b👍"]',
     );
@@ -40,11 +40,11 @@ describe("an address", () => {
     'a.b["c',
     "a.b[x]",
     "a b.c",
-  ])("is not %j", (text) => {
+  ])("cannot be parsed from %j", (text) => {
     expect(parseAddress(text)).toBeUndefined();
   });
 
-  test("comes back from what is printed", () => {
+  test("is unchanged after formatting and parsing", () => {
     fc.assert(
       fc.property(anyAddress, (address) => {
         expect(parseAddress(formatAddress(address))).toEqual(address);
@@ -60,7 +60,7 @@ test.each([
     'module.a["b.c\\"] d"].module.e[0].conn3x_file.x',
     { module: 'module.a["b.c\\"] d"].module.e[0]', type: "conn3x_file", name: "x" },
   ],
-])("%s is taken apart and put together again", (address, name) => {
+])("splits %s into its parts and joins them again", (address, name) => {
   expect(splitResourceAddress(address)).toEqual(name);
   expect(resourceAddress(name)).toBe(address);
 });
@@ -68,11 +68,11 @@ test.each([
 test.each([
   ["conn3x_file.x", "conn3x_file.x"],
   ['module.a["b]\\"].c"].module.d[12].conn3x_file.x', "module.a.module.d.conn3x_file.x"],
-])("%s without keys of modules is %s", (address, expected) => {
+])("removes the module keys from %s, giving %s", (address, expected) => {
   expect(withoutModuleKeys(address)).toBe(expected);
 });
 
-test("a way of calls is the address of a module without keys", () => {
+test("formats a path of module calls as a module address without keys", () => {
   expect(formatCallPath([])).toBe("");
   expect(formatCallPath(["a", "b"])).toBe("module.a.module.b");
 });
@@ -81,6 +81,6 @@ test.each([
   ['a_b.c["x"] (deposed 1a2b3c4d)', 'a_b.c["x"]'],
   ["a_b.c (deposed object 1a2b3c4d)", "a_b.c"],
   ['a_b.c["(deposed 1a2b3c4d)"]', 'a_b.c["(deposed 1a2b3c4d)"]'],
-])("%s is an object of %s", (text, address) => {
+])("extracts from %s the instance address %s", (text, address) => {
   expect(withoutDeposedKey(text)).toBe(address);
 });

@@ -1,9 +1,12 @@
 /**
- * @module Addresses of resources and instances as people write them: `module.a["x"].conn3x_file.web__config["web1"]`.
+ * @module Parses and formats resource and instance addresses, such as `module.a["x"].conn3x_file.web__config["web1"]`.
  */
 import { identifierPattern } from "./strings.ts";
 
-/** Key of an instance or of a module's instance: of `for_each` (string), of `count` (number), or none. */
+/**
+ * The key of a resource or module instance: a string for `for_each`, a number for `count`, or undefined for a single
+ * instance.
+ */
 export type InstanceKey = string | number | undefined;
 
 /** A module call on the path from the root module. */
@@ -12,32 +15,32 @@ export interface ModuleStep {
   readonly key: InstanceKey;
 }
 
-/** One instance of a resource, or a resource alone where `key` is undefined. */
+/** The parsed address of a resource instance. If `key` is undefined, it may also refer to the whole resource. */
 export interface InstanceAddress {
-  /** From the root module inwards; empty for the root module. */
+  /** The module calls that lead to the resource, outermost first. The list is empty for the root module. */
   readonly modules: readonly ModuleStep[];
   readonly type: string;
   readonly name: string;
   readonly key: InstanceKey;
 }
 
-/** `a`, `a[0]`, `a["x"]` */
+/** Appends an instance key to a name, giving `a`, `a[0]` or `a["x"]`. */
 export function withKey(name: string, key: InstanceKey): string {
   if (key === undefined) return name;
   return typeof key === "number" ? `${name}[${key}]` : `${name}[${quoteKey(key)}]`;
 }
 
-/** A key in quotes, escaped as HCL demands, and what nobody would see as well: so do OpenTofu's addresses. */
+/** Quotes a key as OpenTofu does in addresses, with HCL escapes for template sequences and non-printable characters. */
 function quoteKey(key: string): string {
   return JSON.stringify(key)
     .replace(/([$%])\{/g, "$1$1{")
     .replace(nonPrintable, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
-/** What Go's `unicode.IsPrint` is false for, in the basic plane. */
+/** Matches the characters of the Basic Multilingual Plane that Go's `unicode.IsPrint` rejects. */
 const nonPrintable = /(?! )(?![\u{10000}-\u{10ffff}])[\p{Cc}\p{Cf}\p{Co}\p{Z}]/gu;
 
-/** `module.a["x"].module.b`; empty for the root module. */
+/** Formats the module part of an address, such as `module.a["x"].module.b`. The result is empty for the root module. */
 export const formatModulePath = ({ modules }: Pick<InstanceAddress, "modules">): string =>
   modules.map((step) => `module.${withKey(step.name, step.key)}`).join(".");
 
@@ -48,25 +51,31 @@ export function formatAddress({ modules, type, name, key }: InstanceAddress): st
 
 /** The parts of a resource's address. */
 export interface ResourceName {
-  /** `module.a["x"].module.b`; empty for the root module. */
+  /** The module address, such as `module.a["x"].module.b`. It is empty for the root module. */
   readonly module: string;
-  /** `conn3x_file` */
+  /** The resource type, such as `conn3x_file`. */
   readonly type: string;
-  /** `web__config` */
+  /** The resource name, such as `web__config`. */
   readonly name: string;
 }
 
-/** `module.a.conn3x_file.web__config["web1"]` of a resource's address and an instance's key. */
+/**
+ * Combines a resource address and an instance key into an address such as `module.a.conn3x_file.web__config["web1"]`.
+ */
 export const instanceAddress = (resource: string, key: InstanceKey): string => withKey(resource, key);
 
 export const resourceAddress = ({ module, type, name }: ResourceName): string =>
   inModule(module, `${type}.${name}`);
 
-/** The address of what has the address `address` seen from the module. */
+/** Converts an address that is relative to a module into an absolute address. */
 export const inModule = (module: string, address: string): string =>
   module === "" ? address : `${module}.${address}`;
 
-/** @param address of a resource, without an instance's key: neither a type nor a name has a dot in it */
+/**
+ * Splits a resource address into its module, type and name.
+ *
+ * @param address must not have an instance key, because the address is split at its last two dots
+ */
 export function splitResourceAddress(address: string): ResourceName {
   const name = address.lastIndexOf(".");
   const type = address.lastIndexOf(".", name - 1);
@@ -77,21 +86,27 @@ export function splitResourceAddress(address: string): ResourceName {
   };
 }
 
-/** The address without the keys of module instances, as states name dependencies: `module.a.conn3x_file.web__config`. */
+/**
+ * Removes the module instance keys from a resource address. State files record dependencies in this form:
+ * `module.a.conn3x_file.web__config`.
+ */
 export const withoutModuleKeys = (address: string): string =>
   address.startsWith("module.") ? address.replace(/\[(?:\d+|"(?:[^"\\]|\\.)*")\]/g, "") : address;
 
-/** The name of a module that is called by this path, without keys: `module.a.module.b`; empty for the root module. */
+/**
+ * Formats the names of nested module calls as an address such as `module.a.module.b`. The result is empty for the root
+ * module.
+ */
 export const formatCallPath = (path: readonly string[]): string =>
   formatModulePath({ modules: path.map((name) => ({ name, key: undefined })) });
 
-/** The address in a text that engines write of an instance: an old object has its key behind that. */
+/** Removes the suffix, such as `(deposed 1a2b3c4d)`, that engines append to the address of a deposed object. */
 export const withoutDeposedKey = (text: string): string => text.replace(/ \(deposed (?:object )?\w+\)$/, "");
 
 const index = String.raw`\[(?:\d+|"(?:[^"\\]|\\.)*")\]`;
 const step = new RegExp(String.raw`(?<name>${identifierPattern})(?<index>${index})?(?:\.|$)`, "suy");
 
-/** @returns undefined for a text that is no address of a resource or an instance */
+/** Parses the address of a resource or instance. Returns undefined if the address is invalid. */
 export function parseAddress(text: string): InstanceAddress | undefined {
   const steps = parseSegments(text);
   if (steps === undefined) return undefined;
@@ -108,7 +123,7 @@ export function parseAddress(text: string): InstanceAddress | undefined {
   return { modules, type: type.name, name: last.name, key: last.key };
 }
 
-/** @returns undefined for a text that is no address of a module: `module.a["x"].module.b` */
+/** Parses a module address such as `module.a["x"].module.b`. Returns undefined if the address is invalid. */
 export function parseModule(text: string): readonly ModuleStep[] | undefined {
   const inside = parseAddress(`${text}.type.name`);
   return inside === undefined || inside.modules.length === 0 || inside.type !== "type"
@@ -129,7 +144,7 @@ function parseSegments(text: string): readonly ModuleStep[] | undefined {
   return text.endsWith(".") ? undefined : steps;
 }
 
-/** What stands between the brackets; null for what is no key. */
+/** Parses the instance key between the brackets of an address. Returns null if the key is invalid. */
 function parseKey(text: string): string | number | null {
   try {
     const key: unknown = JSON.parse(text);
@@ -140,25 +155,25 @@ function parseKey(text: string): string | number | null {
   }
 }
 
-/** How references name a type: `conn3x_file`, or `data.conn3x_file` for a data source. */
+/** Returns a resource type as it is written in references: `conn3x_file`, or `data.conn3x_file` for a data source. */
 export const typeAddress = ({ mode, type }: { readonly mode?: "data"; readonly type: string }): string =>
   mode === "data" ? `data.${type}` : type;
 
-/** The key of a step's instance: its host, and its key in the step's own `for_each` if there is one. */
+/** The parts of a step's instance key: the host and, if the step has `for_each`, the `for_each` key. */
 export interface HostKey {
-  /** Name of the host. */
+  /** The name of the host. */
   readonly host: string;
-  /** The key in the step's own `for_each`; undefined for a step without one. */
+  /** The key in the step's `for_each`, or undefined if the step has no `for_each`. */
   readonly own: string | undefined;
 }
 
-/** `web1`, or `web1/curl`. */
+/** Formats the instance key of a step, such as `web1` or `web1/curl`. */
 export const formatHostKey = ({ host, own }: HostKey): string =>
   own === undefined ? host : `${host}/${own}`;
 
 /**
- * What the text of a key says. Only for what nothing else is left of: instances in a state that are not configured, and
- * keys within stored values. A host's name has no slash in it.
+ * Splits a step's instance key at the first slash, which cannot occur in a host name. Use it only if the string is the
+ * sole source, as for instances that are no longer configured and for keys inside stored values.
  */
 export function storedHostKey(key: string): HostKey {
   const slash = key.indexOf("/");

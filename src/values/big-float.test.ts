@@ -8,7 +8,7 @@ const number = (text: string): BigFloat => {
   return parsed;
 };
 
-// What `tofu console` prints for 1/3: 512 bits need this many digits.
+// This is the output of `tofu console` for 1/3 at 512 bits of precision.
 const third = `0.${"3".repeat(154)}5`;
 
 describe("BigFloat", () => {
@@ -32,7 +32,7 @@ describe("BigFloat", () => {
   });
 
   it.each(["", "x", "1.2.3", "0x10", "1e", " 1", "1_000", "Infinity", "1e999999999"])(
-    "refuses %j",
+    "rejects %j",
     (text) => {
       expect(BigFloat.parse(text)).toBeUndefined();
     },
@@ -43,19 +43,19 @@ describe("BigFloat", () => {
     expect(number("1e400").div(number("3")).toString()).toBe(`${"3".repeat(154)}4${"0".repeat(245)}`);
   });
 
-  it("has the binary fractions of HCL", () => {
+  it("has the same binary rounding errors as HCL", () => {
     expect(number("0.1").add(number("0.2")).equals(number("0.3"))).toBe(true);
     expect(number("0.7").sub(number("0.6")).equals(number("0.1"))).toBe(false);
   });
 
-  it("shows a double as JavaScript does, until it meets a longer number", () => {
+  it("prints a double as JavaScript does until it is combined with a more precise number", () => {
     expect(BigFloat.of(Math.SQRT2).toString()).toBe("1.4142135623730951");
     expect(BigFloat.of(Math.SQRT2).add(number("0")).toString()).toBe(
       "1.4142135623730951454746218587388284504413604736328125",
     );
   });
 
-  it("goes to infinity and knows what is not a number", () => {
+  it("supports infinities and throws for results that are not a number", () => {
     const infinity = number("1").div(number("0"));
     expect(infinity.toString()).toBe("+Inf");
     expect(infinity.isFinite).toBe(false);
@@ -76,7 +76,7 @@ describe("BigFloat", () => {
     expect(number(a).mod(number(b)).toString()).toBe(result);
   });
 
-  it("has all of its digits", () => {
+  it("prints the exact decimal expansion", () => {
     expect(BigFloat.of(0.1).toExactString()).toBe(
       "0.1000000000000000055511151231257827021181583404541015625",
     );
@@ -84,7 +84,7 @@ describe("BigFloat", () => {
     expect(number("1e20").toExactString()).toBe("100000000000000000000");
   });
 
-  it("tells integers", () => {
+  it("recognises integers and converts to bigint", () => {
     expect(number("1e3").isInteger).toBe(true);
     expect(number("-2.5").isInteger).toBe(false);
     expect(number("-2.5").toBigInt()).toBe(-2n);
@@ -116,7 +116,7 @@ describe("BigFloat", () => {
     );
   });
 
-  it("prints what it reads back", () => {
+  it("preserves the value when printed and parsed again", () => {
     fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (a) => {
         expect(Number(BigFloat.of(a).toString())).toBe(a + 0);

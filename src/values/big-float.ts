@@ -1,28 +1,31 @@
 /**
- * @module Numbers as HCL has them: binary floating point with up to 512 bits of mantissa.
+ * @module Implements HCL numbers, which are binary floating-point numbers with a mantissa of up to 512 bits.
  *
- * Go's `big.Float` is what OpenTofu calculates with, and its results are visible: `0.7 - 0.6 == 0.1` is false,
- * 2^53 + 1 survives. Results are rounded to the nearest value, ties to even.
+ * OpenTofu calculates with Go's `big.Float`, and configurations can observe this: `0.7 - 0.6 == 0.1` is false, and 2^53
+ * + 1 is exact. Results are rounded to the nearest value, with ties to even.
  */
 import { bitLength, formatMagnitude, insertDecimalPoint } from "./binary-decimal.ts";
 
-/** Bits of mantissa of a number that was written or parsed. */
+/** The mantissa size, in bits, of literals and parsed numbers. */
 const defaultPrecision = 512;
-/** A decimal exponent beyond this is refused: the digits alone would fill memory. */
+/** The largest decimal exponent that is accepted. Larger exponents could exhaust memory. */
 const largestExponent = 100_000;
 const decimal = /^([+-]?)(?:(\d+)(?:\.(\d*))?|\.(\d+))(?:[eE]([+-]?\d+))?$/;
 
-/** An immutable number. Its value is `mantissa * 2^exponent`, the mantissa odd or zero; infinities have an infinite exponent. */
+/**
+ * An immutable number with the value `mantissa * 2^exponent`. The mantissa is odd or zero, and infinities have an
+ * infinite exponent.
+ */
 export class BigFloat {
   static readonly zero = new BigFloat(0n, 0, defaultPrecision);
   static readonly infinity = new BigFloat(1n, Number.POSITIVE_INFINITY, defaultPrecision);
   static readonly negativeInfinity = new BigFloat(-1n, Number.POSITIVE_INFINITY, defaultPrecision);
-  /** The integers that configurations are full of, made once. */
+  /** A cache of small integers, which are very common in configurations. */
   static readonly #small = new Map<number, BigFloat>();
 
   readonly #mantissa: bigint;
   readonly #exponent: number;
-  /** Bits that a result made from this number is rounded to; decides how many digits {@link toString} needs. */
+  /** The number of bits to which results are rounded. It also determines how many digits {@link toString} prints. */
   readonly #precision: number;
 
   private constructor(mantissa: bigint, exponent: number, precision: number) {
@@ -32,8 +35,8 @@ export class BigFloat {
   }
 
   /**
-   * The exact value of a JavaScript number or integer. A fraction keeps the double's 53 bits of precision, so that it
-   * is shown as JavaScript shows it; integers have 512 bits unless `precision` says otherwise.
+   * Converts a JavaScript number or bigint. By default, integers have 512 bits of precision, and fractions keep the 53
+   * bits of a double so that they print as they do in JavaScript.
    *
    * @throws RangeError for NaN
    */
@@ -58,7 +61,10 @@ export class BigFloat {
     return created;
   }
 
-  /** A decimal number: `12`, `-0.5`, `1E-3`. Undefined for any other text, and for exponents beyond ±100,000. */
+  /**
+   * Parses a decimal number such as `12`, `-0.5` or `1E-3`. Returns undefined if the syntax is invalid or the exponent
+   * exceeds ±100,000.
+   */
   static parse(text: string): BigFloat | undefined {
     const match = decimal.exec(text);
     if (match === null) return undefined;
@@ -75,7 +81,11 @@ export class BigFloat {
       : quotient(digits, 0, 10n ** BigInt(-exponent), 0, defaultPrecision);
   }
 
-  /** @throws RangeError for an infinity minus an infinity */
+  /**
+   * Returns the sum of the two numbers.
+   *
+   * @throws RangeError if the operands are infinities with opposite signs
+   */
   add(other: BigFloat): BigFloat {
     if (!this.isFinite || !other.isFinite) {
       if (!this.isFinite && !other.isFinite && this.sign !== other.sign) throw notANumber();
@@ -85,12 +95,20 @@ export class BigFloat {
     return roundToPrecision(this.#scaled(exponent) + other.#scaled(exponent), exponent, this.#common(other));
   }
 
-  /** @throws RangeError for an infinity minus itself */
+  /**
+   * Returns the difference of the two numbers.
+   *
+   * @throws RangeError if the operands are infinities with the same sign
+   */
   sub(other: BigFloat): BigFloat {
     return this.add(other.neg());
   }
 
-  /** @throws RangeError for zero times an infinity */
+  /**
+   * Returns the product of the two numbers.
+   *
+   * @throws RangeError if zero is multiplied by an infinity
+   */
   mul(other: BigFloat): BigFloat {
     if (!this.isFinite || !other.isFinite) {
       if (this.sign === 0 || other.sign === 0) throw notANumber();
@@ -104,9 +122,9 @@ export class BigFloat {
   }
 
   /**
-   * By zero gives an infinity.
+   * Returns the quotient of the two numbers. Division by zero yields an infinity.
    *
-   * @throws RangeError for zero by zero and an infinity by an infinity
+   * @throws RangeError if both operands are zero or both are infinite
    */
   div(other: BigFloat): BigFloat {
     if (!this.isFinite) {
@@ -122,10 +140,10 @@ export class BigFloat {
   }
 
   /**
-   * What is left of dividing towards zero, with the sign of this number: `-5 % 3` is -2. Modulo zero it is the number
-   * itself, and an infinity on either side gives an infinity, as in OpenTofu.
+   * Returns the remainder of truncated division, which has the sign of this number: `-5 % 3` is -2. As in OpenTofu, a
+   * divisor of zero yields this number, and an infinite operand yields an infinity.
    *
-   * @throws RangeError for zero modulo an infinity
+   * @throws RangeError if one operand is zero and the other is infinite
    */
   mod(other: BigFloat): BigFloat {
     if (!this.isFinite || !other.isFinite) return this.mul(other);
@@ -139,7 +157,7 @@ export class BigFloat {
     return new BigFloat(-this.#mantissa, this.#exponent, this.#precision);
   }
 
-  /** -1, 0 or 1: the order of the two values. */
+  /** Returns -1, 0 or 1 if this number is less than, equal to or greater than the other. */
   compare(other: BigFloat): -1 | 0 | 1 {
     if (this.sign !== other.sign) return this.sign < other.sign ? -1 : 1;
     if (!this.isFinite || !other.isFinite) {
@@ -167,11 +185,11 @@ export class BigFloat {
     return this.isFinite && this.#exponent >= 0;
   }
 
-  /** The nearest double. */
+  /** Converts this number to the nearest double. */
   toNumber(): number {
     if (!this.isFinite) return this.sign * Number.POSITIVE_INFINITY;
     if (this.#exponent >= 0) return Number(this.#scaled(0));
-    // In two factors, because the power alone may be too small for a double.
+    // The power of two is applied in two factors, because it could underflow a double on its own.
     const first = Math.max(this.#exponent, -1000);
     const double = Number(this.#mantissa) * 2 ** first * 2 ** (this.#exponent - first);
     return Math.abs(double) <= 2 ** -1022 && this.#exponent < -1074 ? this.#toSubnormal() : double;
@@ -187,23 +205,23 @@ export class BigFloat {
   }
 
   /**
-   * The integer part.
+   * Returns the integer part, truncated towards zero.
    *
-   * @throws RangeError for an infinity
+   * @throws RangeError if the number is infinite
    */
   toBigInt(): bigint {
     if (!this.isFinite) throw new RangeError("infinity cannot be converted to an integer");
     if (this.#exponent >= 0) return this.#scaled(0);
-    // Not a shift: that would round towards negative infinity.
+    // A right shift would round towards negative infinity, so this uses division.
     return this.#mantissa / (1n << BigInt(-this.#exponent));
   }
 
-  /** The same value with another precision; rounded where it has more bits. */
+  /** Returns this number with a different precision, rounded if necessary. */
   withPrecision(bits: number): BigFloat {
     return this.isFinite ? roundToPrecision(this.#mantissa, this.#exponent, bits) : this;
   }
 
-  /** The shortest decimal without an exponent that is read back as this value (Go: `Text('f', -1)`). */
+  /** Returns the shortest decimal without an exponent that parses back to this value, like Go's `Text('f', -1)`. */
   toString(): string {
     if (!this.isFinite) return this.sign > 0 ? "+Inf" : "-Inf";
     const size = this.#mantissa < 0n ? -this.#mantissa : this.#mantissa;
@@ -211,7 +229,7 @@ export class BigFloat {
     return this.#mantissa < 0n ? `-${text}` : text;
   }
 
-  /** The value in decimal with all of its digits, which are finitely many: a half is one place, a quarter two. */
+  /** Returns the exact decimal expansion, which is finite for every binary fraction. */
   toExactString(): string {
     if (!this.isFinite || this.#exponent >= 0)
       return this.isFinite ? this.toBigInt().toString() : this.toString();
@@ -221,7 +239,7 @@ export class BigFloat {
     return this.#mantissa < 0n ? `-${text}` : text;
   }
 
-  /** The mantissa as if the exponent were `exponent`, which must not be larger than it is. */
+  /** Returns the mantissa scaled to the given exponent, which must not exceed this number's exponent. */
   #scaled(exponent: number): bigint {
     return this.#mantissa << BigInt(this.#exponent - exponent);
   }
@@ -230,7 +248,7 @@ export class BigFloat {
     return Math.max(this.#precision, other.#precision);
   }
 
-  /** @internal Of a mantissa and exponent that are normal and rounded already. */
+  /** @internal Creates a number from a mantissa and exponent that are already normalised and rounded. */
   static normal(mantissa: bigint, exponent: number, precision: number): BigFloat {
     return new BigFloat(mantissa, exponent, precision);
   }
@@ -240,7 +258,7 @@ function notANumber(): RangeError {
   return new RangeError("the result is not a number");
 }
 
-/** `mantissa * 2^exponent` with at most `precision` bits, in normal form. */
+/** Rounds `mantissa * 2^exponent` to at most `precision` bits and normalises the result. */
 function roundToPrecision(mantissa: bigint, exponent: number, precision: number): BigFloat {
   if (mantissa === 0n)
     return precision === defaultPrecision ? BigFloat.zero : BigFloat.normal(0n, 0, precision);
@@ -264,19 +282,19 @@ function roundToPrecision(mantissa: bigint, exponent: number, precision: number)
   return BigFloat.normal(negative ? -size : size, power, precision);
 }
 
-/** The correctly rounded quotient of two finite numbers, the second not zero. */
+/** Returns the correctly rounded quotient of two finite numbers. The divisor must not be zero. */
 function quotient(a: bigint, aExponent: number, b: bigint, bExponent: number, precision: number): BigFloat {
   const negative = a < 0n !== b < 0n;
   const dividend = a < 0n ? -a : a;
   const divisor = b < 0n ? -b : b;
   const shift = Math.max(0, precision + 2 + bitLength(divisor) - bitLength(dividend));
   const shifted = dividend << BigInt(shift);
-  // One more bit says whether anything was left, so that a tie is distinguished from nearly a tie.
+  // An extra bit records whether there was a remainder, so that rounding can distinguish an exact tie from a near tie.
   const whole = ((shifted / divisor) << 1n) | (shifted % divisor === 0n ? 0n : 1n);
   return roundToPrecision(negative ? -whole : whole, aExponent - bExponent - shift - 1, precision);
 }
 
-/** Mantissa and exponent of a finite double. */
+/** Splits a finite double into its mantissa and exponent. */
 function double(number: number): { mantissa: bigint; exponent: number } {
   const view = new DataView(new ArrayBuffer(8));
   view.setFloat64(0, number);

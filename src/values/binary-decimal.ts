@@ -1,39 +1,43 @@
-/**
- * @module Binary floating-point magnitudes as decimal text, with as few digits as distinguish them from their neighbours.
- */
+/** @module Formats binary floating-point numbers as decimals, using the fewest digits that identify them uniquely. */
 
-/** The number of bits of a non-negative integer without leading zeros. */
+/** Returns the number of significant bits in a non-negative integer. */
 export function bitLength(size: bigint): number {
   if (size <= 0xffff_ffffn) return 32 - Math.clz32(Number(size));
   const hex = size.toString(16);
   return (hex.length - 1) * 4 + (32 - Math.clz32(Number.parseInt(hex[0]!, 16)));
 }
 
-/** The shortest decimal text of `mantissa * 2^exponent`, not negative, among the numbers with `precision` bits. */
+/**
+ * Returns the shortest decimal that identifies the non-negative number `mantissa * 2^exponent` at a precision of
+ * `precision` bits.
+ */
 export function formatMagnitude(mantissa: bigint, exponent: number, precision: number): string {
   if (mantissa === 0n) return "0";
   const spare = precision - bitLength(mantissa);
-  // Every digit of an integer that fits counts.
+  // If an integer fits within the precision, all of its digits are significant.
   if (exponent >= 0 && exponent <= spare) return (mantissa << BigInt(exponent)).toString();
 
-  // In units of half of the last bit's worth, 2^unit: the neighbouring numbers are two units away.
+  // The unit is 2^unit, half the value of the last bit, so the neighbouring numbers are two units away.
   const unit = exponent - spare - 1;
   const middle = mantissa << BigInt(spare + 1);
   const inclusive = (mantissa << BigInt(spare)) % 2n === 0n;
   const places = Math.max(0, -unit);
-  // 2^-n = 5^n / 10^n: scaled so, all three are integers in units of 10^-places.
+  // Because 2^-n = 5^n / 10^n, scaling turns the value and both bounds into integers in units of 10^-places.
   const scale = unit < 0 ? 5n ** BigInt(places) : 1n << BigInt(unit);
   const digits = findShortestDigits(middle * scale, (middle - 1n) * scale, (middle + 1n) * scale, inclusive);
   return insertDecimalPoint(digits, places);
 }
 
-/** The digits of the number between `lower` and `upper` that has the most trailing zeros, nearest to `value`. */
+/**
+ * Returns the digits of the number between `lower` and `upper` that has the most trailing zeros and is nearest to
+ * `value`.
+ */
 function findShortestDigits(value: bigint, lower: bigint, upper: bigint, inclusive: boolean): string {
   const text = value.toString();
   const fits = (candidate: bigint): boolean =>
     inclusive ? lower <= candidate && candidate <= upper : lower < candidate && candidate < upper;
   let best = value;
-  // Fewer digits always mean a wider step, so the length can be found by halving.
+  // Fewer digits always mean a larger step, so a binary search finds the shortest length.
   let low = 0;
   let high = text.length;
   while (low < high) {
@@ -54,14 +58,14 @@ function findShortestDigits(value: bigint, lower: bigint, upper: bigint, inclusi
   return best.toString();
 }
 
-/** Without the zeros at the end. */
+/** Removes the trailing zeros from a string of digits. */
 export function withoutZeros(digits: string): string {
   let end = digits.length;
   while (end > 0 && digits[end - 1] === "0") end--;
   return digits.slice(0, end);
 }
 
-/** An integer's digits as a decimal with `places` digits after the point, without trailing zeros. */
+/** Inserts a decimal point before the last `places` digits, and removes trailing zeros from the fraction. */
 export function insertDecimalPoint(digits: string, places: number): string {
   if (places === 0) return digits;
   const padded = digits.padStart(places + 1, "0");

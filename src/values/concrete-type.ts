@@ -1,5 +1,6 @@
 /**
- * @module The types that values have, made from the types that constraints have, as few objects as possible.
+ * @module Derives the concrete types of values from type constraints, and reuses existing type objects whenever
+ * possible.
  */
 import { objectOf, type Type, tupleOf, typeEquals } from "./type.ts";
 import type { Value } from "./value.ts";
@@ -8,7 +9,10 @@ type ObjectType = Extract<Type, { kind: "object" }>;
 
 const plainTypes = new WeakMap<Type, Type>();
 
-/** The type that values have: without the note that some attributes may be left out; where there is none, the type itself. */
+/**
+ * Makes all optional attributes of a type constraint required, at any depth. A type without optional attributes is
+ * returned unchanged.
+ */
 export function withoutOptional(type: Type): Type {
   if (!("element" in type || "elements" in type || "attributes" in type)) return type;
   const known = plainTypes.get(type);
@@ -42,8 +46,8 @@ function makeWithoutOptional(type: Type): Type {
 }
 
 /**
- * An object of these attributes, which were made for `wanted`. Thousands of equal objects then share one type, and
- * comparing their types takes no time.
+ * Creates an object value from attributes that were converted for the type `wanted`. It reuses that type object if
+ * possible, so that thousands of objects share one type and their types compare quickly.
  */
 export function objectOfType(wanted: ObjectType, attributes: ReadonlyMap<string, Value>): Value {
   const plain = withoutOptional(wanted) as ObjectType;

@@ -63,11 +63,11 @@ describe("convert", () => {
     [unknownValue(dynamicType), numberType, unknownValue(numberType)],
     [unknownValue(tupleOf([numberType, stringType])), listOf(dynamicType), unknownValue(listOf(stringType))],
     [objectValue({ a: one }), objectOf({ a: dynamicType }), objectValue({ a: one })],
-  ])("case %#", (value, type, result) => {
+  ])("converts the value of case %#", (value, type, result) => {
     expect(valuesEqual(convertOrThrow(value, type), result)).toBe(true);
   });
 
-  // Messages as OpenTofu 1.12 gives them for the default value of a variable.
+  // The expected messages are those that OpenTofu 1.12 prints for an invalid default value of a variable.
   it.each<[Value, Type, string, unknown]>([
     [x, numberType, "a number is required", []],
     [stringValue("True"), boolType, 'a bool is required; to convert from string, use lowercase "true"', []],
@@ -100,11 +100,11 @@ describe("convert", () => {
       'map has no element for required attribute "a"',
       [],
     ],
-  ])("refuses case %#: %o", (value, type, error, path) => {
+  ])("rejects case %#: %o", (value, type, error, path) => {
     expect(convert(value, type)).toEqual({ error, path });
   });
 
-  it("keeps marks where they are, and on the whole set", () => {
+  it("keeps marks on list elements and moves them to the whole value for a set", () => {
     const list = convertOrThrow(tupleValue([sensitive(one), x]), listOf(stringType));
     expect((list.data as readonly Value[]).map(({ marks }) => marks?.has("sensitive") ?? false)).toEqual([
       true,
@@ -116,7 +116,7 @@ describe("convert", () => {
     expect(convertOrThrow(sensitive(x), stringType).marks?.has("sensitive")).toBe(true);
   });
 
-  it("remembers that an unknown is not null", () => {
+  it("keeps the not-null refinement of an unknown value", () => {
     const { data } = convertOrThrow(unknownValue(numberType, { notNull: true }), stringType);
     expect(data).toBeInstanceOf(Unknown);
     expect((data as Unknown).refinement).toEqual({ notNull: true });
@@ -124,7 +124,7 @@ describe("convert", () => {
 });
 
 describe("unify", () => {
-  // As the console's type(true ? A : B) says.
+  // The expected types are the results of `type(true ? A : B)` in `tofu console`.
   it.each<[Type[], string | undefined]>([
     [[], "any"],
     [[stringType, numberType, boolType], "string"],
@@ -143,7 +143,7 @@ describe("unify", () => {
     [[tupleOf([numberType]), objectOf({})], undefined],
     [[objectOf({ a: numberType }), objectOf({ a: tupleOf([]) })], undefined],
     [[dynamicType, numberType], "number"],
-  ])("case %#", (types, text) => {
+  ])("returns the expected common type for case %#", (types, text) => {
     const type = unify(types);
     expect(type && typeText(type)).toBe(text);
   });
@@ -175,7 +175,7 @@ describe("conversion", () => {
     fc.dictionary(fc.constantFrom("a", "b", "c"), primitive).map(objectValue),
   );
 
-  it("changes nothing a second time", () => {
+  it("is idempotent", () => {
     fc.assert(
       fc.property(value, type, (given, wanted) => {
         const once = convert(given, wanted);
@@ -188,7 +188,7 @@ describe("conversion", () => {
   });
 });
 
-describe("an empty collection through any", () => {
+describe("an empty collection converted to an element type of any", () => {
   const { list, set, map } = { list: listOf(stringType), set: setOf(stringType), map: mapOf(stringType) };
   // OpenTofu's console: type(toset(slice(tolist(["a"]), 0, 0))) is set(string).
   it.each([
@@ -196,7 +196,7 @@ describe("an empty collection through any", () => {
     [set, listOf(dynamicType), list],
     [map, mapOf(dynamicType), map],
     [tupleOf([]), listOf(dynamicType), listOf(dynamicType)],
-  ])("keeps the type of its elements", (type, wanted, expected) => {
+  ])("keeps its original element type", (type, wanted, expected) => {
     const data = type.kind === "map" ? new Map() : [];
     expect(convert({ type, data }, wanted)).toEqual({ value: expect.objectContaining({ type: expected }) });
   });

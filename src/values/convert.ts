@@ -1,6 +1,4 @@
-/**
- * @module Conversion of a value to a type, with OpenTofu's rules.
- */
+/** @module Converts values between types according to OpenTofu's rules. */
 import { BigFloat } from "./big-float.ts";
 import { objectOfType, withoutOptional } from "./concrete-type.ts";
 import { withMarks } from "./marks.ts";
@@ -24,18 +22,18 @@ export interface ConversionSuccess {
   readonly value: Value;
 }
 
-/** Why a conversion is impossible, without a full stop: `a number is required`. */
+/** A failed conversion. `error` gives the reason without a full stop, such as `a number is required`. */
 export interface ConversionError {
   readonly error: string;
-  /** The path inside the value. */
+  /** The path of the part of the value that could not be converted. */
   readonly path: Path;
 }
 
 export type Conversion = ConversionSuccess | ConversionError;
 
 /**
- * Converts a value to `type`. Dynamic parts of `type` are left as they are in the value; missing optional attributes
- * become null; attributes that `type` does not have are dropped. Marks stay where they are.
+ * Converts a value to `type` and preserves its marks. Parts whose target type is dynamic are not changed. Missing
+ * optional attributes become null, and attributes that `type` does not declare are dropped.
  */
 export function convert(value: Value, type: Type): Conversion {
   if (value.type === type && type.kind !== "object") return { value };
@@ -46,7 +44,10 @@ export function convert(value: Value, type: Type): Conversion {
 export const isConversionError = (conversion: Conversion): conversion is ConversionError =>
   "error" in conversion;
 
-/** The error with a step added to its path. Paths are built only for errors. */
+/**
+ * Prepends a step to the path of a conversion error. Paths are built this way so that successful conversions do not
+ * allocate them.
+ */
 export const prependErrorStep = (step: PathStep, { error, path }: ConversionError): ConversionError => ({
   error,
   path: [step, ...path],
@@ -67,7 +68,10 @@ function convertCompatible(value: Value, type: Type): Conversion {
   return { value: withMarks(conversion.value, value.marks) };
 }
 
-/** Converts a null or unknown. Of an unknown's refinements only "not null" is kept, and how many elements a tuple has. */
+/**
+ * Converts a null or unknown value. Of an unknown value's refinements, only "not null" and the length of a tuple are
+ * preserved.
+ */
 function convertNullOrUnknown({ type: got, data, marks }: Value, type: Type): Value {
   const target = resultType(got, type);
   const isRefined = data instanceof Unknown && data.refinement !== undefined;
@@ -81,7 +85,10 @@ function convertNullOrUnknown({ type: got, data, marks }: Value, type: Type): Va
   return marks === undefined ? absence : withMarks(absence, marks);
 }
 
-/** A tuple has as many elements as its type says: so has the list of them, and the set of at most one. */
+/**
+ * Returns unknown elements for a non-null unknown tuple that becomes a list, or a set of at most one element. In these
+ * cases the tuple's type determines the length. Otherwise the result is undefined.
+ */
 function unknownTupleElements(
   got: Type,
   target: Type,
@@ -159,7 +166,7 @@ function convertToMap({ type: got, data }: Value, element: Type): Conversion {
   return { value: { type: mapOf(same.type), data: map } };
 }
 
-/** Gives bare nulls in a map the type of the other elements, if these have one type. */
+/** Assigns untyped nulls in a map the type of the other elements, provided that those all have the same type. */
 function withTypedNulls(values: readonly Value[]): readonly Value[] {
   const isOpen = ({ type, data }: Value): boolean => type.kind === "dynamic" && data === null;
   const typed = values.filter((value) => !isOpen(value));
@@ -169,11 +176,15 @@ function withTypedNulls(values: readonly Value[]): readonly Value[] {
   return values.map((value) => (isOpen(value) ? { ...value, type } : value));
 }
 
-/** Converts elements of a dynamic type to their common type. @param typeIfEmpty the type where there are no elements */
+/**
+ * Converts the elements of a collection to their common type. Returns undefined if they have no common type.
+ *
+ * @param typeIfEmpty returns the element type for an empty collection
+ */
 function unifyElements(
   values: readonly Value[],
   typeIfEmpty: () => Type,
-): { readonly type: Type; readonly values: readonly Value[] } | undefined {
+): readonly type: Type; readonly values: readonly Value[] | undefined {
   const first = values[0];
   if (first === undefined) return { type: withoutOptional(typeIfEmpty()), values };
   if (values.every((value) => typeEquals(value.type, first.type))) return { type: first.type, values };
@@ -215,7 +226,7 @@ function convertToObject({ type: got, data }: Value, wanted: Extract<Type, { kin
   return { value: objectOfType(wanted, converted) };
 }
 
-/** The type of a value of type `got` after conversion to `wanted`, as far as types show it. */
+/** Predicts the type that results from converting a value of type `got` to `wanted`, based only on the types. */
 function resultType(got: Type, wanted: Type): Type {
   switch (wanted.kind) {
     case "dynamic":

@@ -1,13 +1,11 @@
-/**
- * @module The data of values. `value.ts` describes the forms and has functions to make them.
- */
+/** @module Defines the representation of values. See `value.ts` for an overview and for the constructors. */
 import type { BigFloat } from "./big-float.ts";
 import type { Type } from "./type.ts";
 
-/** What is known of an unknown value: OpenTofu's refinements, as far as they are used. */
+/** Constraints on an unknown value. These are the subset of OpenTofu's refinements that Conn3x uses. */
 export interface Refinement {
   readonly notNull?: boolean;
-  /** A prefix of the string that the value will be. */
+  /** A known prefix of the final string. */
   readonly prefix?: string;
   readonly minLength?: number;
   readonly maxLength?: number;
@@ -15,10 +13,10 @@ export interface Refinement {
 
 const unknownBrand = Symbol.for("conn3x.unknown");
 
-/** Stands for data that is only known after apply. */
+/** A placeholder for data that is only known after apply. */
 export class Unknown {
   static {
-    // The brand is on the prototype, so that it takes no part in copying or comparing values.
+    // The brand is on the prototype so that it does not affect copying or comparing values.
     Object.defineProperty(Unknown.prototype, unknownBrand, { value: true });
   }
 
@@ -30,9 +28,12 @@ export class Unknown {
   constructor(readonly refinement?: Refinement) {}
 }
 
-/** `sensitive` hides a value from everything that is shown; `ephemeral` keeps it out of state and plan. */
+/**
+ * A flag on a value. `sensitive` hides the value in all output, and `ephemeral` keeps it out of the state and the plan.
+ */
 export type Mark = "sensitive" | "ephemeral";
 
+/** The content of a {@link Value}, without its type and marks. */
 export type Data =
   | null
   | Unknown
@@ -42,9 +43,10 @@ export type Data =
   | readonly Value[]
   | ReadonlyMap<string, Value>;
 
+/** A typed value, which may be null, unknown or marked. */
 export interface Value {
   readonly type: Type;
   readonly data: Data;
-  /** Absent when there is none. Marks belong to this node; a container's elements have their own. */
+  /** The marks of this value, if any. The elements of a collection carry their marks separately. */
   readonly marks?: ReadonlySet<Mark>;
 }

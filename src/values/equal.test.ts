@@ -27,7 +27,7 @@ describe("valuesEqual", () => {
     [setValue(numberType, [one, numberValue(2)]), setValue(numberType, [numberValue(2), one])],
     [objectValue({ a: one, b: one }), objectValue({ b: one, a: one })],
     [{ ...one, marks: new Set(["sensitive"] as const) }, one],
-  ])("holds for case %#", (a, b) => {
+  ])("returns true for case %#", (a, b) => {
     expect(valuesEqual(a, b)).toBe(true);
   });
 
@@ -42,7 +42,7 @@ describe("valuesEqual", () => {
     [listValue(numberType, [one]), listValue(numberType, [])],
     [mapValue(numberType, new Map([["a", one]])), mapValue(numberType, new Map([["b", one]]))],
     [mapValue(numberType, new Map()), mapValue(numberType, new Map([["b", one]]))],
-  ])("fails for case %#", (a, b) => {
+  ])("returns false for case %#", (a, b) => {
     expect(valuesEqual(a, b)).toBe(false);
     expect(valuesEqual(b, a)).toBe(false);
   });

@@ -1,14 +1,12 @@
-/**
- * @module Whether two values are the same apart from marks.
- */
+/** @module Compares values for structural equality. */
 
 import { BigFloat } from "./big-float.ts";
 import { type Data, Unknown, type Value } from "./data.ts";
 import { typeEquals } from "./type.ts";
 
 /**
- * Structural equality: types, nulls and unknowns count, marks and refinements do not. An unknown equals an unknown of
- * the same type, which is what comparing a plan with another one wants (the language's `==` gives unknown there).
+ * Checks whether two values have the same type and data, ignoring marks and refinements. Two unknown values of the same
+ * type are equal, as is required for comparing plans. In contrast, HCL's `==` operator would return unknown.
  */
 export function valuesEqual(a: Value, b: Value): boolean {
   return a === b || (typeEquals(a.type, b.type) && dataEqual(a.data, b.data));
@@ -33,7 +31,7 @@ function dataEqual(a: Data, b: Data): boolean {
   return false;
 }
 
-/** `Array.isArray` that distinguishes readonly arrays from the rest of {@link Data}. */
+/** Checks whether data is an array. Unlike `Array.isArray`, it narrows {@link Data} to a readonly array. */
 function isList(data: Data): data is readonly Value[] {
   return Array.isArray(data);
 }

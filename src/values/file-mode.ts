@@ -1,8 +1,9 @@
 /**
- * @module Modes as chmod(1) takes them: octal, or symbolic like `u=rwX,go-w`. Where POSIX leaves a choice, GNU's is taken.
+ * @module Parses file modes in the syntax of chmod(1), either octal or symbolic (`u=rwX,go-w`). Cases that POSIX leaves
+ * unspecified follow GNU chmod.
  */
 
-/** From the bits that a file or directory has to those that it gets. */
+/** A function that computes the new permission bits of a file or directory from its current bits. */
 export type ModeChange = (bits: number, isDirectory: boolean) => number;
 
 export const setIdBits = 0o6000;
@@ -28,7 +29,7 @@ const shifts: LetterTable = { u: 6, g: 3, o: 0 };
 const combineBits = (letters: string, table: LetterTable): number =>
   [...letters].reduce((bits, letter) => bits | (table[letter] ?? 0), 0);
 
-/** Undefined for what is no mode, and for one like `+x`, whose meaning depends on a umask. */
+/** Parses an octal or symbolic mode. Returns undefined if the mode is invalid or, like `+x`, depends on the umask. */
 export function parseModeChange(text: string): ModeChange | undefined {
   if (isOctalMode(text)) return () => Number.parseInt(text, 8);
   const clauses = text.split(",");
@@ -54,10 +55,15 @@ function parseAction(affected: number, action: string): ModeChange {
   };
 }
 
-/** Without the set-id and sticky bits, on which no other bit depends. */
+/**
+ * All combinations of permission bits. The set-id and sticky bits are omitted, because no other bit depends on them.
+ */
 const everyMode = Array.from({ length: 0o1000 }, (_, bits) => bits);
 
-/** Whether a second time changes nothing: not so with `u=g,g=o`. */
+/**
+ * Checks whether applying a mode twice has the same result as applying it once. For example, `u=g,g=o` is not
+ * idempotent.
+ */
 export const isIdempotent = (change: ModeChange): boolean =>
   [false, true].every((isDirectory) =>
     everyMode.every((bits) => {
@@ -66,7 +72,9 @@ export const isIdempotent = (change: ModeChange): boolean =>
     }),
   );
 
-/** Whether a file or directory can satisfy both: `go-w` and `0644`, or `go-w` and `u-s`. */
+/**
+ * Checks whether a file or directory can satisfy both modes at once, such as `go-w` and `0644`, or `go-w` and `u-s`.
+ */
 export function areCompatibleModes(a: string, b: string): boolean {
   const [first, second] = [parseModeChange(a), parseModeChange(b)];
   if (first === undefined || second === undefined) return false;

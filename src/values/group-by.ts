@@ -1,8 +1,9 @@
-/**
- * @module Sorting things into groups.
- */
+/** @module Helpers for grouping the items of a list. */
 
-/** By key, in the order in which keys were met first; each group in the order given. */
+/**
+ * Groups items by key. Groups are ordered by the first occurrence of their key, and items keep their order within a
+ * group.
+ */
 export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
@@ -14,7 +15,7 @@ export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Readon
   return groups;
 }
 
-/** Splits the items where one does not join the group before it. */
+/** Splits items into groups of adjacent items. A new group starts whenever `joins` returns false for the next item. */
 export function adjacentGroups<T>(
   items: Iterable<T>,
   joins: (group: readonly [T, ...T[]], next: T) => boolean,

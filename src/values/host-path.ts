@@ -1,6 +1,4 @@
-/**
- * @module Comparison of paths on hosts by their text.
- */
+/** @module Normalises paths on hosts so that they can be compared as strings. */
 
-/** Without doubled slashes, and without one at the end: `/srv//x/` is `/srv/x`, and `/` is empty. */
+/** Removes repeated and trailing slashes from a path. `/srv//x/` becomes `/srv/x`, and `/` becomes the empty string. */
 export const removeExtraSlashes = (path: string): string => path.replace(/\/(?=\/|$)/g, "");

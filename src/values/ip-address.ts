@@ -1,14 +1,16 @@
-/**
- * @module IP addresses as numbers and as text (RFC 4291, RFC 5952).
- */
+/** @module Parses and formats IP addresses (RFC 4291, RFC 5952). */
 import { isIPv4, isIPv6, SocketAddress } from "node:net";
 
+/** An IPv4 or IPv6 address as an integer of 32 or 128 bits. */
 export interface IpAddress {
   readonly bits: 32 | 128;
   readonly value: bigint;
 }
 
-/** Leading zeros in an IPv4 address's parts do not matter: `010.0.0.1` is 10.0.0.1. */
+/**
+ * Parses an IP address, or returns undefined if it is invalid. Leading zeros in IPv4 octets are ignored, so `010.0.0.1`
+ * is 10.0.0.1.
+ */
 export function parseIpAddress(text: string): IpAddress | undefined {
   const plain = text.replace(/(?<![0-9A-Fa-f:])0+(?=\d+\.)|(?<=\.)0+(?=\d)/g, "");
   if (isIPv4(plain)) return { bits: 32, value: joinBits(plain.split(".").map(Number), 8n) };
@@ -37,7 +39,9 @@ function joinBits(parts: readonly number[], bits: bigint): bigint {
   return parts.reduce((value, part) => (value << bits) | BigInt(part), 0n);
 }
 
-/** The canonical form: of the longest run of zero groups, the first one is left out. */
+/**
+ * Formats an IP address in canonical form. For IPv6, the first of the longest runs of zero groups is shortened to `::`.
+ */
 export function formatIpAddress({ bits, value }: IpAddress): string {
   if (bits === 32) return [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 0xffn).join(".");
   const hex = value.toString(16).padStart(32, "0");

@@ -15,7 +15,7 @@ const nested = objectValue({
 });
 
 describe("marks", () => {
-  it("are added without touching the value", () => {
+  it("are added without mutating the original value", () => {
     expect(one.marks).toBeUndefined();
     expect(isMarked(withMark(one, "sensitive"), "sensitive")).toBe(true);
     expect(withMark(secret, "sensitive")).toBe(secret);
@@ -29,7 +29,7 @@ describe("marks", () => {
     expect([...marksDeep(nested)].sort()).toEqual(["ephemeral", "sensitive"]);
   });
 
-  it("come off with their places, and go back", () => {
+  it("can be removed with their paths and restored", () => {
     const { value, paths } = unmarkDeep(nested);
     expect(marksDeep(value).size).toBe(0);
     expect(paths.map(({ path }) => path)).toEqual([at("a"), at("b", 1), at("c", { key: "k" })]);
@@ -38,18 +38,18 @@ describe("marks", () => {
     expect(unmarkDeep(again).paths).toEqual(paths);
   });
 
-  it("leave elements alone where only the value is unmarked", () => {
+  it("stay on the elements when only the outer value is unmarked", () => {
     const marked = withMark(nested, "sensitive");
     expect(unmark(marked).marks).toBeUndefined();
     expect(containsMark(unmark(marked), "sensitive")).toBe(true);
   });
 
-  it("pass over places that are not there", () => {
+  it("are not applied to paths that do not exist", () => {
     const marks = new Set(["sensitive"] as const);
     expect(markPaths(nested, [{ path: at("zzz", 3), marks }])).toBe(nested);
   });
 
-  it("of a set's elements are the set's", () => {
+  it("move from the elements of a set to the set itself", () => {
     const set = markedSet(numberType, [withMark(one, "sensitive"), numberValue(2)]);
     expect(set.marks?.has("sensitive")).toBe(true);
     expect((set.data as readonly Value[]).some(({ marks }) => marks !== undefined)).toBe(false);

@@ -1,34 +1,32 @@
-/**
- * @module Marks: adding them, taking them off, and remembering where they were.
- */
+/** @module Adds, removes and restores the sensitive and ephemeral marks of values. */
 import type { Path } from "./path.ts";
 import type { Mark, Value } from "./value.ts";
 import { children, rebuild, setPath } from "./walk.ts";
 
-/** Marks at a path inside a value. */
+/** The marks that apply at one path inside a value. */
 export interface MarkedPath {
   readonly path: Path;
   readonly marks: ReadonlySet<Mark>;
 }
 
-/** The value with one more mark. */
+/** Returns the value with the given mark added. */
 export function withMark(value: Value, mark: Mark): Value {
   return value.marks?.has(mark) ? value : withMarks(value, [mark]);
 }
 
-/** The value with all of `marks` too. Without any, the value itself. */
+/** Returns the value with the given marks added. If it already has all of them, the same object is returned. */
 export function withMarks(value: Value, marks: Iterable<Mark>): Value {
   const all = new Set(value.marks);
   for (const mark of marks) all.add(mark);
   return all.size === (value.marks?.size ?? 0) ? value : { type: value.type, data: value.data, marks: all };
 }
 
-/** The value without its own marks; those of its elements stay. */
+/** Removes the top-level marks of a value. Its elements keep their marks. */
 export function unmark(value: Value): Value {
   return value.marks === undefined ? value : { type: value.type, data: value.data };
 }
 
-/** The value without any mark, and where the marks were: `markPaths(value, paths)` puts them back. */
+/** Removes all marks at any depth and returns their paths. `markPaths(value, paths)` restores them. */
 export function unmarkDeep(value: Value): { readonly value: Value; readonly paths: readonly MarkedPath[] } {
   const paths: MarkedPath[] = [];
   return { value: strip(value, [], paths), paths };
@@ -39,7 +37,7 @@ function strip(value: Value, path: Path, found: MarkedPath[]): Value {
   return rebuild(unmark(value), (child, step) => strip(child, [...path, step], found));
 }
 
-/** The value with marks at the given paths; a path that the value does not have is passed over. */
+/** Adds marks at the given paths. Paths that do not exist in the value are ignored. */
 export function markPaths(value: Value, paths: readonly MarkedPath[]): Value {
   return paths.reduce(
     (marked, { path, marks }) => setPath(marked, path, (inner) => withMarks(inner, marks)),
@@ -47,14 +45,14 @@ export function markPaths(value: Value, paths: readonly MarkedPath[]): Value {
   );
 }
 
-/** Whether the value or anything inside it has the mark. */
+/** Checks whether a value or any nested value has the given mark. */
 export function containsMark(value: Value, mark: Mark): boolean {
   if (value.marks?.has(mark)) return true;
   for (const child of children(value)) if (containsMark(child, mark)) return true;
   return false;
 }
 
-/** Whether the value or anything inside it is not to be shown. */
+/** Checks whether a value or any nested value is sensitive or ephemeral, and therefore must not be displayed. */
 export function containsAnyMark(value: Value): boolean {
   if (value.marks !== undefined && value.marks.size > 0) return true;
   if (value.data === null || typeof value.data !== "object") return false;
@@ -62,7 +60,7 @@ export function containsAnyMark(value: Value): boolean {
   return false;
 }
 
-/** All marks of the value and of everything inside it. */
+/** Returns the marks of a value and of all its nested values. */
 export function marksDeep(value: Value): ReadonlySet<Mark> {
   const found = new Set<Mark>();
   collect(value, found);

@@ -1,8 +1,12 @@
 /**
- * @module Computes once what follows from an immutable object: thousands of instances share a schema, and all on a host its login.
+ * @module Caches the results of pure functions. For example, thousands of instances share one schema, and all instances
+ * on a host share one login.
  */
 
-/** A result is kept for as long as its argument lives. Arguments are compared by identity. */
+/**
+ * Memoises a function of one immutable object. Arguments are compared by identity, and a result is cached until its
+ * argument is garbage collected.
+ */
 export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) => V {
   const results = new WeakMap<K, V>();
   return (key) => {
@@ -14,7 +18,10 @@ export function memoize<K extends object, V>(compute: (key: K) => V): (key: K) =
   };
 }
 
-/** For texts, of which few recur many times. All results are dropped when there are `most`. */
+/**
+ * Memoises a function that is called repeatedly with a few distinct strings. The cache is cleared when it reaches
+ * `maxEntries` results.
+ */
 export function memoizeByString<V extends object>(
   maxEntries: number,
   compute: (text: string) => V,

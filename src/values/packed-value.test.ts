@@ -8,7 +8,7 @@ const secret = withMarks(stringValue("s"), ["sensitive"]);
 const object = objectValue({ a: secret, b: unknownValue(stringType) });
 const entries = [...(object.data as ReadonlyMap<string, Value>)];
 
-test("values come back as they were, whatever was packed since", () => {
+test("restores each value and its attribute order, regardless of the values packed after it", () => {
   const values = [
     object,
     { ...object, data: new Map(entries.toReversed()) },

@@ -1,6 +1,6 @@
 /**
- * @module Objects that are kept by the thousand and seldom read. The map of twenty attributes takes a kilobyte, a list of their
- * values a fifth of that.
+ * @module A compact representation for objects that are stored in large numbers and rarely read. A map of twenty
+ * attributes uses about a kilobyte, whereas an array of their values uses a fifth of that.
  */
 import { memoize } from "./memoize.ts";
 import type { Type } from "./type.ts";
@@ -13,12 +13,13 @@ interface PackedObject {
   readonly values: readonly Value[];
 }
 
-/** Any value is one; {@link pack} makes a smaller one. */
+/** The result of {@link pack}: either a compact object or a value that was left unchanged. */
 export type PackedValue = Value | PackedObject;
 
-/** The order of attributes that was last met for a type: objects of that order share it. */
+/** Returns the most recent attribute order for a type, so that objects with the same order share one array of names. */
 const lastOrder = memoize((_: Type) => ({ names: [] as readonly string[] }));
 
+/** Converts an unmarked object or map to its compact form. Other values are returned unchanged. */
 export function pack(value: Value): PackedValue {
   const { type, data, marks } = value;
   if (!isEntries(data) || marks !== undefined) return value;
@@ -29,7 +30,7 @@ export function pack(value: Value): PackedValue {
   return { type, names: last.names, values: [...data.values()] };
 }
 
-/** @returns a value like the one that was packed, with its marks and order; a new one at each call */
+/** Restores a packed value with its marks and attribute order. A compact object yields a new value on each call. */
 export function unpack(packed: PackedValue): Value {
   if ("data" in packed) return packed;
   const { type, names, values } = packed;

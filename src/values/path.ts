@@ -1,20 +1,18 @@
-/**
- * @module Where inside a value something is: `network[0].name`, `environment["LOG_LEVEL"]`.
- */
+/** @module Paths to nested parts of a value, such as `network[0].name` or `environment["LOG_LEVEL"]`. */
 
-/** One step into a value: an attribute of an object, an element by position, or an element by key. */
+/** One step of a path, which selects an object attribute, a list index or a map key. */
 export type PathStep = { readonly attribute: string } | { readonly index: number } | { readonly key: string };
 
 export type Path = readonly PathStep[];
 
-/** `at("network", 0, { key: "x" })`: strings are attributes, numbers are positions. */
+/** Builds a path, as in `at("network", 0, { key: "x" })`. Strings select attributes and numbers select indexes. */
 export function at(...steps: readonly (string | number | PathStep)[]): Path {
   return steps.map((step) =>
     typeof step === "string" ? { attribute: step } : typeof step === "number" ? { index: step } : step,
   );
 }
 
-/** The path as a person writes it in HCL. */
+/** Formats a path in HCL syntax. */
 export function formatPath(path: Path): string {
   let text = "";
   for (const step of path) {
@@ -25,12 +23,12 @@ export function formatPath(path: Path): string {
   return text;
 }
 
-/** Whether `path` is `ancestor` or lies inside it. */
+/** Checks whether `path` is equal to `ancestor` or nested inside it. */
 export function isWithinPath(path: Path, ancestor: Path): boolean {
   return ancestor.length <= path.length && ancestor.every((step, i) => stepEquals(step, path[i]!));
 }
 
-/** Whether both paths have the same steps. */
+/** Checks whether two paths have the same steps. */
 export function pathEquals(a: Path, b: Path): boolean {
   return a.length === b.length && isWithinPath(a, b);
 }

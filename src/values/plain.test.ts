@@ -27,11 +27,11 @@ describe("toPlain", () => {
     ["9007199254740993", 9007199254740993n],
     ["1e30", 10n ** 30n],
     ["1.5e-7", 1.5e-7],
-  ])("makes %s a number that stands for it", (text, plain) => {
+  ])("converts %s to the equivalent number or bigint", (text, plain) => {
     expect(toPlain(parse(text))).toBe(plain);
   });
 
-  it("rounds fractions, and fails for no number: each setting says which it takes", () => {
+  it("rounds fractions and accepts infinities, leaving validation to each setting", () => {
     const third = numberValue(BigFloat.of(1).div(BigFloat.of(3)));
     expect(toPlain(third)).toBe(1 / 3);
     expect(toPlain(parse("0.12345678901234567890"))).toBe(0.12345678901234568);
@@ -39,14 +39,14 @@ describe("toPlain", () => {
     expect(toPlain(numberValue(BigFloat.negativeInfinity))).toBe(Number.NEGATIVE_INFINITY);
   });
 
-  it("leaves unknowns and nulls", () => {
+  it("preserves unknown and null values", () => {
     const plain = toPlain(objectValue({ a: unknownValue(stringType), b: nullValue(stringType) }));
     expect(plain).toEqual({ a: expect.any(Unknown), b: null });
   });
 });
 
 describe("fromPlain", () => {
-  it("fills what is missing with null", () => {
+  it("fills missing attributes with null", () => {
     const value = fromPlain({ a: "x" }, objectOf({ a: stringType, b: numberType }));
     expect(valuesEqual(value, objectValue({ a: stringValue("x"), b: nullValue(numberType) }))).toBe(true);
   });
@@ -59,16 +59,16 @@ describe("fromPlain", () => {
     ["x", listOf(stringType)],
     [[], mapOf(stringType)],
     [true, objectOf({})],
-  ])("refuses %j as case %#", (plain, type) => {
+  ])("rejects %j for the type of case %#", (plain, type) => {
     expect(() => fromPlain(plain, type)).toThrow(TypeError);
   });
 
-  it("takes data for itself where the type is dynamic", () => {
+  it("infers the type from the data if the declared type is dynamic", () => {
     const value = fromPlain({ a: [1, "x", null] }, dynamicType);
     expect(value.type).toEqual(objectOf({ a: tupleOf([numberType, stringType, dynamicType]) }));
   });
 
-  it("gives back what it took", () => {
+  it("is the inverse of toPlain", () => {
     const type = objectOf({
       list: listOf(numberType),
       set: setOf(boolType),

@@ -1,8 +1,8 @@
 /**
- * @module Values ↔ plain JavaScript data, which is what resource kinds calculate with.
+ * @module Converts between typed values and the plain JavaScript data that resource kinds work with.
  *
- * Nothing is rounded: an integer that a double cannot hold becomes a bigint, and a fraction has a plain
- * form only when the shortest decimal of some double is exactly that number, as every decimal with up to 15 digits is.
+ * Integers are never rounded, because an integer that is too large for a double becomes a bigint. A fraction becomes
+ * the nearest double, which preserves every decimal with up to 15 significant digits.
  */
 import { BigFloat } from "./big-float.ts";
 import { dynamicType, type Type } from "./type.ts";
@@ -21,8 +21,10 @@ import {
 } from "./value.ts";
 import { isElements } from "./walk.ts";
 
+/** A value as plain JavaScript data, without its type and marks. */
 export type Plain = null | string | number | bigint | boolean | Unknown | readonly Plain[] | PlainObject;
 
+/** An object or map as plain JavaScript data. */
 export interface PlainObject {
   readonly [name: string]: Plain;
 }
@@ -43,8 +45,8 @@ export function isPlainObject(plain: Plain | undefined): plain is PlainObject {
 }
 
 /**
- * The data without types and marks. Lists, sets and tuples become arrays, maps and objects become objects, unknown
- * stays an {@link Unknown}. A fraction that no double stands for, such as 1/3, becomes the nearest.
+ * Converts a value to plain data without types and marks. Lists, sets and tuples become arrays, maps and objects become
+ * objects, and unknown values remain {@link Unknown}. A fraction such as 1/3 is rounded to the nearest double.
  */
 export function toPlain({ data }: Value): Plain {
   if (data === null || typeof data === "string" || typeof data === "boolean" || data instanceof Unknown)
@@ -54,14 +56,14 @@ export function toPlain({ data }: Value): Plain {
   return plainEntries(data, toPlain);
 }
 
-/** The object with what `convert` makes of each entry. */
+/** Builds a plain object by applying `convert` to each entry of a map. */
 export function plainEntries(
   data: ReadonlyMap<string, Value>,
   convert: (value: Value, name: string) => Plain,
 ): PlainObject {
   const plain: Record<string, Plain> = {};
   for (const [name, value] of data) {
-    // What is assigned to this name is the prototype.
+    // Assigning to `__proto__` would set the prototype instead of creating a property.
     if (name === "__proto__")
       Object.defineProperty(plain, name, { ...ownPropertyFlags, value: convert(value, name) });
     else plain[name] = convert(value, name);
@@ -76,16 +78,16 @@ function plainNumber(number: BigFloat): number | bigint {
   return number.isFinite && number.isInteger && !Number.isSafeInteger(double) ? number.toBigInt() : double;
 }
 
-/** A double as the decimal that it is written as: 0.1 means one tenth. */
+/** Converts a double through its decimal representation, so that 0.1 equals the HCL literal `0.1`. */
 function decimalFromDouble(double: number): BigFloat {
   return BigFloat.parse(String(double)) ?? BigFloat.of(double);
 }
 
 /**
- * The value of a type that plain data stands for. Attributes of an object that are missing or undefined are null; what
- * is dynamic gets the data's own type, arrays as tuples.
+ * Converts plain data to a value of the given type. Missing or undefined attributes become null. For a dynamic type,
+ * the type is inferred from the data, and arrays become tuples.
  *
- * @throws TypeError where the data does not fit the type: there is no conversion here, `"1"` is no number
+ * @throws TypeError if the data does not match the type. There is no implicit conversion, so `"1"` is not a number.
  */
 export function fromPlain(plain: Plain | undefined, type: Type): Value {
   if (plain === null || plain === undefined) return nullValue(type);

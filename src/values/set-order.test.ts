@@ -16,7 +16,7 @@ import {
 const texts = (values: readonly Value[]): unknown[] => values.map(({ data }) => data);
 const strings = (...items: string[]): Value[] => items.map(stringValue);
 
-// Every order here is what `tofu console` prints for `toset(…)`.
+// The expected orders are the output of `tofu console` for `toset(…)`.
 describe("sortedSet", () => {
   it("orders strings by code point", () => {
     expect(texts(sortedSet(strings("é", "z", "a", "Z", "😀", "￼", "a")))).toEqual([
@@ -42,7 +42,7 @@ describe("sortedSet", () => {
     expect(texts(sortedSet([nullValue(stringType), ...strings("a")]))).toEqual(["a", null]);
   });
 
-  it("orders objects by the text of their attributes", () => {
+  it("orders objects by the string form of their attributes", () => {
     const numbers = [1, 10, 2].map((a) => objectValue({ a: numberValue(a) }));
     expect(sortedSet(numbers)).toEqual([numbers[1], numbers[0], numbers[2]]);
     const [large, larger, small] = [12345678901, 2e10, 0.00001].map((a) =>
@@ -60,7 +60,7 @@ describe("sortedSet", () => {
     ]);
   });
 
-  it("keeps every unknown", () => {
+  it("does not deduplicate unknown values", () => {
     expect(sortedSet([unknownValue(numberType), unknownValue(numberType), numberValue(1)])).toHaveLength(3);
     const nested = objectOf({ a: listOf(numberType) });
     expect(sortedSet([unknownValue(nested), unknownValue(nested)])).toHaveLength(2);
@@ -74,7 +74,7 @@ describe("sets", () => {
       objectValue({ a: numberValue(a), b: b === null ? nullValue(stringType) : stringValue(b) }),
     );
 
-  it("do not depend on the order in which they are made", () => {
+  it("do not depend on the order of the input elements", () => {
     fc.assert(
       fc.property(fc.array(element), fc.infiniteStream(fc.nat()), (elements, numbers) => {
         const shuffled = elements
@@ -89,7 +89,7 @@ describe("sets", () => {
     );
   });
 
-  it("keep the first of equal elements where order matters", () => {
+  it("keep the first occurrence of each element when deduplicated without sorting", () => {
     const [b, a] = strings("b", "a");
     expect(distinctValues([b!, a!, stringValue("b")])).toEqual([b, a]);
   });

@@ -1,15 +1,15 @@
 /**
- * @module The order of map keys and of a set's elements, which is visible wherever either becomes a list.
+ * @module Defines the order of map keys and set elements, which becomes visible when they are converted to a list.
  *
- * cty's rules: strings by their UTF-8 bytes, numbers by value, false before true, unknowns and nulls last, and anything
- * else by a text that is made of it (cty calls it the set hash).
+ * The rules follow cty. Strings are ordered by their UTF-8 bytes, numbers by value, and false before true. Unknown and
+ * null values come last. All other values are ordered by a string representation that cty calls the set hash.
  */
 import { BigFloat } from "./big-float.ts";
 import { Unknown, type Value } from "./data.ts";
 import { valuesEqual } from "./equal.ts";
 import { goQuote } from "./strings.ts";
 
-/** The order of two strings by their UTF-8 bytes, which is their order by code points. */
+/** Compares two strings by their UTF-8 bytes, which is equivalent to comparing their code points. */
 export function compareText(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
@@ -20,37 +20,36 @@ export function compareText(a: string, b: string): number {
   return a.length - b.length;
 }
 
-/** A code unit's rank in the order of code points: surrogates stand for code points above all others. */
+/** Returns the sort rank of a UTF-16 code unit. Surrogates rank last, because they encode the highest code points. */
 function rank(unit: number): number {
   return unit >= 0xd800 && unit <= 0xdfff ? unit + 0x1_0000 : unit;
 }
 
-/** The entries of a map's or object's data by key, in the order in which OpenTofu visits them. */
+/** Returns the entries of a map or object sorted by key, which is the order in which OpenTofu iterates over them. */
 export function sortedEntries(data: ReadonlyMap<string, Value>): readonly (readonly [string, Value])[] {
   return sortUnlessSorted([...data], (a, b) => compareText(a[0], b[0]));
 }
 
 /**
- * The elements without duplicates, in order. All of them have the same type. Unknown elements are never duplicates of
- * each other.
- *
- * @returns a new array
+ * Returns a new array of the elements in set order, without duplicates. All elements must have the same type. Unknown
+ * elements are never considered duplicates.
  */
 export function sortedSet(elements: readonly Value[]): readonly Value[] {
   return sortUnlessSorted(distinctValues(elements), compareElements);
 }
 
 /**
- * The elements without duplicates, in the order of their first occurrence. Takes time linear in their number. Unknown
- * elements are never duplicates of each other.
- *
- * @returns a new array
+ * Returns a new array of the elements without duplicates, in order of first occurrence. It runs in linear time. Unknown
+ * elements are never considered duplicates.
  */
 export function distinctValues(elements: readonly Value[]): Value[] {
   return elements.every(isPrimitive) ? distinctPrimitives(elements) : distinctByKey(elements);
 }
 
-/** A test for being equal to one of the elements, which are wholly known. Each test takes the same short time. */
+/**
+ * Returns a function that checks in constant time whether a value equals one of the elements. The elements must be
+ * wholly known.
+ */
 export function createMembershipTest(elements: readonly Value[]): (value: Value) => boolean {
   const buckets = new Map<string, Value[]>();
   for (const element of elements) {
@@ -75,7 +74,9 @@ function distinctPrimitives(elements: readonly Value[]): Value[] {
   return [...seen.values()];
 }
 
-/** Small integers as themselves, because making their text for every comparison would be slow. */
+/**
+ * Returns a map key for a number. Safe integers are used directly, because formatting them as strings would be slow.
+ */
 function numberKey(number: BigFloat): unknown {
   const double = number.toNumber();
   return Number.isSafeInteger(double) && number.isInteger ? double : `${number.withPrecision(512)}`;
@@ -114,7 +115,7 @@ function absenceRank(value: Value): number {
   return value.data === null ? 2 : value.data instanceof Unknown ? 1 : 0;
 }
 
-/** The text that cty orders elements of other types by. Two equal values have the same one. */
+/** Returns the string by which cty orders non-primitive set elements. Equal values have the same string. */
 function orderKey({ type, data }: Value): string {
   if (data instanceof Unknown) return "?";
   if (data === null) return "~";
@@ -130,7 +131,7 @@ function orderKey({ type, data }: Value): string {
   return type.kind === "tuple" ? `<${elements}>` : `[${elements}]`;
 }
 
-/** A number as Go's `%.10g` writes it. */
+/** Formats a number like Go's `%.10g`. */
 function formatTenDigits(number: BigFloat): string {
   if (!number.isFinite) return number.toString();
   const [mantissa = "", power = "0"] = number.toNumber().toExponential(9).split("e");
@@ -148,7 +149,7 @@ function formatTenDigits(number: BigFloat): string {
   return sign + whole + (fraction === "" ? "" : `.${fraction}`);
 }
 
-/** Sorts in place; most of what comes here is in order already, and finding that out is cheap. */
+/** Sorts an array in place. Most inputs are already sorted, and checking for that is cheaper than sorting. */
 function sortUnlessSorted<T>(items: T[], compare: (a: T, b: T) => number): T[] {
   for (let i = 1; i < items.length; i++) {
     if (compare(items[i - 1]!, items[i]!) > 0) return items.sort(compare);

@@ -6,7 +6,7 @@ import { friendlyConstraintName, friendlyTypeName, typeText } from "./type-text.
 import { listValue, nullValue, objectValue, stringValue, tupleValue, unknownValue } from "./value.ts";
 
 describe("showValue", () => {
-  it("is what the console prints", () => {
+  it("matches the output of tofu console", () => {
     const value = objectValue({
       b: listValue(stringType, [stringValue('a"b')]),
       a: tupleValue([]),
@@ -26,20 +26,20 @@ describe("showValue", () => {
 }`);
   });
 
-  it("hides what must not be seen", () => {
+  it("prints placeholders for sensitive, ephemeral and unknown values", () => {
     expect(showValue(tupleValue([withMark(stringValue("s"), "sensitive"), unknownValue(stringType)]))).toBe(
       "[\n  (sensitive value),\n  (known after apply),\n]",
     );
     expect(showValue(withMark(stringValue("s"), "ephemeral"))).toBe("(ephemeral value)");
   });
 
-  it("finds a heredoc marker that is not in the text", () => {
+  it("chooses a heredoc marker that does not occur in the string", () => {
     expect(showValue(stringValue("EOT\nEOT_"))).toBe("<<EOT__\nEOT\nEOT_\nEOT__");
   });
 });
 
 describe("showType", () => {
-  // As tofu console prints type(…).
+  // The expected strings are the output of `type(…)` in `tofu console`.
   it.each<[Type, string]>([
     [listOf(mapOf(dynamicType)), "list(map(dynamic))"],
     [objectOf({}), "object({})"],
@@ -51,7 +51,7 @@ describe("showType", () => {
       objectOf({ b: tupleOf([]), a: mapOf(tupleOf([stringType])) }),
       "object({\n    a: map(\n        tuple([\n            string,\n        ]),\n    ),\n    b: tuple([]),\n})",
     ],
-  ])("case %#", (type, text) => {
+  ])("formats the type of case %#", (type, text) => {
     expect(showType(type)).toBe(text);
   });
 });
@@ -59,11 +59,11 @@ describe("showType", () => {
 describe("types", () => {
   const type = objectOf({ b: mapOf(dynamicType), a: tupleOf([stringType]), "x y": stringType }, ["b"]);
 
-  it("as expressions", () => {
+  it("are formatted as type expressions", () => {
     expect(typeText(type)).toBe('object({a=tuple([string]),b=optional(map(any)),"x y"=string})');
   });
 
-  it("in sentences", () => {
+  it("have readable names for messages", () => {
     expect(friendlyTypeName(listOf(mapOf(stringType)))).toBe("list of map of string");
     expect(friendlyTypeName(dynamicType)).toBe("dynamic");
     expect(friendlyConstraintName(dynamicType)).toBe("any type");

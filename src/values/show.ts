@@ -1,5 +1,6 @@
 /**
- * @module A value as OpenTofu's console prints it: HCL that evaluates to the value again, as far as there is some.
+ * @module Formats values and types as `tofu console` does. Whenever possible, a formatted value is an HCL expression
+ * that evaluates to that value.
  */
 import { BigFloat } from "./big-float.ts";
 import { compareText, sortedEntries } from "./set-order.ts";
@@ -9,7 +10,10 @@ import { friendlyTypeName } from "./type-text.ts";
 import { isMarked, Unknown, type Value } from "./value.ts";
 import { isElements, isEntries } from "./walk.ts";
 
-/** Never shows what is sensitive or ephemeral. Lines after the first are indented by `indent` spaces. */
+/**
+ * Formats a value for display, with placeholders for sensitive and ephemeral parts. Lines after the first are indented
+ * by `indent` spaces.
+ */
 export function showValue(value: Value, indent = 0): string {
   const { type, data } = value;
   if (data instanceof Unknown) return "(known after apply)";
@@ -43,7 +47,7 @@ function showNull(type: Type): string {
   }
 }
 
-/** Several lines are a heredoc. */
+/** Formats a string in quotes, or as a heredoc if it has several lines. */
 function showString(text: string, indent: number): string {
   const lines = text.split("\n");
   if (lines.length < 2) return goQuote(text);
@@ -75,7 +79,10 @@ function encloseLines(open: string, lines: readonly string[], close: string, ind
   return `${open}${lines.map((line) => `\n${space}  ${line}`).join("")}\n${space}${close}`;
 }
 
-/** A type as the console's `type` function prints it, structures over several lines. `any` is `dynamic`. */
+/**
+ * Formats a type as the console's `type` function does. Objects and tuples span several lines, and `any` is printed as
+ * `dynamic`.
+ */
 export function showType(type: Type, indent = ""): string {
   const inner = `${indent}    `;
   const lines = (open: string, items: readonly string[], close: string): string => {

@@ -1,6 +1,4 @@
-/**
- * @module The names under which the plan, progress lines and diagnostics show steps and handlers.
- */
+/** @module Formats the names of steps and handlers for plans, progress lines and diagnostics. */
 import { withKey } from "./address.ts";
 
 /** The position of an instance in its circuit. A resource outside of circuits has only an address. */
@@ -9,7 +7,7 @@ export interface StepIdentity {
   readonly circuit?: string | undefined;
   /** The step or handler, preceded by the module calls that contain it: `nginx/site`. */
   readonly member?: string | undefined;
-  /** The key in the step's own `for_each`. */
+  /** The instance's key in the step's `for_each`, if the step has one. */
   readonly ownKey?: string | undefined;
   readonly host?: string | undefined;
 }

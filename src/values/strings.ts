@@ -2,11 +2,11 @@
  * @module The lexical rules of HCL and Go that several layers need: identifiers, quoting, and the spelling of numbers.
  */
 
-/** The first character of an identifier. Source: HCL Native Syntax Specification, "Identifiers". */
+/** The pattern for the first character of an identifier. Source: HCL Native Syntax Specification, "Identifiers". */
 export const identifierStart = String.raw`[\p{ID_Start}_]`;
 export const identifierPart = String.raw`[\p{ID_Continue}-]`;
 
-/** Part of a regular expression with the flag `u`. */
+/** The pattern for an HCL identifier. It must be used in a regular expression with the `u` flag. */
 export const identifierPattern = `${identifierStart}${identifierPart}*`;
 
 const identifier = new RegExp(`^${identifierPattern}$`, "u");
@@ -25,7 +25,7 @@ const goEscapes: Readonly<Record<string, string>> = {
   "\v": "\\v",
 };
 
-/** A string in double quotes as Go's `%q` writes it. */
+/** Quotes and escapes a string like Go's `%q`. */
 export function goQuote(text: string): string {
   const body = text.replace(/["\\]|(?! )[\p{C}\p{Z}]/gu, (found) => {
     const code = found.codePointAt(0)!;
@@ -37,7 +37,7 @@ export function goQuote(text: string): string {
   return `"${body}"`;
 }
 
-/** Halves of characters that stand alone become U+FFFD each, as Go's JSON reader has it. */
+/** Replaces each lone surrogate with U+FFFD, as Go's JSON decoder does. */
 export const replaceLoneSurrogates = (text: string): string => text.replace(/\p{Surrogate}/gu, "\ufffd");
 
 /**

@@ -1,6 +1,4 @@
-/**
- * @module Why values of one type cannot be converted to another (cty's `convert.MismatchMessage`).
- */
+/** @module Explains why one type cannot be converted to another, like cty's `convert.MismatchMessage`. */
 import { compareText } from "./set-order.ts";
 import { type Type, typeEquals } from "./type.ts";
 import { friendlyConstraintName, friendlyTypeName } from "./type-text.ts";
@@ -8,7 +6,9 @@ import { isConvertible } from "./unify.ts";
 
 type ObjectType = Extract<Type, { kind: "object" }>;
 
-/** Why nothing of the type `got` can be converted to `wanted`, as OpenTofu says it: `string required, but have tuple`. */
+/**
+ * Returns OpenTofu's message for why `got` cannot be converted to `wanted`, such as `string required, but have tuple`.
+ */
 export function describeMismatch(got: Type, wanted: Type): string {
   if (got.kind === "object" && wanted.kind === "object") return objectMismatch(got, wanted);
   const isCollection = wanted.kind === "list" || wanted.kind === "set" || wanted.kind === "map";

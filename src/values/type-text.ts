@@ -1,17 +1,21 @@
-/**
- * @module Types as people read them: in a message, and as a type expression.
- */
+/** @module Formats types for messages and as type expressions. */
 
 import { compareText } from "./set-order.ts";
 import { isIdentifier } from "./strings.ts";
 import type { Type } from "./type.ts";
 
-/** The name for a sentence, as OpenTofu's messages have it: `list of string`, `object`. `any` is `dynamic`. */
+/**
+ * Returns the name of a type as it appears in OpenTofu's messages, such as `list of string` or `object`. `any` is
+ * called `dynamic`.
+ */
 export function friendlyTypeName(type: Type): string {
   return formatTypeName(type, "dynamic");
 }
 
-/** {@link friendlyTypeName} of a type that something must have, for "… required": `any` is `any type`, or `any single type` inside. */
+/**
+ * Returns the name of a type constraint for a "… required" message. `any` is called `any type`, or `any single type`
+ * inside a collection.
+ */
 export function friendlyConstraintName(type: Type): string {
   return type.kind === "dynamic" ? "any type" : formatTypeName(type, "any single type");
 }
@@ -29,7 +33,7 @@ function formatTypeName(type: Type, dynamic: string): string {
   }
 }
 
-/** The type as an expression in a `type` argument would give it: `object({a=string,b=optional(number)})`. */
+/** Formats a type as a type expression, such as `object({a=string,b=optional(number)})`. */
 export function typeText(type: Type): string {
   switch (type.kind) {
     case "list":

@@ -1,15 +1,16 @@
 /**
- * @module OpenTofu's type system: what a value may be.
+ * @module Implements OpenTofu's type system.
  *
- * Types are immutable plain data, compared with {@link typeEquals}. The set of types is the one of the
- * HCL information model and cty, which OpenTofu and Terraform share.
+ * Types are immutable plain data and are compared with {@link typeEquals}. They correspond to the types of the HCL
+ * information model and cty, which OpenTofu and Terraform share.
  */
 
+/** The type of a value, or a type constraint. */
 export type Type =
   | { readonly kind: "string" }
   | { readonly kind: "number" }
   | { readonly kind: "bool" }
-  /** `any` in a type constraint: the type is not known, or left to the value. */
+  /** The type that a constraint writes as `any`. The actual type is unknown or is determined by the value. */
   | { readonly kind: "dynamic" }
   | { readonly kind: "list"; readonly element: Type }
   | { readonly kind: "set"; readonly element: Type }
@@ -17,7 +18,7 @@ export type Type =
   | {
       readonly kind: "object";
       readonly attributes: Readonly<Record<string, Type>>;
-      /** Names that a conversion may leave out (`optional()` in a type constraint). */
+      /** The attributes that may be missing in a conversion, which a type constraint declares with `optional()`. */
       readonly optional?: ReadonlySet<string>;
     }
   | { readonly kind: "tuple"; readonly elements: readonly Type[] };
@@ -35,7 +36,7 @@ export const objectOf = (attributes: Readonly<Record<string, Type>>, optional?: 
     ? { kind: "object", attributes }
     : { kind: "object", attributes, optional: new Set(optional) };
 
-/** Whether two types are the same, optional attributes included. */
+/** Checks whether two types are equal, including which attributes are optional. */
 export function typeEquals(a: Type, b: Type): boolean {
   if (a === b) return true;
   if (a.kind !== b.kind) return false;
@@ -71,7 +72,7 @@ function objectTypeEquals(a: ObjectType, b: ObjectType): boolean {
   });
 }
 
-/** Whether any part of the type is dynamic. */
+/** Checks whether any part of a type is dynamic. */
 export function hasDynamic(type: Type): boolean {
   if (type.kind === "dynamic") return true;
   if ("element" in type) return hasDynamic(type.element);

@@ -1,17 +1,17 @@
 /**
- * @module Whether values of one type can be converted to another, judged by the types alone, and the one type that
- * values of several types can be converted to: each question leads to the other.
+ * @module Determines whether one type is convertible to another, and finds the common type of several types. The two
+ * operations are mutually recursive.
  *
- * cty's rules (`convert.GetConversionUnsafe`, `convert.UnifyUnsafe`). A conversion that exists may still fail for a
- * value: `"x"` is no number. The rules decide for example that `[1]` and `[2, 3]` become a list and that
- * `{a = 1}` and `{b = 2}` become a map.
+ * The rules follow cty (`convert.GetConversionUnsafe`, `convert.UnifyUnsafe`). For example, `[1]` and `[2, 3]` unify to
+ * a list, and `{a = 1}` and `{b = 2}` unify to a map. A conversion between convertible types may still fail for a
+ * particular value, such as `"x"` to a number.
  */
 import { dynamicType, listOf, mapOf, objectOf, setOf, type Type, tupleOf, typeEquals } from "./type.ts";
 
 type ObjectType = Extract<Type, { kind: "object" }>;
 type TupleType = Extract<Type, { kind: "tuple" }>;
 
-/** Whether some value of the type `got` can become one of the type `wanted`. */
+/** Checks whether at least some values of type `got` can be converted to type `wanted`. */
 export function isConvertible(got: Type, wanted: Type): boolean {
   if (got === wanted || wanted.kind === "dynamic" || got.kind === "dynamic") return true;
   switch (wanted.kind) {
@@ -54,7 +54,10 @@ function isConvertibleToObject(got: Type, wanted: ObjectType): boolean {
   );
 }
 
-/** The common type, or undefined when there is none. Of no types at all it is dynamic. */
+/**
+ * Returns the type to which all given types can be converted, or undefined if no such type exists. An empty list yields
+ * the dynamic type.
+ */
 export function unify(types: readonly Type[]): Type | undefined {
   const first = types[0];
   if (first === undefined) return dynamicType;
@@ -85,7 +88,7 @@ function unifyCollections(
   return kind === "list" ? listOf(element) : kind === "set" ? setOf(element) : mapOf(element);
 }
 
-/** Objects among maps are tried as maps, tuples among lists as lists. */
+/** Unifies a mix of objects and maps as maps, or a mix of tuples and lists as lists. */
 function unifyStructuralWithCollection(
   types: readonly Type[],
   kinds: ReadonlySet<Type["kind"]>,
@@ -146,7 +149,7 @@ function tuplesToList(types: readonly TupleType[]): Type | undefined {
   return element === undefined ? undefined : listOf(element);
 }
 
-/** The first of the types, the more general ones before the others, that every other can be converted to. */
+/** Returns the most general of the given types to which all the others can be converted. */
 function mostGeneral(types: readonly Type[]): Type | undefined {
   const preferred = types
     .filter(({ kind }) => kind !== "dynamic")
@@ -154,7 +157,10 @@ function mostGeneral(types: readonly Type[]): Type | undefined {
   return preferred.find((wanted) => types.every((type) => isConvertible(type, wanted)));
 }
 
-/** Every primitive can be a string, every list or set can be of either kind. */
+/**
+ * Returns the rank of a type for unification, where lower ranks are tried first. Strings come first, because every
+ * primitive converts to a string.
+ */
 function preference(type: Type): number {
   if (type.kind === "string") return 0;
   if (type.kind === "tuple" || type.kind === "object") return 2.5;

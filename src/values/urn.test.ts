@@ -34,8 +34,8 @@ const pairs: readonly (readonly [string, InstanceUrn])[] = [
   ],
 ];
 
-describe("U7: a name", () => {
-  test.each(pairs)("%s", (text, name) => {
+describe("U7: a URN", () => {
+  test.each(pairs)("is formatted and parsed as %s", (text, name) => {
     expect(formatUrn(name)).toBe(text);
     expect(parseUrn(text)).toEqual(name);
   });
@@ -54,16 +54,16 @@ describe("U7: a name", () => {
     "urn:conn3x:default::.::conn3x_file::web__config,99999999999999999999",
     "urn:conn3x:default::.::conn3x_file::web__config@%",
     "urn:conn3x:default::.::conn3x_file::web__config@%ff",
-    // Another spelling of web1.
+    // This is a non-canonical encoding of "web1".
     "urn:conn3x:default::.::conn3x_file::web__config@%77eb1",
     "urn:conn3x:default::.::conn3x_file::web__config@a:b",
     "urn:other:default::.::conn3x_file::web__config",
     "URN:conn3x:default::.::conn3x_file::web__config",
-  ])("is not %j", (text) => {
+  ])("cannot be parsed from %j", (text) => {
     expect(parseUrn(text)).toBeUndefined();
   });
 
-  test("comes back from what is printed, whatever its parts are", () => {
+  test("is unchanged after formatting and parsing, for any namespace and address", () => {
     fc.assert(
       fc.property(anyName, (name) => {
         expect(parseUrn(formatUrn(name))).toEqual(name);
@@ -71,7 +71,7 @@ describe("U7: a name", () => {
     );
   });
 
-  test("is another one for another instance", () => {
+  test("differs between different instances", () => {
     fc.assert(
       fc.property(anyName, anyName, (a, b) => {
         fc.pre(JSON.stringify(a) !== JSON.stringify(b));
@@ -80,7 +80,7 @@ describe("U7: a name", () => {
     );
   });
 
-  test("is what it is read from, whatever that text is", () => {
+  test("is only parsed from its canonical form", () => {
     const almost = fc
       .array(fc.constantFrom("::", ":", "@", ",", "/", "%", "%3A", "%3a", ".", "a", "0", "é"), {
         maxLength: 12,

@@ -1,28 +1,28 @@
 /**
- * @module Names of instances that stay the same everywhere, in four parts:
- * `urn:conn3x:NAMESPACE::MODULE::TYPE::NAME` (the form of names in RFC 8141).
+ * @module Formats and parses the URNs (RFC 8141) that identify resource instances. A URN has four parts:
+ * `urn:conn3x:NAMESPACE::MODULE::TYPE::NAME`.
  *
- * | part | |
+ * | Part | Content |
  * |---|---|
- * | NAMESPACE | the workspace: `default` |
- * | MODULE | the calls from the root module inwards, with a slash between them; `.` is the root module |
- * | TYPE | the resource's type: `conn3x_file` |
- * | NAME | the resource's name and the instance's key |
+ * | NAMESPACE | The workspace, such as `default` |
+ * | MODULE | The module calls, outermost first and separated by slashes, or `.` for the root module |
+ * | TYPE | The resource type, such as `conn3x_file` |
+ * | NAME | The resource name and the instance key |
  *
- * A key follows its name: `web__config@web1` (of `for_each`), `web__config,0` (of `count`). Everything but letters,
- * digits and `- . _ ~` is percent-encoded in UTF-8, but for slashes in NAME. So each instance has just one name, and each
- * name just one instance.
+ * A key is appended to its name, as in `web__config@web1` for `for_each` and `web__config,0` for `count`. All characters
+ * except letters, digits and `- . _ ~` are percent-encoded as UTF-8, apart from slashes in NAME. Each instance therefore has
+ * exactly one URN, and each URN identifies exactly one instance.
  */
 
 import { type InstanceAddress, type InstanceKey, type ModuleStep, parseAddress } from "./address.ts";
 
-/** What a name says. */
+/** The parsed form of an instance's URN. */
 export interface InstanceUrn {
   readonly namespace: string;
   readonly address: InstanceAddress;
 }
 
-/** What all names start with. */
+/** The prefix of every Conn3x URN. */
 const urnPrefix = "urn:conn3x:";
 
 const rootModule = ".";
@@ -35,10 +35,10 @@ export function formatUrn({ namespace, address }: InstanceUrn): string {
   return `${urnPrefix}${[percentEncode(namespace), path, percentEncode(type), last].join("::")}`;
 }
 
-/** The workspace that always exists, and the embedded engine's only one. */
+/** The name of the workspace that always exists. The embedded engine supports no other workspace. */
 export const defaultWorkspace = "default";
 
-/** @returns undefined for a text that is no such name, or another spelling of one */
+/** Parses an instance's URN. Returns undefined if the URN is invalid or not in canonical form. */
 export function parseUrn(text: string): InstanceUrn | undefined {
   if (!text.startsWith(urnPrefix)) return undefined;
   const [namespace, path, type, last, ...more] = text.slice(urnPrefix.length).split("::").map(String);
@@ -58,7 +58,7 @@ export function parseUrn(text: string): InstanceUrn | undefined {
   }
 }
 
-/** Throws for a text with halves of surrogate pairs, which no text of HCL has. */
+/** Percent-encodes one part of a URN. It throws for lone surrogates, which cannot occur in HCL strings. */
 const percentEncode = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 
@@ -67,7 +67,11 @@ function formatSegment({ name, key }: ModuleStep, escaped: (text: string) => str
   return typeof key === "number" ? `${percentEncode(name)},${key}` : `${percentEncode(name)}@${escaped(key)}`;
 }
 
-/** @throws URIError for bytes that are no UTF-8 */
+/**
+ * Parses a URN segment that consists of a name and an optional key.
+ *
+ * @throws URIError if the segment is malformed or its percent-encoded bytes are not valid UTF-8
+ */
 function parseSegment(text: string): ModuleStep {
   const parts = /^(?<name>[^@,]+)(?:@(?<each>.*)|,(?<count>\d+))?$/s.exec(text)?.groups;
   if (parts?.name === undefined) throw new URIError("the URN segment has no name");
@@ -79,10 +83,16 @@ function parseKey({ each, count }: Readonly<Record<string, string | undefined>>)
   return count === undefined ? undefined : Number(count);
 }
 
-/** The name of an address; undefined for what is none: a part of a state that is kept aside (`… (deposed 1a2b3c4d)`). */
+/**
+ * A function that returns the URN for an instance address. It returns undefined for other strings, such as a deposed
+ * object (`… (deposed 1a2b3c4d)`).
+ */
 export type UrnResolver = (address: string) => string | undefined;
 
-/** Names of what a workspace has; the embedded engine stores everything in `default`. */
+/**
+ * Creates a function that converts addresses in a workspace to URNs. The embedded engine always uses the workspace
+ * `default`.
+ */
 export const createUrnResolver =
   (workspace: string = defaultWorkspace): UrnResolver =>
   (address) => {

@@ -1,14 +1,12 @@
-/**
- * @module A text that is the same for the values that a JSON plan does not distinguish.
- */
+/** @module Computes keys for looking up values by their content. */
 import { createHash } from "node:crypto";
 import { BigFloat } from "./big-float.ts";
 import { Unknown, type Value } from "./value.ts";
 import { isElements, isEntries } from "./walk.ts";
 
 /**
- * Equal for equal values, whatever kinds of lists and maps they are made of: a JSON plan has only arrays and objects.
- * A digest, so that what is kept by it stays small.
+ * Returns a SHA-256 digest of a value for use as a compact map key. As in a JSON plan, lists, sets and tuples are not
+ * distinguished from each other, and neither are maps and objects.
  */
 export function valueKey(value: Value): string {
   return createHash("sha256").update(serialize(value)).digest("base64");

@@ -1,7 +1,7 @@
 /**
- * @module Values as OpenTofu has them: typed, possibly null, possibly unknown, possibly sensitive.
+ * @module Constructors and predicates for OpenTofu values, which are typed and may be null, unknown or sensitive.
  *
- * A value is immutable plain data. `data` holds, by the kind of `type`:
+ * A value is immutable plain data. The content of `data` depends on the kind of `type`:
  *
  * | type                 | data                                         |
  * |----------------------|----------------------------------------------|
@@ -32,7 +32,10 @@ export { type Data, type Mark, type Refinement, Unknown, type Value } from "./da
 
 const unrefined = new Unknown();
 
-/** Most of an object's settings are null or a bool, and there are thousands of objects: equal ones are one value. */
+/**
+ * A cache of the null value of each type. Most settings are null or boolean, so sharing these values saves memory
+ * across thousands of objects.
+ */
 const nulls = new WeakMap<Type, Value>();
 const trueValue: Value = { type: boolType, data: true };
 const falseValue: Value = { type: boolType, data: false };
@@ -54,7 +57,7 @@ export const numberValue = (number: number | bigint | BigFloat): Value => ({
   type: numberType,
   data: number instanceof BigFloat ? number : BigFloat.of(number),
 });
-/** Every element must already have the type `element`. */
+/** Creates a list. Every element must already have the type `element`. */
 export const listValue = (element: Type, data: readonly Value[]): Value => ({ type: listOf(element), data });
 export const mapValue = (element: Type, data: ReadonlyMap<string, Value>): Value => ({
   type: mapOf(element),
@@ -64,13 +67,16 @@ export const tupleValue = (data: readonly Value[]): Value => ({
   type: tupleOf(data.map((value) => value.type)),
   data,
 });
-/** The object's type follows from its attributes' values. */
+/** Creates an object whose type is inferred from the values of its attributes. */
 export function objectValue(attributes: Readonly<Record<string, Value>> | ReadonlyMap<string, Value>): Value {
   const data = attributes instanceof Map ? attributes : new Map(Object.entries(attributes));
   const types = Object.fromEntries([...data].map(([name, value]: [string, Value]) => [name, value.type]));
   return { type: objectOf(types), data };
 }
-/** Elements are deduplicated and put into the order that OpenTofu gives sets. Every element has the type `element`. */
+/**
+ * Creates a set by removing duplicates and sorting the elements in OpenTofu's order. Every element must have the type
+ * `element`.
+ */
 export function setValue(element: Type, elements: readonly Value[]): Value {
   return { type: setOf(element), data: sortedSet(elements) };
 }

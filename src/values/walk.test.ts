@@ -25,7 +25,7 @@ const value = objectValue({
 });
 
 describe("isWhollyKnown", () => {
-  it("looks at every depth", () => {
+  it("detects unknown values at any depth", () => {
     expect(isWhollyKnown(value)).toBe(true);
     expect(isWhollyKnown(tupleValue([tupleValue([unknownValue(stringType)])]))).toBe(false);
   });
@@ -39,14 +39,14 @@ describe("getPath", () => {
     expect(getPath(value, [])).toBe(value);
   });
 
-  it("finds nothing where there is nothing", () => {
+  it("returns undefined for a path that does not exist", () => {
     for (const path of [at("list", 2), at("nope"), at("nothing", "x"), at("list", { key: "0" })]) {
       expect(getPath(value, path)).toBeUndefined();
     }
     expect(getPath(objectValue({}), at("constructor"))).toBeUndefined();
   });
 
-  it("finds unknowns inside of an unknown", () => {
+  it("returns an unknown value for a path inside an unknown value", () => {
     const unknown = unknownValue(objectOf({ a: listOf(numberType) }));
     expect(getPath(unknown, at("a", 5))).toEqual(unknownValue(numberType));
     expect(getPath(unknown, at("b"))).toBeUndefined();
@@ -55,13 +55,13 @@ describe("getPath", () => {
 });
 
 describe("setPath", () => {
-  it("makes a changed copy", () => {
+  it("returns a modified copy and leaves the original unchanged", () => {
     const changed = setPath(value, at("list", 0), two);
     expect(getPath(changed, at("list", 0))).toBe(two);
     expect(getPath(value, at("list", 0))).toBe(one);
   });
 
-  it("keeps an object's type right", () => {
+  it("updates an object's type when the type of an attribute changes", () => {
     const changed = setPath(value, at("nothing"), one);
     expect(
       typeEquals(
@@ -71,20 +71,20 @@ describe("setPath", () => {
     ).toBe(true);
   });
 
-  it("gives back the value itself where there is no such place", () => {
+  it("returns the original value if the path does not exist", () => {
     expect(setPath(value, at("nope", 1), one)).toBe(value);
     expect(setPath(value, at("nothing", "x"), one)).toBe(value);
   });
 });
 
-/** A copy in which every value, innermost first, is replaced. */
+/** Applies `change` to every nested value, innermost first, and returns the result. */
 function transform(inside: Value, change: (value: Value, path: Path) => Value, path: Path = []): Value {
   const rebuilt = rebuild(inside, (child, step) => transform(child, change, [...path, step]));
   return change(rebuilt, path);
 }
 
-describe("rebuild, at every depth", () => {
-  it("goes from the inside out and tells the path", () => {
+describe("recursive rebuild", () => {
+  it("visits the innermost values first and passes their paths", () => {
     const seen: string[] = [];
     transform(value, (inner, path) => {
       seen.push(formatPath(path));
@@ -93,7 +93,7 @@ describe("rebuild, at every depth", () => {
     expect(seen).toEqual(["list[0]", "list[1]", "list", 'map["k"]', "map", "nothing", ""]);
   });
 
-  it("gives back the same value when nothing changes", () => {
+  it("returns the original value if nothing changes", () => {
     expect(transform(value, (inner) => inner)).toBe(value);
   });
 

@@ -1,29 +1,30 @@
-/**
- * @module Access to the parts of a value: its children, what is at a path, and copies with a part changed.
- */
+/** @module Reads the nested parts of a value, and creates copies in which a part is replaced. */
 import { BigFloat } from "./big-float.ts";
 import type { Path, PathStep } from "./path.ts";
 import { sortedSet } from "./set-order.ts";
 import { dynamicType, objectOf, type Type, tupleOf } from "./type.ts";
 import { type Data, isUnknown, Unknown, type Value } from "./value.ts";
 
-/** The elements or attributes, in the order in which they are held. A string, null or unknown has none. */
+/**
+ * Returns the elements or attribute values of a value in their stored order. Primitive, null and unknown values have no
+ * children.
+ */
 export function children({ data }: Value): Iterable<Value> {
   if (isElements(data)) return data;
   return isEntries(data) ? data.values() : [];
 }
 
-/** Whether data is that of a known list, set or tuple. */
+/** Checks whether data belongs to a known list, set or tuple. */
 export function isElements(data: Data): data is readonly Value[] {
   return Array.isArray(data);
 }
 
-/** Whether data is that of a known map or object. */
+/** Checks whether data belongs to a known map or object. */
 export function isEntries(data: Data): data is ReadonlyMap<string, Value> {
   return data instanceof Map;
 }
 
-/** Whether there is no unknown in the value, at any depth. */
+/** Checks whether a value contains no unknown values at any depth. */
 export function isWhollyKnown(value: Value): boolean {
   if (value.data === null || typeof value.data !== "object") return true;
   if (isUnknown(value)) return false;
@@ -31,7 +32,10 @@ export function isWhollyKnown(value: Value): boolean {
   return true;
 }
 
-/** Whether no number in the value, at any depth, is an infinity: those can be computed, but neither stored nor sent. */
+/**
+ * Checks whether all numbers in a value are finite. Expressions can produce infinities, but infinities cannot be
+ * stored.
+ */
 export function isWhollyFinite(value: Value): boolean {
   if (value.data instanceof BigFloat) return value.data.isFinite;
   for (const child of children(value)) if (!isWhollyFinite(child)) return false;
@@ -39,9 +43,9 @@ export function isWhollyFinite(value: Value): boolean {
 }
 
 /**
- * The value with each direct child replaced by what `change` gives for it; itself when nothing changed. An object's
- * and a tuple's type follow their parts; a collection's new elements must keep its element type. A set's elements
- * are addressed by their position in its order.
+ * Replaces each direct child of a value with the result of `change`, and returns the original value if no child
+ * changes. The type of an object or tuple is updated to match, but the new elements of a collection must keep its
+ * element type. Set elements are addressed by their index in set order.
  */
 export function rebuild(value: Value, change: (child: Value, step: PathStep) => Value): Value {
   const { type, data } = value;
@@ -97,8 +101,8 @@ const attributeTypes = (entries: ReadonlyMap<string, Value>): Readonly<Record<st
   Object.fromEntries([...entries].map(([name, value]) => [name, value.type]));
 
 /**
- * What is at `path`. Undefined when there is no such path: a missing key, an index out of range, or a step into a
- * null. A step into an unknown gives an unknown of the type that would be there.
+ * Returns the value at `path`, or undefined if a key is missing, an index is out of range or the path leads through
+ * null. A path into an unknown value yields an unknown value of the corresponding type.
  */
 export function getPath(value: Value, path: Path): Value | undefined {
   let at: Value | undefined = value;
@@ -109,7 +113,10 @@ export function getPath(value: Value, path: Path): Value | undefined {
   return at;
 }
 
-/** {@link getPath} for one step. A map's elements answer to attribute steps too, and an object's attributes to keys. */
+/**
+ * Applies a single path step like {@link getPath}. Attribute steps and key steps are interchangeable for maps and
+ * objects.
+ */
 export function getStep(value: Value, step: PathStep): Value | undefined {
   const { type, data } = value;
   if (data instanceof Unknown) {
@@ -125,7 +132,7 @@ function getStepName(step: Exclude<PathStep, { readonly index: number }>): strin
   return "attribute" in step ? step.attribute : step.key;
 }
 
-/** The type of what a step leads to, as far as the type alone says it. */
+/** Returns the type of the child that a path step selects, or undefined if the type has no such child. */
 export function stepType(type: Type, step: PathStep): Type | undefined {
   switch (type.kind) {
     case "dynamic":
@@ -148,8 +155,8 @@ export function stepType(type: Type, step: PathStep): Type | undefined {
 }
 
 /**
- * A copy with something else at `path`; the value itself when it has no such path. The replacement may be made from
- * what is there.
+ * Returns a copy of a value with the part at `path` replaced, or the original value if the path does not exist. The
+ * replacement may be a function of the current part.
  */
 export function setPath(value: Value, path: Path, replacement: Value | ((inner: Value) => Value)): Value {
   const [step, ...rest] = path;
@@ -161,7 +168,10 @@ export function setPath(value: Value, path: Path, replacement: Value | ((inner: 
   return inner === child ? value : withChild(value, step, inner, inner.type === child.type);
 }
 
-/** The value with another child at a step that leads to one; `same`: of the same type. */
+/**
+ * Replaces the existing child that a path step selects. `same` indicates that the new child has the same type as the
+ * old one.
+ */
 function withChild(value: Value, step: PathStep, child: Value, same: boolean): Value {
   const { data, type } = value;
   if ("index" in step) {

@@ -5,18 +5,18 @@ import type { Json, JsonObject } from "./json-tree.ts";
 
 const text = (json: Json) => jsonText(json);
 
-test("other members are passed over, whatever is in them", () => {
+test("skips members that are not selected, regardless of their content", () => {
   const input = `{"a": {"b": [1, {"b": 2, "c": 3}], "c": "x"}, "d": ["}", "\\\\\\"]", {"a": [[]]}, -1e5, true, null], "e": [] , "f": {}}`;
   expect(text(parseJsonParts(input, { a: { b: { b: true } }, e: true }))).toBe(
     '{"a":{"b":[1,{"b":2}]},"e":[]}',
   );
   expect(text(parseJsonParts(input, {}))).toBe("{}");
   expect(parseJsonParts("[1, 2]", {})).toEqual(parseJson("[1, 2]"));
-  // A member of a name that every object has.
+  // `constructor` is also the name of an inherited property of every JavaScript object.
   expect(text(parseJsonParts('{"constructor": 1, "a": 2}', { a: true }))).toBe('{"a":2}');
 });
 
-test("whether a member is wanted may depend on what stands before it in its object", () => {
+test("selects a member based on the preceding members of its object", () => {
   const unlessSame = (object: JsonObject) => (object.same === true ? undefined : (true as const));
   expect(
     text(
@@ -28,7 +28,7 @@ test("whether a member is wanted may depend on what stands before it in its obje
   ).toBe('[{"same":true},{"b":2,"same":false},{"b":3,"same":true}]');
 });
 
-test("every key is an ordinary one", () => {
+test("treats __proto__ and constructor as ordinary keys", () => {
   const read = parseJson('{"__proto__": {"a": 1}, "constructor": 2}');
   expect(Object.keys(read as JsonObject)).toEqual(["__proto__", "constructor"]);
   expect((parseJson("{}") as JsonObject).toString).toBeUndefined();
@@ -37,19 +37,19 @@ test("every key is an ordinary one", () => {
 });
 
 test.each(['{"a": }', '{"a": 1', '{"a": [1', '{"a": "x', '{"a": {"b": 1}', '{"a" 1}', '{"a": 1,}'])(
-  "%s is an error",
+  "throws a syntax error for %s",
   (input) => {
     expect(() => parseJsonParts(input, {})).toThrow(SyntaxError);
   },
 );
 
-test("a backslash before a letter is no escape of it when it is written", () => {
+test("does not mistake a literal backslash before a letter for an escape sequence", () => {
   for (const input of ["\\b", "a\\\\f", "\b\f", "C:\\foo\\bar", "\\u0008"])
     expect(parseJson(text(input))).toBe(input);
   expect(text("\b")).toBe('"\\u0008"');
 });
 
-test("it is what is left of the whole tree", () => {
+test("returns the same result as parsing everything and removing the unselected members", () => {
   const member = fc.constantFrom("a", "b", "c");
   const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
     tree: fc.oneof(

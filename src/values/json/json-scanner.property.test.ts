@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { JsonScanner } from "./json-scanner.ts";
 import { JsonSyntaxError } from "./json-syntax-error.ts";
 
-/** The next value, taken apart by the scanner itself. */
+/** Reads the next value recursively, using only the scanner's methods. */
 function scanValue(scanner: JsonScanner): unknown {
   switch (scanner.kind()) {
     case "object": {
@@ -42,7 +42,7 @@ function tryNativeParse(text: string): { readonly value: unknown } | undefined {
 
 const anyIndent = fc.constantFrom(undefined, 2);
 
-test("what is JSON is read as JSON.parse does", () => {
+test("parses valid JSON to the same value as JSON.parse", () => {
   fc.assert(
     fc.property(fc.jsonValue(), anyIndent, (value, indent) => {
       const text = JSON.stringify(value, null, indent);
@@ -51,7 +51,7 @@ test("what is JSON is read as JSON.parse does", () => {
   );
 });
 
-test("exactly what JSON.parse refuses is refused", () => {
+test("rejects exactly the input that JSON.parse rejects", () => {
   const unit = fc.constantFrom(...'{}[]:,"\\ /ua10-.eE+', "true", "null", "\n", "\t", "\u0000", "\u00a0");
   fc.assert(
     fc.property(fc.string({ unit }), (text) => {
@@ -63,7 +63,7 @@ test("exactly what JSON.parse refuses is refused", () => {
   );
 });
 
-test("a value that is passed over ends where it ends when it is read", () => {
+test("stops at the end of a value when skipping it", () => {
   fc.assert(
     fc.property(fc.jsonValue(), anyIndent, (value, indent) => {
       const text = JSON.stringify(value, null, indent);
@@ -75,7 +75,7 @@ test("a value that is passed over ends where it ends when it is read", () => {
   );
 });
 
-test("offsets are those of the text of a key and of a value", () => {
+test("reports the source offsets of keys and values", () => {
   const scanner = new JsonScanner(' { "k\\n" : [ 1 , "x" ] } ');
   scanner.object((key, start, end) => {
     expect([key, start, end]).toEqual(["k\n", 3, 8]);
@@ -86,7 +86,7 @@ test("offsets are those of the text of a key and of a value", () => {
   expect(scanner.end).toBe(24);
 });
 
-describe("an error says what is missing and where", () => {
+describe("a syntax error reports the expected token and its offset", () => {
   test.each([
     ['{"a": x}', "value", 6, 6],
     ["{a: 1}", "key", 1, 1],

@@ -1,6 +1,6 @@
 /**
- * @module Goes once through a JSON text, value by value, and hands out what is asked for: texts, numbers as they are
- * written, whole values as they stand, and the offsets of each. Source: RFC 8259.
+ * @module A single-pass JSON scanner. The caller reads each value as a string, a number literal or raw source text, and
+ * can get its offsets. Source: RFC 8259.
  */
 import { replaceLoneSurrogates } from "../strings.ts";
 import { type JsonExpected, JsonSyntaxError, maxNestingDepth } from "./json-syntax-error.ts";
@@ -23,8 +23,8 @@ const wordToken = /(?:true|false|null)(?![\w$])/y;
 const escapeToken = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 
 /**
- * Every method reads the value that comes next, and throws JsonSyntaxError where the text is not what it should be. What
- * is only passed over ({@link raw}, {@link skip}) is checked for its brackets and quotes.
+ * Scans a JSON document one value at a time. The reading methods consume the next value and throw a JsonSyntaxError if
+ * it is invalid. {@link raw} and {@link skip} check only that brackets and quotes are balanced.
  */
 export class JsonScanner {
   readonly text: string;
@@ -37,17 +37,17 @@ export class JsonScanner {
     this.#skipSpace();
   }
 
-  /** Offset of the next value. */
+  /** The offset of the next value. */
   get position(): number {
     return this.#at;
   }
 
-  /** Offset after what was read last, without the white space that follows it. */
+  /** The offset just after the last token that was read, excluding trailing whitespace. */
   get end(): number {
     return this.#end;
   }
 
-  /** The kind of the next value; of what can begin none, `number`. */
+  /** Returns the kind of the next value from its first character. An invalid character yields `number`. */
   kind(): JsonKind {
     switch (this.text.charCodeAt(this.#at)) {
       case openBrace:
@@ -67,7 +67,9 @@ export class JsonScanner {
   }
 
   /**
-   * @param member called for each member of an object, with the offsets of its key's text; it must read the value
+   * Reads an object.
+   *
+   * @param member called for each member with its key and the key's source offsets. It must consume the member's value.
    */
   object(member: (key: string, start: number, end: number) => void): void {
     this.#items(openBrace, closeBrace, () => {
@@ -80,7 +82,11 @@ export class JsonScanner {
     });
   }
 
-  /** @param element called for each element of an array; it must read the element */
+  /**
+   * Reads an array.
+   *
+   * @param element called for each element. It must consume the element.
+   */
   array(element: () => void): void {
     this.#items(openBracket, closeBracket, element);
   }
@@ -88,7 +94,7 @@ export class JsonScanner {
   string(): string {
     const start = this.#at;
     if (this.text.charCodeAt(start) !== quote) this.#fail("string");
-    // Most strings are short and have nothing to be understood in them.
+    // This is a fast path, because most strings are short and contain no escape sequences.
     for (let at = start + 1; ; at++) {
       const code = this.text.charCodeAt(at);
       if (code === quote) {
@@ -96,19 +102,19 @@ export class JsonScanner {
         return this.text.slice(start + 1, at);
       }
       if (code === backslash) return this.#escapedString(start, at);
-      // The end of the text is no number, and no character either.
+      // The negated comparison also catches NaN, which `charCodeAt` returns at the end of the input.
       if (!(code >= firstPrintable)) throw new JsonSyntaxError("closingQuote", at, start);
     }
   }
 
-  /** A number as it is written. */
+  /** Reads a number and returns its source text. */
   number(): string {
     return this.#token(numberToken);
   }
 
-  /** `true`, `false` or `null`. */
+  /** Reads one of the literals `true`, `false` and `null`. */
   word(): boolean | null {
-    // Half of the settings in a state are null.
+    // `null` has a fast path, because about half of the settings in a state file are null.
     const next = this.#at + 4;
     if (
       this.text.startsWith("null", this.#at) &&
@@ -121,7 +127,7 @@ export class JsonScanner {
     return word === "null" ? null : word === "true";
   }
 
-  /** The next value as plain data, numbers as doubles. */
+  /** Reads the next value with `JSON.parse`, so numbers become doubles. */
   plain(): unknown {
     const start = this.#at;
     const text = this.raw();
@@ -132,14 +138,14 @@ export class JsonScanner {
     }
   }
 
-  /** The text of the next value as it stands. */
+  /** Consumes the next value and returns its source text. */
   raw(): string {
     const start = this.#at;
     this.skip();
     return this.text.slice(start, this.#end);
   }
 
-  /** Passes over the next value. */
+  /** Skips the next value. */
   skip(): void {
     const first = this.text.charCodeAt(this.#at);
     this.#pass(
@@ -151,12 +157,12 @@ export class JsonScanner {
     );
   }
 
-  /** The text of what was read since a position, perhaps with white space after it. */
+  /** Returns the source text that has been consumed since an offset, which may include trailing whitespace. */
   since(position: number): string {
     return this.text.slice(position, this.#at);
   }
 
-  /** Checks that nothing follows. */
+  /** Throws a JsonSyntaxError unless the whole input has been consumed. */
   finish(): void {
     if (this.#at < this.text.length) this.#fail("end");
   }
@@ -199,7 +205,10 @@ export class JsonScanner {
     }
   }
 
-  /** Offset after the closing quote: the first one with an even number of backslashes before it. */
+  /**
+   * Returns the offset after a string's closing quote, which is the first quote preceded by an even number of
+   * backslashes.
+   */
   #stringEnd(start: number): number {
     for (let end = this.text.indexOf('"', start + 1); end !== -1; ) {
       let before = end;
@@ -251,7 +260,7 @@ export class JsonScanner {
   #pass(end: number): void {
     this.#at = end;
     this.#end = end;
-    // Most texts have no white space between their tokens.
+    // Most documents have no whitespace between tokens.
     if (this.text.charCodeAt(end) <= 0x20) this.#skipSpace();
   }
 

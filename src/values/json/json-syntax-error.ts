@@ -1,11 +1,12 @@
-/**
- * @module What is missing where a text is not JSON. Source: RFC 8259.
- */
+/** @module The error for invalid JSON syntax. Source: RFC 8259. */
 
-/** Deeper nesting than this is refused rather than running out of stack. */
+/** The maximum nesting depth of a document. The limit prevents a stack overflow. */
 export const maxNestingDepth = 500;
 
-/** What a text lacks to be JSON; `itemOrEnd…` after an item of an object or array, `end` after the whole value. */
+/**
+ * The syntax that the scanner expected when it failed. `itemOrEnd…` applies after an item of an object or array, and
+ * `end` after the top-level value.
+ */
 export type JsonExpected =
   | "value"
   | "object"
@@ -35,13 +36,13 @@ const expectations: Readonly<Record<JsonExpected, string>> = {
   end: "the end of the input",
 };
 
-/** The text is not JSON. */
+/** The error for input that is not valid JSON. */
 export class JsonSyntaxError extends SyntaxError {
   override readonly name = "JsonSyntaxError";
 
   /**
-   * @param at offset at which it should have been
-   * @param start offset from which on the text is wrong: of a string, its opening quote
+   * @param at the offset at which the expected syntax is missing
+   * @param start the offset at which the invalid token starts, such as the opening quote of a string
    */
   constructor(
     readonly expected: JsonExpected,

@@ -1,7 +1,7 @@
 /**
- * @module JSON text ↔ tree, with numbers that stay exact.
+ * @module Parses and serialises JSON without losing numeric precision.
  *
- * `JSON.parse` makes doubles of numbers, and a state file may hold 2^53 + 1. Source: RFC 8259.
+ * `JSON.parse` converts numbers to doubles, but a state file may contain numbers such as 2^53 + 1. Source: RFC 8259.
  */
 import { BigFloat } from "../big-float.ts";
 import { compareText } from "../set-order.ts";
@@ -10,8 +10,8 @@ import { JsonSyntaxError } from "./json-syntax-error.ts";
 import { isJsonArray, type Json, type JsonObject } from "./json-tree.ts";
 
 /**
- * An object in which every key is an ordinary one, `__proto__` too. Not `Object.create(null)`, which V8 keeps as a hash
- * table: trees of these take three quarters of the memory and of the time.
+ * Creates an object without inherited properties, so that `__proto__` is an ordinary key. V8 stores the result of
+ * `Object.create(null)` as a hash table. Trees of these objects need only three quarters of that memory and time.
  */
 export const newJsonObject = (): Record<string, Json> => Reflect.construct(EmptyObject, []);
 
@@ -19,13 +19,13 @@ function EmptyObject(): void {}
 EmptyObject.prototype = Object.create(null);
 
 /**
- * The tree of a JSON text. Of equal keys the last one counts.
+ * Parses a JSON document. If an object has duplicate keys, the last value is used.
  *
- * @throws JsonSyntaxError saying what was expected, and at which offset
+ * @throws JsonSyntaxError with the expected syntax and the offset of the error
  */
 export const parseJson = (text: string): Json => parseJsonParts(text, true);
 
-/** As {@link parseJson}; undefined for a text that is not JSON. */
+/** Parses a JSON document like {@link parseJson}, but returns undefined if the syntax is invalid. */
 export function tryParseJson(text: string): Json | undefined {
   try {
     return parseJson(text);
@@ -35,19 +35,26 @@ export function tryParseJson(text: string): Json | undefined {
   }
 }
 
-/** The wanted parts of a tree: all of it, or these members of its objects; for an array, of each element. */
+/**
+ * The parts of a JSON value to parse: `true` for everything, or a selection of object members. For an array, it applies
+ * to each element.
+ */
 export type JsonSelection = true | MemberSelection;
 
+/** The members to parse from a JSON object. */
 export interface MemberSelection {
-  /** Of a member that may not be wanted, the answer to what its object has before it. */
+  /**
+   * The selection for one member. A function receives the members parsed so far and may return undefined to skip this
+   * member.
+   */
   readonly [name: string]: JsonSelection | ((object: JsonObject) => JsonSelection | undefined);
 }
 
 /**
- * Like {@link parseJson}, for a large text of which little is needed: other members of objects are skipped and
- * take no memory. Their syntax is only checked as far as needed to find their end.
+ * Parses only the selected parts of a JSON document, which saves memory for large documents. The syntax of skipped
+ * members is checked only as far as is necessary to find their end.
  *
- * @throws JsonSyntaxError as {@link parseJson}
+ * @throws JsonSyntaxError if the syntax is invalid
  */
 export function parseJsonParts(text: string, wanted: JsonSelection): Json {
   const scanner = new JsonScanner(text);
@@ -56,7 +63,7 @@ export function parseJsonParts(text: string, wanted: JsonSelection): Json {
   return json;
 }
 
-/** The tree of the value that comes next. */
+/** Parses the scanner's next value. */
 export const readNextJson = (scanner: JsonScanner): Json => read({ scanner, share: (part) => part }, true);
 
 function selectMember(wanted: MemberSelection, key: string, object: JsonObject): JsonSelection | undefined {
@@ -66,7 +73,7 @@ function selectMember(wanted: MemberSelection, key: string, object: JsonObject):
 
 interface ReadContext {
   readonly scanner: JsonScanner;
-  /** The string to keep for one that was read. */
+  /** Returns the interned copy of a parsed string. */
   readonly share: (part: string) => string;
 }
 
@@ -97,14 +104,18 @@ function read(reading: ReadContext, wanted: JsonSelection): Json {
   }
 }
 
-/** Characters of a text from which on its strings are shared: what is about one instance has few that are alike. */
+/**
+ * The minimum document length, in characters, for interning strings. Small documents, such as a single instance, have
+ * few duplicates.
+ */
 const minInputLengthToIntern = 100_000;
-/** Characters up to which a string is worth being looked up: addresses and digests are, contents of files are not. */
+/** The maximum length of an interned string, in characters. It covers addresses and digests, but not file contents. */
 const maxInternedLength = 200;
 
 /**
- * V8 lets a part of a text keep the whole of it: short ones are copied, each once, so that the tree does without it. What
- * is about many instances says the same many times.
+ * Returns a function that interns the short strings of a large document. In V8, a substring keeps its whole source
+ * string alive, so each distinct string is copied once. This also saves memory, because documents with many instances
+ * repeat the same strings.
  */
 function createInterner(text: string): (part: string) => string {
   if (text.length < minInputLengthToIntern) return (part) => part;
@@ -119,14 +130,15 @@ function createInterner(text: string): (part: string) => string {
   };
 }
 
+/** The formatting options of {@link jsonText}. */
 export interface JsonStyle {
-  /** Spaces per level; without it everything is on one line. */
+  /** The number of spaces per indentation level. If omitted, the output is a single line. */
   readonly indent?: number;
-  /** Writes `<`, `>` and `&` as escapes, which Go's encoder does, and so `jsonencode`. */
+  /** Whether to escape `<`, `>` and `&`, as Go's encoder and therefore `jsonencode` do. */
   readonly escapeHtml?: boolean;
 }
 
-/** The text of a tree. Object keys come in the order of their UTF-8 bytes, as from Go's encoder. */
+/** Serialises a JSON value. Object keys are sorted by their UTF-8 bytes, as in Go's encoder. */
 export function jsonText(json: Json, style: JsonStyle = {}): string {
   return serialize(json, style, "\n");
 }
@@ -149,9 +161,9 @@ function serialize(json: Json, style: JsonStyle, newline: string): string {
 }
 
 function quoteString(text: string, { escapeHtml }: JsonStyle): string {
-  // Escapes are taken whole: a backslash that is escaped itself may stand before a "b".
+  // The pattern matches whole escape sequences, because an escaped backslash may be followed by a literal "b".
   const plain = JSON.stringify(text).replace(/[\u2028\u2029]|\\./g, (found) => {
-    // Go writes the line separators and these two controls by number.
+    // Go writes the Unicode line and paragraph separators, backspace and form feed as numeric escapes.
     if (found === "\\b") return "\\u0008";
     if (found === "\\f") return "\\u000c";
     return found.startsWith("\\") ? found : unicodeEscape(found);

@@ -28,11 +28,11 @@ import {
 } from "../value.ts";
 import { fromJson, jsonText, parseJson, toJson, typeFromJson, typeToJson } from "./json.ts";
 
-it("objects that are read share the type that they are read as", () => {
+it("reuses the requested type object for a decoded object", () => {
   const type = objectOf({ a: stringType, b: objectOf({ c: listOf(stringType) }) });
   const read = fromJson(parseJson('{"a": "x", "b": {"c": ["y"]}}'), type);
   expect("value" in read && read.value.type).toBe(type);
-  // With an optional attribute it is not the type of a value.
+  // A value's type cannot have optional attributes, so this type is not reused.
   const loose = objectOf({ a: stringType }, ["a"]);
   const other = fromJson(parseJson("{}"), loose);
   expect("value" in other && other.value.type).toEqual(objectOf({ a: stringType }));
@@ -43,7 +43,7 @@ describe("parseJson", () => {
     expect(jsonText(parseJson("[9007199254740993, -0.10, 1E3]"))).toBe("[9007199254740993,-0.1,1000]");
   });
 
-  it("agrees with JSON.parse where there is no number", () => {
+  it("matches JSON.parse for documents without numbers", () => {
     const tree = fc.jsonValue({ noUnicodeString: false }).filter((json) => !/\d/.test(JSON.stringify(json)));
     fc.assert(
       fc.property(tree, fc.constantFrom(undefined, 2), (json, indent) => {
@@ -57,7 +57,7 @@ describe("parseJson", () => {
     expect(parseJson(JSON.stringify([long, '"']))).toEqual([long, '"']);
   });
 
-  it("has no halves of characters", () => {
+  it("replaces lone surrogates with U+FFFD", () => {
     expect(parseJson('["\\ud800", "\\ude00\\ud83d", "\\ud83d\\ude00"]')).toEqual([
       "\ufffd",
       "\ufffd\ufffd",
@@ -66,7 +66,7 @@ describe("parseJson", () => {
     expect(Object.keys(parseJson('{"a\\udc00b": 1}') as object)).toEqual(["a\ufffdb"]);
   });
 
-  it("has ordinary keys only", () => {
+  it("treats __proto__ and constructor as ordinary keys", () => {
     const parsed = parseJson('{"__proto__": "a", "constructor": "b"}');
     expect(Object.entries(parsed as object)).toEqual([
       ["__proto__", "a"],
@@ -75,13 +75,13 @@ describe("parseJson", () => {
   });
 
   it.each(["", "{", "[1,]", '{"a":1,}', "01", "tru", "[1] 2", '"a', '"\n"', "{a:1}", "+1", "[".repeat(5000)])(
-    "refuses %j",
+    "rejects %j",
     (text) => {
       expect(() => parseJson(text)).toThrow(SyntaxError);
     },
   );
 
-  it("says where", () => {
+  it("reports the offset of a syntax error", () => {
     expect(() => parseJson('{"a": x}')).toThrow("expected a value at offset 6");
   });
 });
@@ -102,7 +102,7 @@ describe("jsonText", () => {
 describe("values", () => {
   const big = numberValue(BigFloat.parse("9007199254740993")!);
 
-  it("wraps what is dynamic with its type", () => {
+  it("wraps a dynamically typed value together with its type", () => {
     const value = objectValue({ a: tupleValue([big, stringValue("x")]), b: nullValue(dynamicType) });
     const type = objectOf({ a: dynamicType, b: dynamicType });
     const text = jsonText(toJson(value, type));
@@ -116,7 +116,7 @@ describe("values", () => {
     expect(read).toEqual({ value: objectValue({ a: stringValue("x"), b: nullValue(numberType) }) });
   });
 
-  it("takes numbers as strings, and the other way round", () => {
+  it("converts between numbers and numeric strings", () => {
     expect(fromJson("12", numberType)).toEqual({ value: numberValue(12) });
     expect(fromJson(BigFloat.of(12), stringType)).toEqual({ value: stringValue("12") });
   });
@@ -128,11 +128,11 @@ describe("values", () => {
     ["1", mapOf(stringType), "a map of string is required"],
     ["{}", setOf(stringType), "a set of string is required"],
     ["1", dynamicType, 'an object with the properties "value" and "type" is required'],
-  ])("refuses %s", (text, type, error) => {
+  ])("rejects %s", (text, type, error) => {
     expect(fromJson(parseJson(text), type)).toMatchObject({ error });
   });
 
-  it("does not store what is unknown or infinite", () => {
+  it("throws when encoding an unknown or infinite value", () => {
     expect(() => toJson(unknownValue(stringType), stringType)).toThrow(RangeError);
     expect(() => toJson(numberValue(BigFloat.infinity), numberType)).toThrow(RangeError);
   });
@@ -148,24 +148,27 @@ describe("types", () => {
   ];
 
   it.each(types.map((type) => [jsonText(typeToJson(type)), type] as const))(
-    "come back from %s",
+    "are decoded from %s",
     (text, type) => {
       const back = typeFromJson(parseJson(text));
       expect(back !== undefined && typeEquals(back, type)).toBe(true);
     },
   );
 
-  it("have cty's form", () => {
+  it("are encoded in cty's format", () => {
     expect(jsonText(typeToJson(types[4]!))).toBe('["object",{"a":"string","b":["object",{}]},["a"]]');
   });
 
-  it.each(['"any"', '["list"]', '["heap","string"]', '["object",["a"]]', "1"])("%s is none", (text) => {
-    expect(typeFromJson(parseJson(text))).toBeUndefined();
-  });
+  it.each(['"any"', '["list"]', '["heap","string"]', '["object",["a"]]', "1"])(
+    "cannot be decoded from %s",
+    (text) => {
+      expect(typeFromJson(parseJson(text))).toBeUndefined();
+    },
+  );
 });
 
 describe("properties", () => {
-  // A type and a way to make values of it.
+  // This generates a type together with a generator for values of that type.
   const typed: fc.Arbitrary<readonly [Type, fc.Arbitrary<Value>]> = fc.letrec<{
     any: readonly [Type, fc.Arbitrary<Value>];
   }>((tie) => ({
@@ -201,12 +204,15 @@ describe("properties", () => {
     ),
   })).any;
 
-  /** A collection of dynamic elements would have to have elements of one type. */
+  /**
+   * Keeps only the lists whose elements all have the given type, because the elements of a collection must share one
+   * type.
+   */
   function sameTypes(values: fc.Arbitrary<Value[]>, type: Type): fc.Arbitrary<Value[]> {
     return values.filter((list) => list.every((value) => typeEquals(value.type, type)));
   }
 
-  it("values come back from their text", () => {
+  it("values are unchanged after encoding and decoding", () => {
     const pair = typed.chain(([type, value]) => value.map((made) => [type, made] as const));
     fc.assert(
       fc.property(pair, ([type, value]) => {

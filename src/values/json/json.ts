@@ -1,7 +1,8 @@
 /**
- * @module Values and types in the JSON form of state files.
+ * @module Encodes and decodes values and types in the JSON format of state files.
  *
- * cty's: a value is written by its type, and where the type is dynamic it is wrapped as `{"value": …, "type": …}`.
+ * The format is defined by cty. A value is encoded according to its type, and a dynamically typed value is wrapped as
+ * `{"value": …, "type": …}`.
  */
 import { BigFloat } from "../big-float.ts";
 import { objectOfType } from "../concrete-type.ts";
@@ -29,9 +30,9 @@ import { isJsonArray, isJsonObject, type Json, type JsonObject } from "./json-tr
 export { jsonText, parseJson } from "./json-text.ts";
 
 /**
- * The JSON form of a value that has the type `type`, or fits it where that is dynamic. Marks are left out.
+ * Encodes a value that conforms to `type` as JSON. Marks are dropped.
  *
- * @throws RangeError for an unknown or an infinity: neither can be stored
+ * @throws RangeError if the value contains an unknown value or an infinity, which cannot be stored
  */
 export function toJson(value: Value, type: Type): Json {
   const { data } = value;
@@ -64,7 +65,7 @@ function attributeType(type: Type, name: string): Type | undefined {
   return "attributes" in type && Object.hasOwn(type.attributes, name) ? type.attributes[name] : undefined;
 }
 
-/** The value of the type `type` that a JSON form stands for. Attributes of an object that are missing are null. */
+/** Decodes JSON as a value of the given type. Missing object attributes become null. */
 export function fromJson(json: Json, type: Type): Conversion {
   return read(json, type);
 }
@@ -173,7 +174,10 @@ function readEntries(
   return entries;
 }
 
-/** A type as state files and schemas write it: `"string"`, `["list", "string"]`, `["object", {"a": "number"}]`. */
+/**
+ * Encodes a type as in state files and schemas, such as `"string"`, `["list", "string"]` or
+ * `["object", {"a": "number"}]`.
+ */
 export function typeToJson(type: Type): Json {
   switch (type.kind) {
     case "list":
@@ -202,7 +206,7 @@ const primitives: Readonly<Record<string, Type>> = {
   dynamic: dynamicType,
 };
 
-/** The type that {@link typeToJson} wrote, or undefined when it is none. */
+/** Decodes a type that {@link typeToJson} encoded. Returns undefined if the JSON is not a valid type. */
 export function typeFromJson(json: Json): Type | undefined {
   if (typeof json === "string") return Object.hasOwn(primitives, json) ? primitives[json] : undefined;
   if (!isJsonArray(json)) return undefined;

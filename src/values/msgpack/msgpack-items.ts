@@ -1,5 +1,6 @@
 /**
- * @module Converts between MessagePack bytes and untyped items, with `@msgpack/msgpack`. The library is loaded when first used.
+ * @module Converts between MessagePack bytes and untyped items, using `@msgpack/msgpack`. The library is loaded on
+ * first use.
  */
 import type { Decoder, DecoderOptions, ExtData } from "@msgpack/msgpack";
 import { MsgpackError } from "./value-error.ts";
@@ -70,11 +71,11 @@ function createDecoder(inputLength: number): Decoder {
   return decoder;
 }
 
-/** Returns the bytes of an item. */
+/** Encodes an item as MessagePack. */
 export const encodeItem = (item: Item): Uint8Array =>
   loadLibrary().encode(item, { ...commonOptions, maxDepth: Number.POSITIVE_INFINITY });
 
-/** Returns the bytes of a map with at most 15 integer keys. The library can only write the keys of a map as strings. */
+/** Encodes a map with at most 15 integer keys. The library itself can only write string keys. */
 export const encodeIntegerMap = (entries: readonly (readonly [number, Item])[]): Uint8Array =>
   Buffer.concat([Uint8Array.of(0x80 + entries.length), ...entries.flat().map(encodeItem)]);
 
@@ -135,16 +136,19 @@ export const asArray = (item: unknown): readonly unknown[] => expectKind(item, "
 export const asExtension = (item: unknown): { readonly type: number; readonly data: Uint8Array } =>
   expectKind(item, "extension");
 
-/** Returns a bigint only if a number cannot hold the integer exactly. */
+/** Returns a decoded integer item as a number, or as a bigint if a number cannot represent it exactly. */
 export function asInteger(item: unknown): number | bigint {
   const integer = expectKind<number | bigint>(item, "int");
   return Number.isSafeInteger(Number(integer)) ? Number(integer) : integer;
 }
 
-/** Returns a map whose keys are integers. */
+/** Returns a decoded map item whose keys are integers. */
 export const asIntegerMap = (item: unknown): Readonly<Record<number, unknown>> => expectKind(item, "map");
 
-/** Returns the entries of a map whose keys are strings, in their encoded order. Of equal keys, the last value counts. */
+/**
+ * Returns the entries of a decoded map with string keys, in their encoded order. For duplicate keys, the last value is
+ * used.
+ */
 export const asEntries = (item: unknown): readonly (readonly [string, unknown])[] =>
   Object.entries(expectKind<object>(item, "map")).map(([key, value]) => {
     if (!key.startsWith(keyPrefix)) throw new MsgpackError("the keys of a map must be strings");

@@ -1,5 +1,6 @@
 /**
- * @module Unknown values in cty's MessagePack form: an extension item, with what is known of the value in its body.
+ * @module Encodes and decodes unknown values in cty's MessagePack format, as extension items whose body contains the
+ * refinements.
  */
 
 import type { Type } from "../type.ts";
@@ -21,12 +22,18 @@ import { MsgpackError } from "./value-error.ts";
 
 const plainExtension = 0;
 const refinedExtension = 12;
-/** Keys of the map in a refined unknown's body. 3 and 4 are a number's bounds, which values here do not keep. */
+/** The keys of the refinement map. Keys 3 and 4 contain the bounds of a number, which Conn3x ignores. */
 const refinementKey = { nullness: 1, prefix: 2, minLength: 5, maxLength: 6 };
-/** Readers refuse bodies over a KiB, so cty writes no longer prefix than this, in bytes of UTF-8. */
+/**
+ * The maximum length of a string prefix in UTF-8 bytes. cty uses this limit because decoders reject bodies over 1 KiB.
+ */
 const maxPrefixBytes = 256;
 
-/** @param type declared at this path: a dynamic one takes no refinements */
+/**
+ * Encodes an unknown value as an extension item.
+ *
+ * @param type the declared type of the value. Refinements are omitted if it is dynamic.
+ */
 export function writeUnknown(unknown: Unknown, type: Type): Item {
   const entries = type.kind === "dynamic" ? [] : refinementEntries(unknown.refinement ?? {}, type);
   return entries.length === 0
@@ -49,7 +56,10 @@ function refinementEntries(
   return entries;
 }
 
-/** As much of a prefix as may be sent; a shorter one says less, but nothing wrong. */
+/**
+ * Truncates a string prefix to the size limit at a character boundary. A shorter prefix is less precise, but still
+ * correct.
+ */
 function truncatePrefix(prefix: string): string {
   if (Buffer.byteLength(prefix) <= maxPrefixBytes) return prefix;
   let kept = "";
@@ -62,7 +72,7 @@ function truncatePrefix(prefix: string): string {
   return kept;
 }
 
-/** Any extension item stands for an unknown value; what of it is known is kept as far as values here can. */
+/** Decodes any extension item as an unknown value, and keeps the refinements that Conn3x supports. */
 export function readUnknown(item: unknown, type: Type): Value {
   const { type: extension, data } = asExtension(item);
   if (extension !== refinedExtension || data.length <= 1 || type.kind === "dynamic")

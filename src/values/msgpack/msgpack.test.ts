@@ -35,7 +35,7 @@ const fromHex = (text: string): Uint8Array => Buffer.from(text.replaceAll(" ", "
 const number = (text: string): Value => numberValue(BigFloat.parse(text)!);
 const revision = stringValue("r");
 
-// Every expected text below is what go-cty 1.18 writes for the same value and type.
+// The expected bytes below are the output of go-cty 1.18 for the same value and type.
 const numbers: readonly (readonly [string, string])[] = [
   ["0", "00"],
   ["127", "7f"],
@@ -71,14 +71,24 @@ const numbers: readonly (readonly [string, string])[] = [
 ];
 
 const values: readonly (readonly [string, Type, Value, string])[] = [
-  ["a fraction that came as a double", numberType, numberValue(0.1), "cb3fb999999999999a"],
+  ["a fraction created from a double", numberType, numberValue(0.1), "cb3fb999999999999a"],
   ["an infinity", numberType, numberValue(BigFloat.infinity), "cb7ff0000000000000"],
-  ["text beyond ASCII", stringType, stringValue("é"), "a2c3a9"],
-  ["32 bytes of text", stringType, stringValue("x".repeat(32)), `d920${"78".repeat(32)}`],
-  ["a list, in its order", listOf(stringType), listValue(stringType, stringValues("b", "a")), "92a162a161"],
-  ["a set, in cty's", setOf(stringType), setValue(stringType, stringValues("b", "a", "b")), "92a161a162"],
+  ["a non-ASCII string", stringType, stringValue("é"), "a2c3a9"],
+  ["a string of 32 bytes", stringType, stringValue("x".repeat(32)), `d920${"78".repeat(32)}`],
   [
-    "a map, by key",
+    "a list in its original order",
+    listOf(stringType),
+    listValue(stringType, stringValues("b", "a")),
+    "92a162a161",
+  ],
+  [
+    "a set in cty's order",
+    setOf(stringType),
+    setValue(stringType, stringValues("b", "a", "b")),
+    "92a161a162",
+  ],
+  [
+    "a map sorted by key",
     mapOf(numberType),
     mapValue(
       numberType,
@@ -90,25 +100,30 @@ const values: readonly (readonly [string, Type, Value, string])[] = [
     "82a16102a17a01",
   ],
   ["null", stringType, nullValue(stringType), "c0"],
-  ["null of any type", dynamicType, nullValue(dynamicType), "c0"],
-  ["a null string where any type may be", dynamicType, nullValue(stringType), "92c40822737472696e6722c0"],
-  ["unknown of any type", dynamicType, unknownValue(dynamicType), "d40000"],
+  ["an untyped null", dynamicType, nullValue(dynamicType), "c0"],
+  ["a null string for a dynamic type", dynamicType, nullValue(stringType), "92c40822737472696e6722c0"],
+  ["an untyped unknown value", dynamicType, unknownValue(dynamicType), "d40000"],
   [
-    "an unknown string where any type may be",
+    "an unknown string for a dynamic type",
     dynamicType,
     unknownValue(stringType),
     "92c40822737472696e6722d40000",
   ],
-  ["unknown", stringType, unknownValue(stringType), "d40000"],
-  ["unknown, not null", stringType, unknownValue(stringType, { notNull: true }), "c7030c8101c2"],
+  ["an unknown string", stringType, unknownValue(stringType), "d40000"],
   [
-    "unknown with a prefix",
+    "an unknown string that is not null",
+    stringType,
+    unknownValue(stringType, { notNull: true }),
+    "c7030c8101c2",
+  ],
+  [
+    "an unknown string with a prefix",
     stringType,
     unknownValue(stringType, { notNull: true, prefix: "ab" }),
     "c7070c8201c202a26162",
   ],
   [
-    "unknown with lengths",
+    "an unknown list with length bounds",
     listOf(stringType),
     unknownValue(listOf(stringType), { minLength: 1, maxLength: 300 }),
     "c7070c82050106cd012c",
@@ -120,19 +135,19 @@ const values: readonly (readonly [string, Type, Value, string])[] = [
     "92c4255b227475706c65222c5b22737472696e67222c5b226d6170222c22737472696e67225d5d5d92a17281a3682f6bd40000",
   ],
   [
-    "an object where any type may be",
+    "an object for a dynamic type",
     dynamicType,
     objectValue({ b: boolValue(true), a: nullValue(numberType) }),
     "92c4245b226f626a656374222c7b2261223a226e756d626572222c2262223a22626f6f6c227d5d82a161c0a162c3",
   ],
   [
-    "an object with an attribute of any type",
+    "an object with a dynamically typed attribute",
     objectOf({ triggers: dynamicType, path: stringType }),
     objectValue({ triggers: tupleValue([numberValue(1)]), path: stringValue("/a") }),
     "82a470617468a22f61a8747269676765727392c4145b227475706c65222c5b226e756d626572225d5d9101",
   ],
   [
-    "a list of any type",
+    "a list with a dynamic element type",
     listOf(dynamicType),
     listValue(stringType, stringValues("x")),
     "9192c40822737472696e6722a178",
@@ -143,14 +158,14 @@ function stringValues(...all: string[]): Value[] {
   return all.map(stringValue);
 }
 
-describe("as cty writes and reads them", () => {
-  it.each(numbers)("the number %s", (text, expected) => {
+describe("compatibility with cty", () => {
+  it.each(numbers)("encodes and decodes the number %s", (text, expected) => {
     expect(hex(encodeMsgpack(number(text), numberType))).toBe(expected);
     const decoded = decodeMsgpack(fromHex(expected), numberType).data as BigFloat;
     expect(decoded.equals(BigFloat.parse(text)!)).toBe(true);
   });
 
-  it.each(values)("%s", (_, type, value, expected) => {
+  it.each(values)("encodes and decodes %s", (_, type, value, expected) => {
     expect(hex(encodeMsgpack(value, type))).toBe(expected);
     const decoded = decodeMsgpack(fromHex(expected), type);
     expect(decoded.type).toEqual(value.type);
@@ -159,32 +174,32 @@ describe("as cty writes and reads them", () => {
 });
 
 describe("reading", () => {
-  it("takes a number's bounds for what they are worth: the value is unknown and not null", () => {
+  it("ignores the bounds of an unknown number but keeps its not-null refinement", () => {
     const decoded = decodeMsgpack(fromHex("c7070c8201c2039200c3"), numberType);
     expect(decoded.data).toEqual(new Unknown({ notNull: true }));
   });
 
   it.each(["d40500", "d505 0000", "c70042", "c70a2a 00000000000000000000", "d6ff 00000000"])(
-    "takes any extension for unknown: %s",
+    "decodes any extension as an unknown value: %s",
     (bytes) => {
       expect(decodeMsgpack(fromHex(bytes), mapOf(stringType)).data).toBeInstanceOf(Unknown);
     },
   );
 
-  it("finds unknowns at any depth", () => {
+  it("decodes unknown values at any depth", () => {
     const type = listOf(objectOf({ a: mapOf(stringType) }));
     const decoded = decodeMsgpack(fromHex("91 81 a161 81 a16b d40000"), type);
     expect(hex(encodeMsgpack(decoded, type))).toBe("9181a16181a16bd40000");
   });
 
-  it("takes unsigned integers beyond 2^63 and single precision floats, which cty reads too", () => {
+  it("accepts unsigned integers above 2^63 and single-precision floats, as cty does", () => {
     expect(String(decodeMsgpack(fromHex("cfffffffffffffffff"), numberType).data)).toBe(
       "18446744073709551615",
     );
     expect(String(decodeMsgpack(fromHex("ca3f000000"), numberType).data)).toBe("0.5");
   });
 
-  it("normalises text to NFC", () => {
+  it("normalises strings to NFC", () => {
     expect(decodeMsgpack(fromHex("a365cc81"), stringType).data).toBe("é");
   });
 
@@ -202,7 +217,7 @@ describe("reading", () => {
     ],
     ["92c40322782201", dynamicType, '"x" is not a valid type'],
     ["a178", numberType, "number is required, not a non-numeric string"],
-  ] as const)("says where %s is wrong", (bytes, type, problem) => {
+  ] as const)("reports the path and reason of the error in %s", (bytes, type, problem) => {
     expect(() => decodeMsgpack(fromHex(bytes), type)).toThrow(
       expect.objectContaining({ name: "MsgpackValueError", message: problem }),
     );
@@ -272,24 +287,24 @@ describe("values that JavaScript treats specially", () => {
 });
 
 describe("writing", () => {
-  it("refuses what does not conform, and says where", () => {
+  it("rejects a value that does not conform to the type, and reports the path", () => {
     const type = objectOf({ a: listOf(stringType) });
     const wrong: Value = objectValue({ a: listValue(stringType, [numberValue(1)]) });
     expect(() => encodeMsgpack(wrong, type)).toThrow("a[0]: string is required, not number");
     expect(() => encodeMsgpack(objectValue({}), type)).toThrow("object with 1 attributes is required, not 0");
   });
 
-  it("refuses a marked value: the protocol has no marks", () => {
+  it("rejects a marked value, because the protocol cannot represent marks", () => {
     const secret: Value = { ...stringValue("s"), marks: new Set(["sensitive"]) };
     expect(() => encodeMsgpack(objectValue({ a: secret }), objectOf({ a: stringType }))).toThrow(
       "a: a marked",
     );
   });
 
-  it("shortens a long prefix at a character, as readers refuse long ones", () => {
+  it("truncates a long prefix at a character boundary", () => {
     const bytes = encodeMsgpack(unknownValue(stringType, { prefix: "€".repeat(200) }), stringType);
     const decoded = decodeMsgpack(bytes, stringType).data as Unknown;
-    // 85 characters of three bytes are 255.
+    // The 85 three-byte characters take up 255 bytes.
     expect(decoded.refinement).toEqual({ prefix: "€".repeat(85) });
   });
 });
@@ -300,7 +315,7 @@ const anyNumber = fc.oneof(
   fc.tuple(fc.maxSafeInteger(), fc.integer({ min: -40, max: 40 })).map(([m, e]) => number(`${m}e${e}`)),
 );
 
-/** A type with values of it, some null, some unknown. */
+/** A type and sample values of that type, which may be null or unknown. */
 type TypedValues = readonly [Type, readonly Value[]];
 
 function primitive(type: Type, arbitrary: fc.Arbitrary<Value>): fc.Arbitrary<TypedValues> {
@@ -309,7 +324,7 @@ function primitive(type: Type, arbitrary: fc.Arbitrary<Value>): fc.Arbitrary<Typ
     .map((all): TypedValues => [type, all]);
 }
 
-/** Wraps values of one type into a collection, a tuple or an object of them. */
+/** Functions that wrap values of one type in a collection, a tuple or an object. */
 const wraps: readonly ((typed: TypedValues) => TypedValues)[] = [
   ([type, all]) => [listOf(type), [listValue(type, all)]],
   ([type, all]) => [setOf(type), [setValue(type, all)]],
@@ -335,8 +350,8 @@ const typed: fc.Arbitrary<TypedValues> = fc
   )
   .map(([innermost, wrapping]) => wrapping.reduce((typed, wrap) => wrap(typed), innermost));
 
-describe("what was written is read back", () => {
-  it("for any type, and where the declared type is dynamic", () => {
+describe("encoding and decoding", () => {
+  it("preserves values of any type, including when the declared type is dynamic", () => {
     fc.assert(
       fc.property(typed, ([type, all]) => {
         for (const value of all) {

@@ -1,13 +1,14 @@
 /**
- * @module Values as OpenTofu sends them to a provider: cty's form in MessagePack.
+ * @module Encodes and decodes values in cty's MessagePack format, which OpenTofu uses to exchange values with
+ * providers.
  *
- * The declared type decides how an item is read and written. The rules are those of cty's `msgpack` package:
+ * The declared type determines how an item is read and written. The rules follow cty's `msgpack` package:
  *
- * - a number is an integer item when 64 bits hold it, else a double when that is exact, else its decimal digits;
- * - sets are arrays in cty's order; maps and objects are maps sorted by key, except that we write keys such as "9" first, which
- *   makes no difference to a reader;
- * - at a path whose declared type is dynamic stands an array of two: the type's JSON as bytes, and the value;
- * - an unknown value is extension 0, one about which something is known extension 12 with a map of what.
+ * - A number is an integer item if it fits in 64 bits, a double if that is exact, and otherwise a decimal string.
+ * - Sets are arrays in cty's order. Maps and objects are maps sorted by key, except that Conn3x writes integer-like
+ *   keys such as "9" first. Decoders do not depend on the order.
+ * - A value whose declared type is dynamic is a two-element array of the JSON-encoded type and the value.
+ * - An unknown value is extension 0, or extension 12 with a map of refinements if it has any.
  */
 import { BigFloat } from "../big-float.ts";
 import { jsonText, parseJson, typeFromJson, typeToJson } from "../json/json.ts";
@@ -32,16 +33,18 @@ import { readUnknown, writeUnknown } from "./msgpack-unknown.ts";
 import { MsgpackError, typeMismatchError, withErrorPath } from "./value-error.ts";
 
 /**
- * @param value conforms to `type`, and carries no marks
- * @throws MsgpackValueError when it does not
+ * Encodes a value as MessagePack.
+ *
+ * @throws MsgpackValueError if the value does not conform to `type` or has marks
  */
 export function encodeMsgpack(value: Value, type: Type): Uint8Array {
   return withErrorPath((path) => encodeItem(writeValue(value, type, path)));
 }
 
 /**
- * @returns a value of `type`; where that is dynamic, of the type that the bytes name
- * @throws MsgpackValueError when the bytes are not a value of `type`
+ * Decodes MessagePack as a value of `type`. Dynamically typed parts have the type that is encoded with them.
+ *
+ * @throws MsgpackValueError if the bytes do not encode a value of `type`
  */
 export function decodeMsgpack(bytes: Uint8Array, type: Type): Value {
   return withErrorPath((path) => readValue(decodeItem(bytes), type, path));
@@ -84,7 +87,7 @@ function writeElements(elements: readonly Value[], type: Type, path: PathStep[])
 }
 
 function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: PathStep[]): Item {
-  // Without a prototype, `__proto__` is a key like any other.
+  // Without a prototype, `__proto__` is an ordinary key.
   const map: Record<string, Item> = Object.create(null);
   if (type.kind === "map") {
     for (const [key, element] of sortedEntries(entries)) {
@@ -109,7 +112,7 @@ function writeEntries(entries: ReadonlyMap<string, Value>, type: Type, path: Pat
 
 type ObjectType = Extract<Type, { kind: "object" }>;
 
-/** Sorted names by type, as every instance of a resource has the same one. */
+/** A cache of the sorted attribute names of each object type. All instances of a resource share one type. */
 const namesByType = new WeakMap<ObjectType, readonly string[]>();
 
 function attributeNames(type: ObjectType): readonly string[] {
@@ -226,7 +229,10 @@ function readObject(map: unknown, type: ObjectType, path: PathStep[]): Value {
   return { type: objectOf(Object.fromEntries([...data].map(([name, value]) => [name, value.type]))), data };
 }
 
-/** The element type of a collection: the declared one, or for a dynamic one what all elements have. */
+/**
+ * Returns the element type of a decoded collection. If the declared type is dynamic, this is the type that all elements
+ * share.
+ */
 function commonType(declared: Type, items: readonly Value[]): Type {
   const [first, ...rest] = items;
   if (first === undefined || first.type === declared) return declared;

@@ -1,22 +1,23 @@
-/**
- * @module The error for a value that does not have the type that it is encoded or decoded as.
- */
+/** @module The errors that occur when values are encoded to or decoded from MessagePack. */
 import { formatPath, type Path, type PathStep } from "../path.ts";
 import type { Type } from "../type.ts";
 import type { Value } from "../value.ts";
 
-/** Bytes that are not MessagePack, or an item of the wrong kind. {@link withErrorPath} adds the path. */
+/** The error for invalid MessagePack or an item of the wrong kind. {@link withErrorPath} adds the path. */
 export class MsgpackError extends Error {
   override readonly name = "MsgpackError";
 }
 
-/** A value that is not of the type, or bytes that are no value of it. The message names the path, never a value. */
+/**
+ * The error for a value or its encoding that does not conform to the expected type. The message includes the path, but
+ * never the value.
+ */
 export class MsgpackValueError extends Error {
   override readonly name = "MsgpackValueError";
 
   constructor(
     message: string,
-    /** Where in the value it is. */
+    /** The path of the invalid part within the value. */
     readonly path: Path,
     options?: ErrorOptions,
   ) {
@@ -24,7 +25,10 @@ export class MsgpackValueError extends Error {
   }
 }
 
-/** Runs `act` with a path that it keeps up to date, and says in an error where it was. */
+/**
+ * Runs `act` with a mutable path that `act` must keep up to date. A MsgpackError is rethrown as a MsgpackValueError
+ * with the current path.
+ */
 export function withErrorPath<T>(act: (path: PathStep[]) => T): T {
   const path: PathStep[] = [];
   try {

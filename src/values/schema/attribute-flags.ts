@@ -8,11 +8,14 @@ import { isEntries } from "../walk.ts";
 import type { DerivedPath } from "./schema.ts";
 import { type BlockSchema, isConfigurable } from "./schema.ts";
 
-/** The settings of an object that somebody else may own, in the schema's order. */
+/** Returns the names of the settings that `drift.ignore` may list, in schema order. */
 export const ignorableSettings = (schema: BlockSchema): readonly string[] =>
   Object.keys(schema.attributes).filter((name) => whyNotOwnable(schema, name) === undefined);
 
-/** Why a name is not one of them, as the end of a sentence that starts with it; undefined when it is one. */
+/**
+ * Explains why `drift.ignore` cannot list a setting, or returns undefined if it can. The result completes a sentence
+ * that starts with the setting's name.
+ */
 export function whyNotOwnable(schema: BlockSchema, name: string): string | undefined {
   const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
   if (attribute === undefined) return "is not a setting of this kind.";
@@ -25,18 +28,21 @@ export function whyNotOwnable(schema: BlockSchema, name: string): string | undef
 /** A setting whose value is written to the host, but is never stored in a plan or state. */
 export interface WriteOnlySetting {
   readonly name: string;
-  /** Name of the computed boolean that says whether what was written is still there; its value is null if nothing was. */
+  /**
+   * The name of the computed boolean attribute that reports whether the host still has the written value. It is null if
+   * no value was written.
+   */
   readonly intact: string;
 }
 
-/** The write-only settings among an object's attributes; blocks have none. */
+/** Returns the write-only settings of a schema. Nested blocks cannot have write-only settings. */
 export const writeOnlySettings = memoize((schema: BlockSchema): readonly WriteOnlySetting[] =>
   Object.entries(schema.attributes).flatMap(([name, { writeOnly }]) =>
     writeOnly === undefined ? [] : [{ name, intact: writeOnly }],
   ),
 );
 
-/** The object with write-only values null, as it may be stored, shown and compared. */
+/** Sets the write-only settings of an object to null, so that the object can be stored, displayed and compared. */
 export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
   const settings = writeOnlySettings(schema);
   if (settings.length === 0 || !isEntries(object.data)) return object;
@@ -45,7 +51,7 @@ export function withoutWriteOnly(schema: BlockSchema, object: Value): Value {
   return objectValue(fields);
 }
 
-/** The settings in the pattern. */
+/** Returns the names of the settings that occur in the pattern of a {@link DerivedPath}. */
 export const settingsInPathPattern = ({ pattern }: Pick<DerivedPath, "pattern">): readonly string[] =>
   [...pattern.matchAll(/\{(\w+)\}/g)].map(([, name]) => name!);
 
@@ -68,5 +74,5 @@ export function fillPath<T>(
   return pieces.includes(undefined) ? undefined : (pieces.filter((piece) => piece !== "") as (string | T)[]);
 }
 
-/** After a path in the list `managed`: everything below it is its step's. */
+/** The suffix for a path in the `managed` list which indicates that a step manages everything below that path. */
 export const subtreeSuffix = "/**";

@@ -1,25 +1,26 @@
-/**
- * @module How a kind describes an object that is a list of independent members, such as the keys of `authorized_key`.
- */
+/** @module Describes objects that consist of independent members, such as the keys of `authorized_key`. */
 import type { PlainObject } from "../plain.ts";
 
 /**
- * Lets the core track each member separately. The prior object that `operate` and `remove` get then lacks the members that another
- * instance declares. For `remove` it also lacks those that existed before Conn3x, unless `on_remove` is `delete`.
+ * The callbacks that let the core track each member of an object separately. The prior object that is passed to
+ * `operate` and `remove` then excludes the members that another instance declares. For `remove`, it also excludes the
+ * members that existed before Conn3x managed them, unless `on_remove` is `delete`.
  *
- * A member's name must be unique for the kind on a host, and must follow from the settings of `id.from`. It is stored in the state.
+ * A member's name is stored in the state. It must be unique for the kind on a host, and must be derived from the
+ * settings in `id.from`.
  *
  * @template F the facts about the object
  */
 export interface Members<F> {
-  /** Returns the names of the members that the object wants on the host. */
+  /** Returns the names of the members that the object declares. */
   readonly declared: (object: PlainObject) => readonly string[];
   /** Returns the names of the members that are on the host. It may include members of other objects. */
   readonly existing: (facts: F, object: PlainObject) => readonly string[];
   /** Returns the object with only the members whose names `keeps` accepts. */
   readonly filter: (object: PlainObject, keeps: (member: string) => boolean) => PlainObject;
   /**
-   * For a kind that also deletes members in locations that only the facts name. Returns the facts that `operate` and `remove` get.
+   * Returns the facts to pass to `operate` and `remove`. Define it if the kind also deletes members from locations that
+   * appear only in the facts.
    *
    * @param isDeclared returns whether another instance declares a member
    * @param stored the stored object, including the members that other instances declare

@@ -1,5 +1,5 @@
 /**
- * @module The vocabulary in which resource kinds and the provider declare their settings.
+ * @module The types and functions that resource kinds and the provider use to declare their settings.
  *
  * ```ts
  * const file = resourceSchema("A regular file", {
@@ -26,96 +26,143 @@ import {
 import { nullValue, type Value } from "../value.ts";
 
 /**
- * Builds text with a part of a setting's value in it, or nothing where the value may be secret: plugins do not know
- * which values are sensitive.
+ * Filters a message fragment that quotes a setting's value. It returns the fragment, or an empty string if the value
+ * may be sensitive. A provider cannot determine which values the engine treats as sensitive.
  */
 export type Show = (words: string) => string;
+/** A {@link Show} function that includes values in messages. */
 export const showValues: Show = (words) => words;
+/** A {@link Show} function that omits values from messages. */
 export const hideValues: Show = () => "";
 
-/** Declaration of one setting: the flags of the plugin protocol, and what decisions need. */
+/**
+ * The options for declaring a setting or computed attribute. They include the flags of the plugin protocol and the
+ * metadata that planning needs.
+ */
 export interface AttributeOptions<P extends Plain = Plain> {
-  /** Markdown, one or two sentences: purpose, form, unit, default. */
+  /** One or two sentences of Markdown that give the setting's purpose, format, unit and default. */
   readonly description: string;
+  /** Whether the configuration must set the attribute. */
   readonly required?: boolean;
+  /** Whether the configuration may set the attribute. */
   readonly optional?: boolean;
-  /** The provider may set it when the configuration does not. */
+  /** Whether the provider may set the attribute if the configuration does not. */
   readonly computed?: boolean;
+  /** Whether the value is always hidden in plans and other output. */
   readonly sensitive?: boolean;
-  /** It identifies the object: an instance with a new value is replaced. */
+  /** Whether the setting identifies the object on the host. Changing it forces replacement. */
   readonly identity?: boolean;
-  /** Reads set it from the host, so that drift is detected. */
+  /** Whether the attribute is read from the host during a refresh, so that drift is detected. */
   readonly observed?: boolean;
-  /** For a computed attribute that may change at any moment: no plan of a create promises it, and no apply stops because it moved. */
+  /**
+   * Whether a computed attribute may change at any time. Its value is unknown in the plan for a new object, and a
+   * change never aborts an apply.
+   */
   readonly volatile?: boolean;
-  /** For a computed attribute that records an identity: the value from a refresh is not drift, and the next refresh starts from it. */
+  /**
+   * Whether a computed attribute records an identity. A new value from a refresh is not drift, and becomes the baseline
+   * for the next refresh.
+   */
   readonly recorded?: boolean;
   /**
-   * For a computed attribute, the settings that it follows from: the owner of one of them owns it, too, and where one is
-   * sensitive it is sensitive as well.
+   * The settings from which a computed attribute is derived. The attribute is externally managed if any of these
+   * settings is, and it is sensitive if any of them is sensitive.
    */
   readonly follows?: readonly string[];
-  /** For a computed attribute, the settings that it reveals, whoever owns them: where one is sensitive it is as well. */
+  /**
+   * The settings whose values a computed attribute could reveal. The attribute is sensitive if any of them is. Unlike
+   * `follows`, this does not affect drift.
+   */
   readonly reveals?: readonly string[];
-  /** False for a setting that changes nothing on the host, and so not the revision (C3). Default true. */
+  /**
+   * Whether the setting affects the host. If false, changing the setting does not change the revision (C3). The default
+   * is true.
+   */
   readonly hostEffect?: boolean;
   /**
-   * For a setting whose value goes only to the host, and never into a plan or state: the computed
-   * boolean attribute that says whether the host still has what was written.
+   * Makes the setting write-only, so that its value is sent to the host but never stored in a plan or state. The option
+   * names the computed boolean attribute that reports whether the host still has the written value.
    */
   readonly writeOnly?: string;
-  /** For such a setting: the computed attribute with the SHA-256 of the same, where another setting gives it. */
+  /**
+   * For a write-only setting, the computed attribute that holds the SHA-256 of the content when an ordinary setting
+   * supplies that content instead.
+   */
   readonly twin?: string;
-  /** For the absolute path on the host of the object, or of what it makes: what is there. */
+  /**
+   * For a setting that contains an absolute path on the host, a function that describes the object which the step
+   * manages or creates at that path.
+   */
   readonly occupies?: Occupies;
-  /** Of a group of attributes and blocks at most one may be set. */
+  /** The name of a group of mutually exclusive attributes and blocks. At most one member of the group may be set. */
   readonly oneOf?: string;
-  /** The only values that a string may have, for generated types; {@link oneOf} sets it together with the check. */
+  /**
+   * The allowed values of a string, which are used to generate types. {@link oneOf} sets this option together with
+   * `check`.
+   */
   readonly choices?: readonly string[];
-  /** Whether its text may have NUL characters: it goes to the host as bytes, or not at all. Default false. */
+  /**
+   * Whether the value may contain NUL characters, because it is sent to the host as raw bytes or not sent at all. The
+   * default is false.
+   */
   readonly anyCharacter?: boolean;
   /**
-   * What is wrong with a known, non-null value, and what a valid one is; undefined for a valid value. The value itself
-   * and parts of it are quoted through `show` only.
+   * Validates a known, non-null value. Returns a message that describes the problem and the valid values, or undefined
+   * if the value is valid. Pass any part of the message that quotes the value through `show`.
    */
   readonly check?: (value: P, show: Show) => string | undefined;
-  /** Whether two different known values mean the same on the host: `"644"` and `"0644"`. */
+  /** Checks whether two different known values have the same effect on the host, such as `"644"` and `"0644"`. */
   readonly equivalent?: (a: P, b: P) => boolean;
-  /** What leaving it out means: writing that out, or leaving it out again, changes nothing on the host. */
+  /**
+   * The value that applies if the setting is omitted. Switching between omitting the setting and setting this value
+   * does not change the host.
+   */
   readonly default?: P;
   /**
-   * Whether an apply gets the host's value when the setting is externally managed, instead of null or `ignored`. Set it if the
-   * kind always writes the whole object.
+   * Whether an apply receives the host's value when the setting is externally managed, instead of null or `ignored`.
+   * Set it if the kind always writes the whole object.
    */
   readonly inheritsHostValue?: boolean;
-  /** For a computed setting: whether it is null in the prior object unless the configuration has set it. */
+  /** Whether a computed setting is null in the prior object unless the configuration set it explicitly. */
   readonly explicitOnly?: boolean;
-  /** Whether the setting only permits something. The kind then gets the configured value, even if editing it planned no change. */
+  /**
+   * Whether the setting only grants permission for an operation. The kind then receives the configured value, even if
+   * editing it planned no change.
+   */
   readonly permissionOnly?: boolean;
   /** Whether the setting names a file on the controller, which Conn3x reads and hashes for the plan. */
   readonly localFile?: boolean;
   /**
-   * Whether another known value means what is on the host, given its exact name there: `"1.*"` where 1.0 is installed, a
-   * number for the user who has it. Kinds mark exact names with `exact`.
+   * Checks whether a configured value matches the exact value on the host. For example, `"1.*"` matches the installed
+   * version 1.0, and a UID matches the user who has it. Kinds report exact values with `exact`.
    */
   readonly fits?: (value: P, exact: string) => boolean;
 }
 
-/** What an object is at its path. */
+/** Describes the file system object that a step expects at a path. Conn3x uses it to detect conflicts between steps. */
 export interface Occupant<N extends string = string> {
-  /** `nothing`: it need not be there, and may be whatever it is. `absent`: it must not be there. */
+  /**
+   * The type of the object. `nothing` means that the path may be missing or have any type, and `absent` means that it
+   * must not exist.
+   */
   readonly what: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
-  /** Whether a symbolic link at the path may lead to it. */
+  /** Whether the path may be a symbolic link to the object. */
   readonly followsLinks: boolean;
-  /** Of a directory: whether its step puts things into it that no setting names, which a purge above it spares. */
+  /**
+   * For a directory, whether the step creates entries in it that no setting lists. Purging a parent directory preserves
+   * these entries.
+   */
   readonly fills?: boolean;
-  /** Of what decides about a file's whole content: that, as far as it is known. Unset: it does not decide. */
+  /** Set if the step manages the entire content of a file. `text` is that content, if it is known. */
   readonly whole?: { readonly text?: Uint8Array };
-  /** Of what edits a part of a file: whether it would change that content. */
+  /** For a step that edits part of a file, checks whether the step would change the given content. */
   readonly edits?: (content: Uint8Array) => boolean;
-  /** Of what only changes metadata: its settings that must agree with those of the same name of whatever makes the path. */
+  /**
+   * For a step that only changes metadata, the settings that must match the settings of the same name in the step that
+   * creates the path.
+   */
   readonly adjusts?: readonly N[];
-  /** Of a symbolic link, where that is known: its target, as it is written into it. */
+  /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
   readonly leadsTo?: string;
 }
 
@@ -129,51 +176,57 @@ export type SettingReader<N extends string = string> = (name: N) => Plain | unde
  */
 export type Occupies<N extends string = string> = (setting: SettingReader<N>) => Occupant<N> | undefined;
 
-/** A path on the host that no setting spells out. */
+/** A path on the host that is derived from an object's settings instead of being configured directly. */
 export interface DerivedPath<N extends string = string> {
   /**
-   * Absolute, with settings in braces: `/etc/sudoers.d/{name}`. An unset one stands for its `default`; without that, the
-   * object has no such path.
+   * An absolute path with setting names in braces, such as `/etc/sudoers.d/{name}`. An unset setting is replaced by its
+   * `default`. If it has no default, the object does not use this path.
    */
   readonly pattern: string;
-  /** A setting that, when set, puts the object elsewhere. */
+  /** The name of a setting that overrides the location. If that setting is set, the object does not use this path. */
   readonly unless?: N;
+  /** Describes the object at this path. */
   readonly occupies: Occupies<N>;
 }
 
+/** The declaration of an attribute, which consists of its options and its type. */
 export interface AttributeSchema<P extends Plain = Plain> extends AttributeOptions<P> {
   readonly type: Type;
 }
 
-/** A nested block. Without it its value is null, or an empty list if it may be repeated. */
+/** The schema of a block. An omitted nested block has the value null, or an empty list if the block is repeatable. */
 export interface BlockSchema {
   readonly description: string;
   /**
-   * Whether it may be repeated: its value is then a list of the blocks in the order written. Its
-   * attributes must not be dynamic: all elements of a list have one type.
+   * Whether the block may be repeated. Its value is then a list of the blocks in source order. A repeatable block must
+   * not have dynamic attributes, because all elements of a list must have the same type.
    */
   readonly repeated?: boolean;
-  /** Of a group of attributes and blocks at most one may be set. */
+  /** The name of a group of mutually exclusive attributes and blocks. At most one member of the group may be set. */
   readonly oneOf?: string;
   readonly attributes: Readonly<Record<string, AttributeSchema>>;
   readonly blocks: Readonly<Record<string, BlockSchema>>;
-  /** False for a block whose settings do not affect objects on the host. */
+  /** Whether the block's settings affect objects on the host. The default is true. */
   readonly hostEffect?: boolean;
 }
 
-/** What a user can write in one kind of resource. */
+/** The schema of a resource type. */
 export interface ResourceSchema extends BlockSchema {
-  /** Paths of the object besides those of attributes with `occupies`: purges spare them, and contradictions are reported. */
+  /**
+   * The paths that the object uses in addition to those in attributes with `occupies`. They are excluded from purges
+   * and checked for conflicts.
+   */
   readonly paths?: readonly DerivedPath[];
-  /** Of the plug-in program that declared it: a saved plan is for that program alone. */
+  /** The checksum of the plugin program that declared the schema. A saved plan is valid only for that exact program. */
   readonly checksum?: string;
-  /** Version of the stored form. A new version needs an upgrade function. */
+  /** The version of the state format. Increasing it requires an `upgrade` function. */
   readonly version: number;
   /**
-   * Makes what was stored in an older form what today's would be.
+   * Converts an object that was stored with an older schema version to the current version.
    *
-   * @param stored as it was written: attributes may be missing, null, or of other types than today's
-   * @param version that it has, below today's
+   * @param stored the object from the state. Its attributes may be missing, null or of a different type than in the
+   *   current schema.
+   * @param version the schema version of the stored object, which is lower than the current version
    */
   readonly upgrade?: (stored: JsonObject, version: number) => JsonObject;
 }
@@ -184,7 +237,7 @@ export interface Attribute<T> extends AttributeSchema {
   readonly "~value": T;
 }
 
-/** An attribute whose options name only the settings `N`. */
+/** An attribute whose options refer only to the settings named in `N`. */
 export interface References<N> {
   /** Carries `N` for type checks. It does not exist at run time. */
   readonly "~references": N;
@@ -202,10 +255,13 @@ type ReferencedNames<O> =
         ? N
         : never);
 
-/** The options that change the type in which a kind sees the attribute. */
+/** The options that affect the TypeScript type of the attribute in a kind's callbacks. */
 type TypeFlag = "required" | "computed" | "identity" | "observed" | "default" | "inheritsHostValue";
 
-/** An {@link Attribute} that remembers the literal values of the flags in its options `O`, and the settings that they name. */
+/**
+ * An {@link Attribute} whose type preserves the literal flag values in its options `O` and the names of the settings
+ * that they refer to.
+ */
 export type DeclaredAttribute<T, O> = Attribute<T> &
   Pick<O, TypeFlag & keyof O> &
   References<ReferencedNames<O>>;
@@ -259,7 +315,10 @@ export const oneOf = <const W extends string, const O extends AttributeOptions<N
         : `must be one of ${words.map((word) => `"${word}"`).join(", ")}${show(`, not "${value}"`)}`,
   });
 
-/** The object type that values of this schema have: attributes first, then blocks. All share it, which makes comparing fast. */
+/**
+ * Returns the object type for a schema, with attributes before blocks. The result is cached, so that types can be
+ * compared by identity.
+ */
 export const schemaType = memoize((schema: BlockSchema): Type => {
   const types: Record<string, Type> = {};
   for (const [name, declared] of Object.entries(schema.attributes)) types[name] = declared.type;
@@ -267,27 +326,31 @@ export const schemaType = memoize((schema: BlockSchema): Type => {
   return objectOf(types);
 });
 
-/** @param fields one for each attribute and block */
+/**
+ * Creates an object value for a schema.
+ *
+ * @param fields a value for every attribute and block of the schema
+ */
 export const objectOfSchema = (schema: BlockSchema, fields: ReadonlyMap<string, Value>): Value =>
   objectOfType(schemaType(schema) as Extract<Type, { kind: "object" }>, fields);
 
-/** With their names. */
+/** Returns the attributes of a schema as pairs of name and declaration. */
 export const attributeEntries = memoize(
   (schema: BlockSchema): readonly (readonly [string, AttributeSchema])[] => Object.entries(schema.attributes),
 );
 
-/** The type of a nested block in its parent: an object, or a list of objects. */
+/** Returns the type of a nested block, which is an object or, for a repeatable block, a list of objects. */
 export const blockType = (block: BlockSchema): Type =>
   block.repeated ? listOf(schemaType(block)) : schemaType(block);
 
-/** The value of an absent nested block in its parent. */
+/** Returns the value of an omitted nested block, which is null or, for a repeatable block, an empty list. */
 export const absentBlock = (block: BlockSchema): Value =>
   block.repeated ? { type: blockType(block), data: [] } : nullValue(blockType(block));
 
-/** Whether the configuration may set the attribute. */
+/** Checks whether the configuration may set an attribute. */
 export const isConfigurable = (schema: AttributeSchema): boolean =>
   (schema.required ?? false) || (schema.optional ?? false);
 
-/** Whether anything of such an object is read from its host. Nothing is of a command that was run. */
+/** Checks whether any attribute of a schema is read from the host. For example, this is false for a command. */
 export const isObservable = ({ attributes }: BlockSchema): boolean =>
   Object.values(attributes).some(({ observed }) => observed);

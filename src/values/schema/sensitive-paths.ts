@@ -1,6 +1,6 @@
 /**
- * @module The sensitive paths of an object: those of the schema, and those that reveal a sensitive one, as the
- * hash of a short secret does.
+ * @module Finds the sensitive paths of an object. These are the attributes that the schema declares sensitive and the
+ * attributes that could reveal a sensitive value, such as the hash of a short secret.
  */
 
 import type { MarkedPath } from "../marks.ts";
@@ -13,7 +13,10 @@ import type { BlockSchema } from "./schema.ts";
 
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 
-/** Paths that the schema says are sensitive, whatever the object; those in repeated blocks depend on it. */
+/**
+ * Returns the paths that are sensitive in every object of a schema. Paths inside repeated blocks are excluded, because
+ * they depend on the object.
+ */
 export function schemaMarks(schema: BlockSchema, at: Path = []): readonly MarkedPath[] {
   const own = Object.entries(schema.attributes)
     .filter(([, attribute]) => attribute.sensitive)
@@ -25,9 +28,9 @@ export function schemaMarks(schema: BlockSchema, at: Path = []): readonly Marked
 }
 
 /**
- * Paths of an object that the schema says are sensitive.
+ * Returns all paths of an object that its schema declares sensitive, including paths inside repeated blocks.
  *
- * @param type with what {@link schemaMarks} says of its schema
+ * @param type the schema together with its {@link schemaMarks}
  */
 export function findSensitivePaths(
   { schema, sensitive: always }: { readonly schema: BlockSchema; readonly sensitive: readonly MarkedPath[] },
@@ -55,14 +58,14 @@ function elementMarks(schema: BlockSchema, object: Value, at: Path): readonly Ma
   return found;
 }
 
-/** A computed attribute that follows from others. */
+/** A computed attribute that is derived from other settings or could reveal them. */
 interface DerivedAttribute {
   readonly from: ReadonlySet<string>;
   readonly mark: MarkedPath;
 }
 
 const derivedAttributes = memoize((schema: BlockSchema): readonly DerivedAttribute[] => {
-  // Whether a secret is still there gives nothing of it away.
+  // An attribute that only reports whether a secret is still on the host does not reveal the secret.
   const intact = new Set(writeOnlySettings(schema).map((setting) => setting.intact));
   return Object.entries(schema.attributes).flatMap(([name, { follows = [], reveals: revealed = [] }]) =>
     follows.length + revealed.length === 0 || intact.has(name)
@@ -77,8 +80,8 @@ const derivedAttributes = memoize((schema: BlockSchema): readonly DerivedAttribu
 });
 
 /**
- * The marks with those of the attributes that follow from marked ones. For everything that is shown or referred to; a
- * state does not hold these, since OpenTofu would take them for a change.
+ * Adds sensitive marks for the attributes that are derived from marked settings. Use the result for output and
+ * references only. These marks must not be stored in the state, because OpenTofu would treat them as a change.
  */
 export function withDerivedMarks(schema: BlockSchema, marks: readonly MarkedPath[]): readonly MarkedPath[] {
   if (marks.length === 0) return marks;

@@ -13,7 +13,7 @@ const letters = (minLength: number, maxLength: number) =>
   fc.string({ unit: fc.constantFrom("a", "b"), minLength, maxLength, size: "max" });
 
 test.each([3, 300])(
-  "finds every one of %i secrets that a setting contains, also overlapping ones",
+  "finds all of %i registered secrets that occur in the settings, including overlapping secrets",
   (count) => {
     const secrets = fc.uniqueArray(letters(4, 20), { minLength: count, maxLength: count });
     fc.assert(

@@ -1,5 +1,5 @@
 /**
- * @module The sensitive strings that this process has evaluated.
+ * @module Records the sensitive strings that this process has evaluated.
  *
  * A mark covers a whole string: `"connect --token=${var.token}"` is sensitive, but the mark does not identify the token in
  * it. A program may print the token alone, so the evaluator registers it here. The registry is only searched for the parts of
@@ -12,10 +12,16 @@ import type { Value } from "../value.ts";
 import { children, isElements, isEntries } from "../walk.ts";
 import { StringIndex } from "./string-index.ts";
 
-/** Lengths in characters. Shorter strings cannot be masked, and longer ones are files, which are masked line by line. */
+/**
+ * The length limits of a secret, in characters. Shorter strings cannot be masked, and longer strings are files, which
+ * are masked line by line.
+ */
 const length = { min: 4, max: 16 * 1024 };
 
-/** Up to this number of secrets, one native search for each is faster than the index, especially in the content of a file. */
+/**
+ * The maximum number of secrets that are searched for without the index. Native searches are faster up to this number,
+ * especially in file contents.
+ */
 const maxUnindexed = 50;
 
 const registered = new Set<string>();
@@ -61,7 +67,7 @@ export function clearSecretRegistry(): void {
   index = new StringIndex(length.min);
 }
 
-/** Strings and numbers at any depth, without keys. */
+/** Collects all strings and numbers in a value, at any depth. Map keys and attribute names are not included. */
 export function collectStrings({ data }: Value): readonly string[] {
   if (typeof data === "string") return [data];
   if (data instanceof BigFloat) return [data.toString()];

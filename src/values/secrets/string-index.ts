@@ -3,11 +3,11 @@
  * keys double in length at each level, so it also stays small for strings of several megabytes.
  */
 
-/** The strings that share a prefix. */
+/** A trie node for the strings that share a prefix. */
 interface PrefixNode {
-  /** The strings that are shorter than twice the prefix, by their length. */
+  /** The strings that are less than twice as long as the prefix, grouped by length. */
   readonly byLength: Map<number, Set<string>>;
-  /** The other strings, by a prefix of twice the length. */
+  /** The nodes for longer strings, keyed by a prefix of twice the length. */
   readonly children: Map<string, PrefixNode>;
 }
 
@@ -16,7 +16,7 @@ export class StringIndex {
   readonly #roots = new Map<string, PrefixNode>();
   readonly #minLength: number;
 
-  /** @param minLength in characters; shorter strings must not be added */
+  /** @param minLength the length, in characters, of the shortest string that may be added */
   constructor(minLength: number) {
     this.#minLength = minLength;
   }
@@ -35,7 +35,10 @@ export class StringIndex {
     }
   }
 
-  /** Returns the strings that start at a position of the text, in no particular order; undefined if there are none. */
+  /**
+   * Returns the indexed strings that start at a position in the text, in no particular order, or undefined if no string
+   * matches.
+   */
   findAt(text: string, position: number): readonly string[] | undefined {
     let found: string[] | undefined;
     let level = this.#roots;

@@ -1,6 +1,4 @@
-/**
- * @module Addresses for tests: one by hand, and any.
- */
+/** @module Provides a sample address and generators of random addresses for tests. */
 
 import fc from "fast-check";
 import type { InstanceAddress, InstanceKey, ModuleStep } from "../address.ts";
@@ -12,7 +10,7 @@ export const fileAddress = (key: InstanceKey, modules: readonly ModuleStep[] = [
   key,
 });
 
-/** An identifier. `module` cannot be a resource's type. */
+/** Generates identifiers other than `module`, which is not a valid resource type. */
 export const anyIdentifier = fc
   .stringMatching(/^[A-Za-z_][A-Za-z0-9_-]{0,6}$/)
   .filter((name) => name !== "module");
