@@ -184,7 +184,7 @@ function withTypedNulls(values: readonly Value[]): readonly Value[] {
 function unifyElements(
   values: readonly Value[],
   typeIfEmpty: () => Type,
-): readonly type: Type; readonly values: readonly Value[] | undefined {
+): { readonly type: Type; readonly values: readonly Value[] } | undefined {
   const first = values[0];
   if (first === undefined) return { type: withoutOptional(typeIfEmpty()), values };
   if (values.every((value) => typeEquals(value.type, first.type))) return { type: first.type, values };
