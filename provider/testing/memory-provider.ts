@@ -133,10 +133,10 @@ export function createMemoryProvider(hostFile: string): Provider {
           : [errorDiagnostic("unknown-schema-version", "Unknown version", `It is ${version}.`)];
       return { value: read.value, diagnostics };
     },
-    readResource: async ({ current, private: kept }: ReadRequest) => {
+    readResource: async ({ current, private: privateData }: ReadRequest) => {
       const found = stored(getString(current, "name") ?? "");
       // The private data counts reads, so tests can check that it reaches the plan of the same run.
-      const reads = Number(Buffer.from(kept).toString() || "0") + 1;
+      const reads = Number(Buffer.from(privateData).toString() || "0") + 1;
       return { state: found ?? nullValue(noteType), private: bytes(String(reads)), diagnostics: [] };
     },
     planResource: async (request) => planNote(request),

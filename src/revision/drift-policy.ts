@@ -11,7 +11,11 @@ import { findClosestName, suggestName } from "../diagnostics/suggestions.ts";
 import { valuesEqual } from "../values/equal.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain.ts";
-import { ignorableSettings, whyNotOwnable, writeOnlySettings } from "../values/schema/attribute-flags.ts";
+import {
+  explainIgnoreRestriction,
+  ignorableSettings,
+  writeOnlySettings,
+} from "../values/schema/attribute-flags.ts";
 import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, type Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
@@ -197,7 +201,7 @@ export function validateIgnoreList(schema: BlockSchema, drift: Value | undefined
 }
 
 function explainNotIgnorable(schema: BlockSchema, name: string): string | undefined {
-  const reason = whyNotOwnable(schema, name);
+  const reason = explainIgnoreRestriction(schema, name);
   if (reason === undefined) return undefined;
   const ignorable = ignorableSettings(schema);
   const near = Object.hasOwn(schema.attributes, name) ? undefined : findClosestName(name, ignorable);
@@ -208,4 +212,5 @@ function explainNotIgnorable(schema: BlockSchema, name: string): string | undefi
   return `${reason}${near === undefined ? "" : ` ${suggestName(near)}`} ${choice}`;
 }
 
-const isIgnorable = (schema: BlockSchema, name: string): boolean => whyNotOwnable(schema, name) === undefined;
+const isIgnorable = (schema: BlockSchema, name: string): boolean =>
+  explainIgnoreRestriction(schema, name) === undefined;

@@ -175,7 +175,7 @@ export const formatHostKey = ({ host, own }: HostKey): string =>
  * Splits a step's instance key at the first slash, which cannot occur in a host name. Use it only if the string is the
  * sole source, as for instances that are no longer configured and for keys inside stored values.
  */
-export function storedHostKey(key: string): HostKey {
+export function splitHostKey(key: string): HostKey {
   const slash = key.indexOf("/");
   return slash === -1
     ? { host: key, own: undefined }

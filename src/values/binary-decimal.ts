@@ -59,7 +59,7 @@ function findShortestDigits(value: bigint, lower: bigint, upper: bigint, inclusi
 }
 
 /** Removes the trailing zeros from a string of digits. */
-export function withoutZeros(digits: string): string {
+export function stripTrailingZeros(digits: string): string {
   let end = digits.length;
   while (end > 0 && digits[end - 1] === "0") end--;
   return digits.slice(0, end);
@@ -69,7 +69,7 @@ export function withoutZeros(digits: string): string {
 export function insertDecimalPoint(digits: string, places: number): string {
   if (places === 0) return digits;
   const padded = digits.padStart(places + 1, "0");
-  const fraction = withoutZeros(padded.slice(-places));
+  const fraction = stripTrailingZeros(padded.slice(-places));
   const whole = padded.slice(0, -places);
   return fraction === "" ? whole : `${whole}.${fraction}`;
 }

@@ -2,7 +2,7 @@
 
 import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
-import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
+import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 import { friendlyConstraintName } from "../../values/type-text.ts";
 import { firstSentence, getHandlerBlockName, isFacts } from "./kind-page.ts";
@@ -64,7 +64,9 @@ function formatSetting(
     ...(attribute.required ? ["required"] : []),
     ...(attribute.identity ? ["forces replacement"] : []),
     ...(attribute.sensitive ? ["sensitive"] : []),
-    ...(attribute.observed && whyNotOwnable(schema, name) === undefined ? ["checked for drift"] : []),
+    ...(attribute.observed && explainIgnoreRestriction(schema, name) === undefined
+      ? ["checked for drift"]
+      : []),
   ];
   return formatEntry(name, notes.join(", "), attribute.description, width);
 }

@@ -1,5 +1,5 @@
 /** @module Renders the settings and read-only attributes of a kind as Markdown tables. */
-import { whyNotOwnable } from "../../values/schema/attribute-flags.ts";
+import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { friendlyConstraintName } from "../../values/type-text.ts";
 import { code, table } from "./markdown.ts";
@@ -41,7 +41,7 @@ function notes(schema: BlockSchema, name: string, attribute: AttributeSchema): r
   return [
     ...(attribute.identity ? ["Changing it forces replacement."] : []),
     ...(attribute.sensitive ? ["The value is sensitive."] : []),
-    ...(attribute.observed && whyNotOwnable(schema, name) === undefined
+    ...(attribute.observed && explainIgnoreRestriction(schema, name) === undefined
       ? ["Conn3x checks it for drift."]
       : []),
   ];

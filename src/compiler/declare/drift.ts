@@ -5,7 +5,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Block } from "../../lang/hcl/tree.ts";
-import { ignorableSettings, whyNotOwnable } from "../../values/schema/attribute-flags.ts";
+import { explainIgnoreRestriction, ignorableSettings } from "../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import { checkSettings } from "../check/settings.ts";
 import { literalString } from "../hosts/literal.ts";
@@ -50,7 +50,7 @@ function checkIgnored(drift: Block, kind: KindDeclaration, report: Report): void
 }
 
 function explainNotIgnorable(name: string, schema: BlockSchema): string | undefined {
-  const reason = whyNotOwnable(schema, name);
+  const reason = explainIgnoreRestriction(schema, name);
   if (reason === undefined) return undefined;
   const ignorable = ignorableSettings(schema);
   const choice = Object.hasOwn(schema.attributes, name)

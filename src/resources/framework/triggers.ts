@@ -1,7 +1,7 @@
 /** @module Implements `triggers`, the values that make a step or action run again when they change (C7, C9, C13). */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { storedHostKey } from "../../values/address.ts";
+import { splitHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain.ts";
 import { dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
@@ -102,6 +102,6 @@ const withoutHosts = (map: PlainObject): ReadonlyMap<string, Plain> =>
  * because the state stores nothing else.
  */
 function parseInstanceKey(key: string): string {
-  const { host, own } = storedHostKey(key);
+  const { host, own } = splitHostKey(key);
   return own ?? host;
 }

@@ -56,35 +56,39 @@ export interface MemberSelection {
  *
  * @throws JsonSyntaxError if the syntax is invalid
  */
-export function parseJsonParts(text: string, wanted: JsonSelection): Json {
+export function parseJsonParts(text: string, selection: JsonSelection): Json {
   const scanner = new JsonScanner(text);
-  const json = read({ scanner, share: createInterner(text) }, wanted);
+  const json = read({ scanner, intern: createInterner(text) }, selection);
   scanner.finish();
   return json;
 }
 
 /** Parses the scanner's next value. */
-export const readNextJson = (scanner: JsonScanner): Json => read({ scanner, share: (part) => part }, true);
+export const readNextJson = (scanner: JsonScanner): Json => read({ scanner, intern: (part) => part }, true);
 
-function selectMember(wanted: MemberSelection, key: string, object: JsonObject): JsonSelection | undefined {
-  const member = Object.hasOwn(wanted, key) ? wanted[key] : undefined;
+function selectMember(
+  selection: MemberSelection,
+  key: string,
+  object: JsonObject,
+): JsonSelection | undefined {
+  const member = Object.hasOwn(selection, key) ? selection[key] : undefined;
   return typeof member === "function" ? member(object) : member;
 }
 
 interface ReadContext {
   readonly scanner: JsonScanner;
   /** Returns the interned copy of a parsed string. */
-  readonly share: (part: string) => string;
+  readonly intern: (part: string) => string;
 }
 
-function read(reading: ReadContext, wanted: JsonSelection): Json {
-  const { scanner, share } = reading;
+function read(reading: ReadContext, selection: JsonSelection): Json {
+  const { scanner, intern: share } = reading;
   switch (scanner.kind()) {
     case "object": {
       const object = newJsonObject();
       scanner.object((text) => {
         const key = share(text);
-        const inner = wanted === true ? true : selectMember(wanted, key, object);
+        const inner = selection === true ? true : selectMember(selection, key, object);
         if (inner === undefined) scanner.skip();
         else object[key] = read(reading, inner);
       });
@@ -92,7 +96,7 @@ function read(reading: ReadContext, wanted: JsonSelection): Json {
     }
     case "array": {
       const array: Json[] = [];
-      scanner.array(() => void array.push(read(reading, wanted)));
+      scanner.array(() => void array.push(read(reading, selection)));
       return array;
     }
     case "string":

@@ -10,13 +10,13 @@ import { type BlockSchema, isConfigurable } from "./schema.ts";
 
 /** Returns the names of the settings that `drift.ignore` may list, in schema order. */
 export const ignorableSettings = (schema: BlockSchema): readonly string[] =>
-  Object.keys(schema.attributes).filter((name) => whyNotOwnable(schema, name) === undefined);
+  Object.keys(schema.attributes).filter((name) => explainIgnoreRestriction(schema, name) === undefined);
 
 /**
  * Explains why `drift.ignore` cannot list a setting, or returns undefined if it can. The result completes a sentence
  * that starts with the setting's name.
  */
-export function whyNotOwnable(schema: BlockSchema, name: string): string | undefined {
+export function explainIgnoreRestriction(schema: BlockSchema, name: string): string | undefined {
   const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
   if (attribute === undefined) return "is not a setting of this kind.";
   if (attribute.identity) return "identifies the object, so it cannot be ignored.";

@@ -10,8 +10,8 @@ import {
   instanceAddress,
   parseAddress,
   parseModule,
+  splitHostKey,
   splitResourceAddress,
-  storedHostKey,
   withKey,
 } from "../../../values/address.ts";
 import type { StepIdentity } from "../../../values/step-name.ts";
@@ -142,4 +142,4 @@ function originFromAddress(address: string): Origin | undefined {
 
 /** Parses the host and own key from an instance key alone, regardless of how the member is currently configured. */
 const parseHostKey = (key: InstanceKey): HostKey | undefined =>
-  typeof key === "string" ? storedHostKey(key) : undefined;
+  typeof key === "string" ? splitHostKey(key) : undefined;

@@ -6,7 +6,7 @@
 import { splitResourceName } from "../../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Action, KeepReason } from "../../../revision/decision.ts";
-import { type InstanceAddress, parseAddress, storedHostKey, withKey } from "../../../values/address.ts";
+import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { isIdentifier } from "../../../values/strings.ts";
@@ -131,7 +131,7 @@ function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonl
     return { noun, circuit, name: own, rest: JSON.stringify([circuit, rest]) };
   };
   const step = member("step", name, type);
-  const hostKey = typeof key === "string" && step.name !== undefined ? storedHostKey(key) : undefined;
+  const hostKey = typeof key === "string" && step.name !== undefined ? splitHostKey(key) : undefined;
   return [
     ...modules.map((module) => member("module", module.name, module.key)),
     step,

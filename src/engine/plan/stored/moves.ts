@@ -13,8 +13,8 @@ import {
   parseAddress,
   type ResourceName,
   resourceAddress,
+  splitHostKey,
   splitResourceAddress,
-  storedHostKey,
 } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
@@ -255,7 +255,7 @@ function renameHostInKey(
   { from, to }: NonNullable<Moved["hosts"]>,
 ): InstanceAddress | undefined {
   const { key } = address;
-  const { host, own } = typeof key === "string" ? storedHostKey(key) : {};
+  const { host, own } = typeof key === "string" ? splitHostKey(key) : {};
   return host === from ? { ...address, key: formatHostKey({ host: to, own }) } : undefined;
 }
 

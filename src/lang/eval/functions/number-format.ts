@@ -1,6 +1,6 @@
 /** @module Formats numbers with a given number of digits, as Go's `big.Float.Text` does. */
 import type { BigFloat } from "../../../values/big-float.ts";
-import { withoutZeros } from "../../../values/binary-decimal.ts";
+import { stripTrailingZeros } from "../../../values/binary-decimal.ts";
 
 /** A number in decimal form, whose magnitude is `0.DIGITS × 10^point`. */
 interface Decimal {
@@ -14,7 +14,7 @@ function toDecimal(number: BigFloat, exact: boolean): Decimal {
   const [whole = "", fraction = ""] = written.replace("-", "").split(".");
   const all = whole + fraction;
   const leading = /^0*/.exec(all)![0].length;
-  const digits = withoutZeros(all.slice(leading));
+  const digits = stripTrailingZeros(all.slice(leading));
   return { negative: number.sign < 0, digits, point: digits === "" ? 1 : whole.length - leading };
 }
 
@@ -33,7 +33,7 @@ function roundDigits(decimal: Decimal, count: number): Decimal {
 }
 
 function trimTrailingZeros(decimal: Decimal): Decimal {
-  const digits = withoutZeros(decimal.digits);
+  const digits = stripTrailingZeros(decimal.digits);
   return { ...decimal, digits, point: digits === "" ? 1 : decimal.point };
 }
 
