@@ -1,6 +1,6 @@
 /**
- * What a killed run had begun to make is not taken for somebody else's: neither when it is made after all, nor when it
- * is not wanted any more.
+ * Tests recovery after a run is killed during a create or update. Later runs must treat the object as managed, whether
+ * they complete the change or delete the object.
  */
 import { existsSync, rmSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -27,7 +27,7 @@ resource "test_file" "second" {
 }
 `;
 
-/** Applies, and stands still in the second step: on its host it is done, and nobody hears of it. */
+/** Simulates an apply that is killed after the second step has changed the host but before the result is recorded. */
 async function killInSecond(text = steps): Promise<void> {
   const run = await engine.start(text);
   await new Promise<void>((resolve) => {
@@ -43,7 +43,7 @@ async function killInSecond(text = steps): Promise<void> {
   rmSync(lockPath(engine.statePath));
 }
 
-test("its plan is given what the plan of the killed run had kept, by every plan until it is made", async () => {
+test("passes the killed run's private data to every plan until the create completes", async () => {
   await killInSecond();
   for (const _ of [1, 2]) {
     engine.hosts.priorPrivate.clear();
@@ -59,9 +59,9 @@ test("its plan is given what the plan of the killed run had kept, by every plan 
 });
 
 test.each([
-  ["when everything is destroyed", steps, "destroy"],
-  ["when its step is not there any more", "", "normal"],
-] as const)("it is deleted %s", async (_, text, mode) => {
+  ["on destroy", steps, "destroy"],
+  ["when its step is removed", "", "normal"],
+] as const)("deletes the object of an unfinished create %s", async (_, text, mode) => {
   await killInSecond();
   const { deleted } = await engine.apply(text, { mode });
   expect(deleted).toBe(2);
@@ -69,7 +69,7 @@ test.each([
   expect(existsSync(journalPath(engine.statePath))).toBe(false);
 });
 
-test("an update is planned again, also under another address, until it was made", async () => {
+test("plans an unfinished update again until it completes, even after a move", async () => {
   await engine.apply(steps);
   await killInSecond(steps.replace('"two"', '"three"'));
   const renamed = steps.replace('"second"', '"third"');
@@ -87,7 +87,7 @@ test("an update is planned again, also under another address, until it was made"
       "test_file.third": "update last_apply_failed",
     });
   }
-  // A run that moves it and is stopped before its turn leaves it open.
+  // The update stays unfinished if a run moves the instance but is interrupted before applying it.
   const run = await engine.start("", { ...again, signal: AbortSignal.abort() });
   await run.apply();
   await run.close();
@@ -97,7 +97,7 @@ test("an update is planned again, also under another address, until it was made"
   expect(summarizeActions(await engine.plan(renamed))["test_file.third"]).toBe("none");
 });
 
-test("it is forgotten when its host does not have it", async () => {
+test("discards an unfinished create if the object does not exist on the host", async () => {
   await killInSecond();
   engine.hosts.files.delete("here:/second");
   expect(summarizeActions(await engine.plan("", { mode: "destroy" }))).toEqual({
@@ -108,7 +108,7 @@ test("it is forgotten when its host does not have it", async () => {
   expect(engine.hosts.priorPrivate.get("/second")).toBe("");
 });
 
-test("a create that failed without a trace leaves no word of itself", async () => {
+test("leaves no journal after a create fails without changing the host", async () => {
   engine.hosts.failing.set("here:/second", "wholly");
   expect((await engine.apply(steps)).failed).toHaveLength(1);
   expect(existsSync(journalPath(engine.statePath))).toBe(false);

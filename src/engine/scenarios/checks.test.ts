@@ -1,4 +1,4 @@
-/** `check` blocks: warnings, and nothing else. */
+/** Tests `check` blocks, which produce warnings but never errors. */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
@@ -18,21 +18,21 @@ const said = (
 ) => diagnostics.map(({ severity, summary, detail }) => `${severity}: ${summary}: ${detail}`);
 
 test.each([
-  ["holds", 'test_file.a.content == "one"', []],
-  ["does not hold", 'test_file.a.content == "two"', ["warning: Check block assertion failed: Not so."]],
+  ["is true", 'test_file.a.content == "one"', []],
+  ["is false", 'test_file.a.content == "two"', ["warning: Check block assertion failed: Not so."]],
   [
-    "is not known yet",
+    "is unknown",
     'test_file.a.revision == ""',
     [expect.stringMatching(/^warning: Check assertion deferred until apply/)],
   ],
-  ["is no condition", "[path.module]", [expect.stringMatching(/^warning: Invalid check assertion result/)]],
-  ["has an error", "1 / [path.module] > 1", [expect.stringMatching(/^warning: /)]],
-])("one that %s", async (_, condition, expected) => {
+  ["is not a boolean", "[path.module]", [expect.stringMatching(/^warning: Invalid check assertion result/)]],
+  ["fails to evaluate", "1 / [path.module] > 1", [expect.stringMatching(/^warning: /)]],
+])("reports at most a warning for an assertion that %s", async (_, condition, expected) => {
   const { diagnostics } = await engine.plan(file + check(condition));
   expect(said(diagnostics)).toEqual(expected);
 });
 
-test("is made again when everything is done, and stops nothing", async () => {
+test("evaluates a check again after the apply without failing the run", async () => {
   const outcome = await engine.apply(
     file + check('test_file.a.revision == ""', "It is ${test_file.a.revision}."),
   );
@@ -42,7 +42,7 @@ test("is made again when everything is done, and stops nothing", async () => {
   ]);
 });
 
-test("in each instance of a module", async () => {
+test("evaluates a check in each module instance", async () => {
   const inner = `variable "n" {}\n${check("var.n < 2", "${var.n} is too much.")}`;
   const text = 'module "m" {\n source = "./m"\n for_each = { a = 1, b = 2 }\n n = each.value\n}';
   const { diagnostics } = await engine.plan("", {
@@ -53,7 +53,7 @@ test("in each instance of a module", async () => {
   ]);
 });
 
-test("what came of them is in the state, and of the conditions of variables", async () => {
+test("stores the results of checks and variable validations in the state", async () => {
   const inner = `variable "n" {
   validation {
     condition     = var.n > 0

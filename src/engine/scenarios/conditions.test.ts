@@ -1,4 +1,7 @@
-/** `precondition` and `postcondition`: what does not hold stops what it is about, at once or when it is known. */
+/**
+ * Tests `precondition` and `postcondition` blocks, which fail during the plan or, if their value is unknown, during the
+ * apply.
+ */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
@@ -17,39 +20,39 @@ const file = (name: string, more = "", content = "one"): string =>
 
 const paths = () => [...engine.hosts.files.keys()];
 
-describe("while planning", () => {
+describe("conditions during the plan", () => {
   test.each([
     [
-      "a precondition",
+      "a false precondition",
       file("a", condition("precondition", "1 > 2")),
       "Resource precondition failed: Not so.",
     ],
     [
-      "a postcondition",
+      "a false postcondition",
       file("a", condition("postcondition", 'self.content == "two"', '"It is ${self.content}."')),
       "Resource postcondition failed: It is one.",
     ],
     [
-      "an output's precondition",
+      "a false output precondition",
       `${file("a")}output "o" {\n value = 1\n precondition {\n condition = test_file.a.content == "two"\n error_message = "Not so."\n }\n}\n`,
       "Output precondition failed: Not so.",
     ],
     [
-      "no condition at all",
+      "a condition that is not a boolean",
       file("a", condition("precondition", "[]")),
       "Invalid precondition result: The condition must evaluate to true or false.",
     ],
     [
-      "a sensitive message",
+      "a false condition with a sensitive message",
       file("a", condition("precondition", "false", 'sensitive("secret")')),
       "Resource precondition failed: The condition is false. Its error message cannot be shown because it is sensitive, unknown or not a string.",
     ],
-  ])("%s that does not hold is an error, and nothing is done", async (_, text, expected) => {
+  ])("reports an error and changes nothing for %s", async (_, text, expected) => {
     expect(await engine.problems(text)).toEqual([expected]);
     expect(paths()).toEqual([]);
   });
 
-  test("whose it is, is said", async () => {
+  test("reports the address of the instance whose condition failed", async () => {
     const text = `resource "test_file" "a" {
   for_each = { x = "1", y = "2" }
   path     = "/${"${each.key}"}"
@@ -61,7 +64,7 @@ describe("while planning", () => {
     expect(run.diagnostics.map(({ address }) => address)).toEqual(['test_file.a["y"]']);
   });
 
-  test("what holds is said nothing about; each and other resources are known in it", async () => {
+  test("accepts a true condition that refers to each and to other resources", async () => {
     const text =
       file("a") +
       `resource "test_file" "b" {
@@ -73,7 +76,7 @@ describe("while planning", () => {
     expect((await engine.plan(text)).diagnostics).toEqual([]);
   });
 
-  test("of a destroy nothing is asked", async () => {
+  test("skips conditions during a destroy", async () => {
     await engine.apply(file("a"));
     const broken = file("a", condition("precondition", "false"));
     const outcome = await engine.apply(broken, { mode: "destroy" });
@@ -81,10 +84,10 @@ describe("while planning", () => {
   });
 });
 
-describe("what is known only while applying", () => {
+describe("conditions that are unknown until the apply", () => {
   const unknown = 'test_file.a.revision == ""';
 
-  test("a precondition keeps its instance from being made, and what comes after", async () => {
+  test("skips an instance and its dependents if its precondition fails", async () => {
     const text =
       file("a") + file("b", condition("precondition", unknown)) + file("c", "depends_on = [test_file.b]\n");
     expect((await engine.plan(text)).diagnostics).toEqual([]);
@@ -96,7 +99,7 @@ describe("what is known only while applying", () => {
     expect(paths()).toEqual(["here:/a"]);
   });
 
-  test("a postcondition leaves its instance stored and not tainted, and stops what comes after", async () => {
+  test("stores an instance untainted and skips its dependents if its postcondition fails", async () => {
     const text =
       file("a", condition("postcondition", 'self.revision == ""')) +
       file("b", "depends_on = [test_file.a]\n");
@@ -108,7 +111,7 @@ describe("what is known only while applying", () => {
     ]);
   });
 
-  test("a condition of what there is nothing to do about is looked at in the end", async () => {
+  test("evaluates the conditions of an unchanged instance at the end of the apply", async () => {
     const b = file("b", condition("postcondition", 'length(test_file.a.revision) == 0 || self.path == "/x"'));
     await engine.apply(file("a") + file("b"));
     const outcome = await engine.apply(file("a", "", "two") + b);
@@ -117,7 +120,7 @@ describe("what is known only while applying", () => {
     ]);
   });
 
-  test("an output keeps what it was", async () => {
+  test("keeps the previous value of an output whose precondition fails", async () => {
     const output = (limit: string) =>
       `output "o" {\n value = test_file.a.revision\n precondition {\n condition = test_file.a.revision ${limit}\n error_message = "Not so."\n }\n}\n`;
     await engine.apply(file("a") + output('!= ""'));
@@ -128,7 +131,7 @@ describe("what is known only while applying", () => {
   });
 });
 
-test("what came of them is in the state, as OpenTofu keeps it", async () => {
+test("stores condition results in the state in OpenTofu's format", async () => {
   const text = `resource "test_file" "a" {
   for_each = { x = "1" }
   path     = "/a"
@@ -159,7 +162,7 @@ output "o" {
   ]);
 });
 
-test("a plan says what comes of them, as far as that is known, and a part of a plan what it is about", async () => {
+test("includes condition results in the plan, with status unknown for deferred and untargeted conditions", async () => {
   const known = condition("postcondition", 'self.content == "one"');
   const later = condition("postcondition", 'self.revision != ""');
   const text = file("a", known) + file("b", later) + file("c");

@@ -1,4 +1,4 @@
-/** All is decided before anything is touched (X6), and what ends ends before what is made (X7). */
+/** Tests that planning completes before any host is changed (X6), and that deletions run before creates (X7). */
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Provider } from "../../core/provider.ts";
@@ -21,10 +21,10 @@ const edited = three.replaceAll('"x"', '"y"');
 const pathOf = (object: Value): unknown => (object.data as ReadonlyMap<string, Value>).get("path")!.data;
 const no = [errorDiagnostic("test-problem", "No", "It failed.")];
 
-/** Each fails for one instance; the others are well. */
+/** Provider overrides that each fail for one instance and succeed for the others. */
 const failing: readonly (readonly [string, (provider: Provider) => Partial<Provider>])[] = [
   [
-    "a read",
+    "a refresh",
     (provider) => ({
       readResource: async (request) =>
         pathOf(request.current) === "/c"
@@ -33,7 +33,7 @@ const failing: readonly (readonly [string, (provider: Provider) => Partial<Provi
     }),
   ],
   [
-    "a decision",
+    "a resource plan",
     (provider) => ({
       async planResource(request) {
         const answer = await provider.planResource(request);
@@ -46,11 +46,11 @@ const failing: readonly (readonly [string, (provider: Provider) => Partial<Provi
 ];
 
 for (const [what, breaking] of failing) {
-  test(`X6: ${what} that fails leaves hosts and state as they are, byte for byte`, async () => {
+  test(`X6: leaves the hosts and the state file unchanged if ${what} fails`, async () => {
     await engine.apply(three);
     const before = readFileSync(engine.statePath, "utf8");
     engine.hosts.log.length = 0;
-    // Something else to be stored, were there a plan.
+    // Introduce drift, which a successful run would write to the state.
     engine.hosts.files.set("here:/a", "by hand");
     const good = fakeProvider(engine.hosts);
     const run = await engine.start(edited, { provider: { ...good, ...breaking(good) } });
@@ -60,14 +60,14 @@ for (const [what, breaking] of failing) {
     expect(run.diagnostics.map(({ summary }) => summary)).toContain("No");
     expect(engine.hosts.log).toEqual([]);
     expect(readFileSync(engine.statePath, "utf8")).toBe(before);
-    // Nothing is marked as failed.
+    // No instance may be marked as failed.
     expect(
       (await engine.plan(edited)).changes.map(({ decision }) => decision.reasons[0]!.kind),
     ).not.toContain("last_apply_failed");
   });
 }
 
-test("X7: what ends goes first, dependents first; then the rest in order", async () => {
+test("X7: deletes objects first, in reverse dependency order, and then creates objects in dependency order", async () => {
   await engine.apply(`${three}${file("d", "/d", "c")}`);
   const moved = three.replace('"/a"', '"/z"').replace('"/b"', '"/y"').replace('"x"', '"y"');
   const { replaced, deleted } = await engine.apply(moved);
@@ -81,7 +81,7 @@ test("X7: what ends goes first, dependents first; then the rest in order", async
   ]);
 });
 
-test("X7: every read and decision comes before the first change", async () => {
+test("X7: refreshes all instances before applying the first change", async () => {
   await engine.apply(three);
   const run = await engine.start(edited);
   await run.apply();
@@ -91,7 +91,7 @@ test("X7: every read and decision comes before the first change", async () => {
   expect(kinds.filter((kind) => kind === "refresh_complete")).toHaveLength(3);
 });
 
-test("X7: a destroy that fails is recorded, and tried again without being asked for", async () => {
+test("X7: retries a failed deletion automatically in the next apply", async () => {
   await engine.apply(three);
   engine.hosts.failing.set("here:/c", "wholly");
   const { failed, notDone } = await engine.apply("");
@@ -101,7 +101,7 @@ test("X7: a destroy that fails is recorded, and tried again without being asked 
   expect(await engine.apply("")).toMatchObject({ deleted: 3, failed: [] });
 });
 
-test("U4: what a kind's check finds is said before any host is asked", async () => {
+test("U4: reports a kind's validation errors before connecting to any host", async () => {
   await engine.apply(three);
   engine.hosts.logins.length = 0;
   expect(await engine.problems(three.replace('"/c"', '"c"'))).toEqual([

@@ -1,6 +1,6 @@
 /**
- * X11: what a defect of a kind says may have anything in it that the kind was given: nothing sensitive comes out of it,
- * whenever it happens, neither in what is shown nor in the trace.
+ * X11: an exception from a bug in a kind may quote any of the kind's inputs. These tests check that no sensitive value
+ * reaches the output or the stack trace in any phase.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +24,7 @@ const text = { description: "" };
 const phases = ["check", "plan", "changed", "observe", "operate", "outcome", "remove"] as const;
 type Phase = (typeof phases)[number];
 
-/** A kind whose code breaks in one place, with what it was given in the message. */
+/** Creates a kind that throws in the selected phase, with its input in the error message. */
 function breaking(phase: () => Phase | undefined): Kind {
   const breakIn = (one: Phase, { content }: PlainObject): void => {
     if (phase() === one) throw new TypeError(`no such thing as ${content}`);
@@ -81,7 +81,7 @@ resource "test_breaking" "it" {
 }
 `;
 
-test.each(phases)("X11: in %s", async (phase) => {
+test.each(phases)("X11: hides sensitive values when a kind throws in the %s phase", async (phase) => {
   const folder = mkdtempSync(join(tmpdir(), "conn3x-defect-"));
   let now: Phase | undefined;
   const kinds = new Map([["test_breaking", breaking(() => now)]]);

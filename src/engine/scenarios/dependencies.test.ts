@@ -1,6 +1,6 @@
 /**
- * What a kind is told of what it depends on (X4, X5), through the real provider with kinds of these tests: one answers a
- * replaced dependency with an update, the other with a replacement.
+ * Tests the dependency changes that the real provider passes to a kind (X4, X5). When a dependency is replaced, one
+ * test kind plans an update and the other a replacement.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +18,7 @@ import { string } from "../../values/schema/schema.ts";
 import { startRun } from "../run.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 
-/** What kinds were told, as `TYPE NAME: …`. */
+/** A log of the changes that the kinds received, as `PHASE KIND NAME: …`. */
 let reported: string[];
 let folder: string;
 beforeEach(() => {
@@ -38,7 +38,7 @@ const lists = ({ changes, dependencies }: ChangeContext): string =>
     ...dependencies.map(({ address, action }) => `${address} ${action}`),
   ].join("; ");
 
-/** @param answer when something that it depends on is replaced */
+/** Creates a test kind that plans the given action when one of its dependencies is replaced. */
 const kindNamed = (name: string, answer: ChangeAction): StepKind<null, null> => ({
   role: "step",
   name,
@@ -135,32 +135,32 @@ test("X2, X4: a replaced dependency is an update for one kind and a replacement 
   const because = [{ kind: "dependency_replaced", dependencies: ["test_follows.base"] }];
   expect(decisions).toMatchObject({
     "test_follows.base": { action: "replace", reasons: [{ kind: "identity" }] },
-    // Through an output of a module, its locals and variables.
+    // These dependencies pass through a module's variables, locals and outputs.
     "test_follows.through": { action: "update", reasons: because, dependencies: [base] },
     "module.inner.test_follows.inside": { action: "update", reasons: because, dependencies: [base] },
-    // Through locals; what depends on it in turn has only it as a dependency.
+    // This dependency passes through locals. The next resource receives only its direct dependency.
     "test_rebuilds.built": { action: "replace", reasons: because, dependencies: [base] },
     "test_follows.far": {
       action: "update",
       reasons: [{ kind: "dependency_replaced", dependencies: ["test_rebuilds.built"] }],
     },
-    // What is only waited for is no dependency.
+    // `depends_on` only affects ordering and is not reported as a dependency.
     "test_follows.apart": { action: "none", reasons: [] },
   });
   expect(reported).toContain("decide follows through: test_follows.base replace");
   expect(reported).toContain("decide rebuilds built: test_follows.base replace");
   expect(reported).toContain("decide follows far: test_rebuilds.built replace");
-  // Told again while acting.
+  // The kind receives the dependency changes again during the apply.
   expect(reported).toContain("update follows through: test_follows.base replace");
   expect(reported.filter((line) => line.includes("apart"))).toEqual(["decide follows apart: "]);
-  // And that was that.
+  // The next plan has no changes.
   expect(await run(story("two"), inner)).toMatchObject({
     "test_follows.through": { action: "none" },
     "test_rebuilds.built": { action: "none" },
   });
 });
 
-test("X4: dependencies are sorted by address, each once, in whatever order they are named", async () => {
+test("X4: sorts dependencies by address and removes duplicates", async () => {
   const text = (version: string) =>
     `${["c", "a", "b"].map((id) => one("follows", id, `name = "${id}${version}"`)).join("")}${one(
       "follows",
@@ -180,7 +180,7 @@ const values = (value: string, more: string): string =>
   `${one("follows", "base", `name = "base"\n of = "${value}"`)}
 ${one("follows", "user", `name = "user"\n of = substr(test_follows.base.out, 0, ${more})`)}`;
 
-test("X5: what was not known while deciding is told with its value, also where that is the old one", async () => {
+test("X5: passes the final value of an unknown setting to the apply, even if it is unchanged", async () => {
   await run(values("one", "100"));
   await run(values("two", "100"));
   const base = "test_follows.base update";
@@ -194,7 +194,7 @@ test("X5: what was not known while deciding is told with its value, also where t
   );
   await run(values("two", "6"));
   await run(values("three", "6"));
-  // It comes to the same, so that there is nothing to do.
+  // The unknown value resolves to the old value, so no update is needed.
   expect(reported).toContain(`decide follows user: of out of → ?; ${base}`);
   expect(reported.filter((line) => line.startsWith("update follows user"))).toEqual([]);
   const both = (value: string, name: string): string =>

@@ -1,4 +1,7 @@
-/** Ephemeral values pass through modules by what is declared for them alone, as with OpenTofu and Terraform. */
+/**
+ * Tests that ephemeral values pass only through variables and outputs that are declared ephemeral, as in OpenTofu and
+ * Terraform.
+ */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
@@ -27,20 +30,20 @@ const underlined = ({ summary, range }: Diagnostic) => [
   range?.file.text.slice(range.start, range.end),
 ];
 
-test("a variable and an output that are declared for them pass them on", async () => {
+test("passes an ephemeral value through an ephemeral variable and output", async () => {
   const module = inner("ephemeral = true", "ephemeral = true");
   expect(await said("locals {\n  x = module.m.o\n}\n", module)).toEqual([]);
   const [stored] = await said('output "x" {\n  value = module.m.o\n}\n', module);
   expect(underlined(stored!)).toEqual(["Ephemeral value not allowed", "module.m.o"]);
 });
 
-test("a variable that is not refuses them where they are given", async () => {
+test("rejects an ephemeral value for a non-ephemeral variable at the module call", async () => {
   const found = await said("", inner("type = string", "ephemeral = true"));
   expect(found.map(underlined)).toEqual([["Ephemeral value not allowed", "var.e"]]);
   expect(found[0]!.detail).toContain('Variable "v" of module "m"');
 });
 
-test("so does an output", async () => {
+test("rejects an ephemeral value in a non-ephemeral module output", async () => {
   const found = await said("", inner("ephemeral = true", "sensitive = true"));
   expect(found.map(underlined)).toEqual([["Ephemeral value not allowed", '"<${var.v}>"']]);
 });

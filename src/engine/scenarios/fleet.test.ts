@@ -1,4 +1,4 @@
-/** How a circuit goes through its hosts: batches, each host by itself, what a failure stops, what is tried again. */
+/** Tests how a circuit is applied across hosts: rollouts, host ordering, failure handling and retries. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Circuit, Configuration } from "../../compiler/model.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
@@ -18,7 +18,7 @@ const expression = (text: string): Expression => parseExpression(new SourceFile(
 
 const names = ["h1", "h2", "h3", "h4"];
 
-/** Steps a and b, and a handler of b, on four hosts. */
+/** Returns a configuration with steps a and b, and a handler for b, on four hosts. */
 const steps = (content: string, more = "") => `
 resource "test_file" "web__a" {
   for_each = toset(${JSON.stringify(names)})
@@ -85,7 +85,7 @@ function fleet({ batch, maxFailures, pause, ...settings }: Fleet, text: string):
 
 const apply = (settings: Fleet, content = "one") => engine.apply("", fleet(settings, steps(content)));
 
-/** Positions of the first and last thing done on each host. */
+/** Returns the log positions of the first and last operation on each host. */
 function spans(): Record<string, readonly [number, number]> {
   const places = (host: string) =>
     engine.hosts.log.flatMap((line, i) =>
@@ -111,17 +111,20 @@ describe("a rollout", () => {
     ],
     ['[1, "50%"]', [["h1"], ["h2", "h3"], ["h4"]]],
     ["10", [["h1", "h2", "h3", "h4"]]],
-  ])("with batch = %s does all steps and handlers of a batch before the next", async (batch, expected) => {
-    expect((await apply({ batch })).failed).toEqual([]);
-    expect(engine.hosts.log).toHaveLength(12);
-    const found = spans();
-    for (const [i, hosts] of expected.slice(1).entries()) {
-      const before = Math.max(...expected[i]!.map((host) => found[host]![1]));
-      for (const host of hosts) expect(found[host]![0]).toBeGreaterThan(before);
-    }
-  });
+  ])(
+    "completes all steps and handlers of a batch before the next with batch = %s",
+    async (batch, expected) => {
+      expect((await apply({ batch })).failed).toEqual([]);
+      expect(engine.hosts.log).toHaveLength(12);
+      const found = spans();
+      for (const [i, hosts] of expected.slice(1).entries()) {
+        const before = Math.max(...expected[i]!.map((host) => found[host]![1]));
+        for (const host of hosts) expect(found[host]![0]).toBeGreaterThan(before);
+      }
+    },
+  );
 
-  test("stops when too many hosts failed, the rest stays as it was, and the next apply goes on there", async () => {
+  test("stops when too many hosts fail, and resumes with the remaining hosts in the next apply", async () => {
     await apply({});
     engine.hosts.failing.set("h2:/a", "wholly");
     const outcome = await apply({ batch: "1" }, "two");
@@ -138,7 +141,7 @@ describe("a rollout", () => {
   });
 
   test.each(["too many hosts failed", "it is interrupted"])(
-    "leaves later batches alone when %s",
+    "does not connect to later batches when %s",
     async (why) => {
       await apply({});
       const interrupted = new AbortController();
@@ -158,14 +161,14 @@ describe("a rollout", () => {
     },
   );
 
-  test("goes on when fewer failed than allowed", async () => {
+  test("continues while the number of failed hosts is within the limit", async () => {
     engine.hosts.failing.set("h1:/a", "wholly");
     const outcome = await apply({ batch: "1", maxFailures: '"25%"' });
     expect(outcome.failed).toHaveLength(1);
     expect(Object.keys(spans())).toEqual(["h2", "h3", "h4"]);
   });
 
-  test.each(["0", '"150%"', '"many"', "[]"])("refuses batch = %s while planning", async (batch) => {
+  test.each(["0", '"150%"', '"many"', "[]"])("rejects batch = %s during the plan", async (batch) => {
     expect(await engine.problems("", fleet({ batch }, steps("one")))).toEqual([
       expect.stringContaining("The value must be a number of hosts"),
     ]);
@@ -173,7 +176,7 @@ describe("a rollout", () => {
 });
 
 describe('order = "host"', () => {
-  test("lets a host go on while another is busy", async () => {
+  test("lets other hosts proceed while one host is busy", async () => {
     let release: (() => void) | undefined;
     engine.hosts.beforeApply = (what) =>
       what === "h1:/a" ? new Promise<void>((resolve) => (release = resolve)) : undefined;
@@ -187,14 +190,14 @@ describe('order = "host"', () => {
     await run.close();
   });
 
-  test("is refused where a step refers to other hosts", async () => {
+  test("is rejected if a step refers to another host", async () => {
     const text = steps("one").replace('content    = "one"', 'content    = test_file.web__a["h1"].sha');
     expect(await engine.problems("", fleet({ order: "host" }, text))).toEqual([
       expect.stringContaining("Invalid reference to another host"),
     ]);
   });
 
-  test("is refused where something outside would have to wait for all hosts in between", async () => {
+  test("allows a dependency on an outside resource between two steps, which a rollout rejects", async () => {
     const between = `resource "test_file" "between" {
       path       = "/between"
       content    = "x"
@@ -209,7 +212,7 @@ describe('order = "host"', () => {
   });
 });
 
-test('on_failure = "stop" stops all hosts after the step that failed on one', async () => {
+test('stops all hosts after a step fails on one host with on_failure = "stop"', async () => {
   engine.hosts.failing.set("h2:/a", "wholly");
   const { failed, notDone } = await apply({ onFailure: "stop" });
   expect(failed).toHaveLength(1);
@@ -229,7 +232,7 @@ describe("a step", () => {
     return { configuration };
   };
 
-  test("with retries is tried until it succeeds, and what an attempt left is its own", async () => {
+  test("is retried until it succeeds, and keeps its private data between attempts", async () => {
     const retries = { attempts: expression("3"), interval: expression('"1.5ms"') };
     engine.hosts.failing.set("h1:/a", "partly");
     let tries = 0;
@@ -241,13 +244,13 @@ describe("a step", () => {
     expect(engine.hosts.priorPrivate.get("/a")).toBe("plan of /a");
   });
 
-  test("with retries fails in the end", async () => {
+  test("fails after its last retry", async () => {
     const retries = { attempts: expression("2"), interval: expression("0") };
     engine.hosts.failing.set("h1:/a", "wholly");
     expect((await engine.apply("", withOrigin({ retries }))).failed).toHaveLength(1);
   });
 
-  test("whose errors are ignored holds back only what refers to it", async () => {
+  test("does not block later steps or handlers when it fails with ignore_errors", async () => {
     engine.hosts.failing.set("h1:/a", "wholly");
     const outcome = await engine.apply("", withOrigin({ ignoreErrors: expression("true") }));
     expect(outcome).toMatchObject({ created: 11, failed: [], notDone: [] });
@@ -256,13 +259,13 @@ describe("a step", () => {
   });
 });
 
-describe("a host that was taken out and does not answer", () => {
+describe("a host that was removed from the circuit", () => {
   const without = (onHostGone: Circuit["onHostGone"]) => {
     const left = steps("one").replaceAll('["h1","h2","h3","h4"]', '["h1","h2","h3"]');
     return fleet({ onHostGone }, left);
   };
 
-  test("fails the apply with three ways out, and plan says so before", async () => {
+  test("causes a plan warning and an apply error with recovery options if it is unreachable", async () => {
     await apply({});
     engine.hosts.down.add("h4");
     const { diagnostics } = await engine.plan("", without("fail"));
@@ -280,7 +283,7 @@ describe("a host that was taken out and does not answer", () => {
     expect(engine.hosts.files.has("h4:/a")).toBe(false);
   });
 
-  test('is dropped with on_host_gone = "forget"', async () => {
+  test('is dropped from the state if it is unreachable and on_host_gone = "forget"', async () => {
     await apply({});
     engine.hosts.down.add("h4");
     const { changes } = await engine.plan("", without("forget"));
@@ -291,7 +294,7 @@ describe("a host that was taken out and does not answer", () => {
     expect(engine.hosts.files.has("h4:/a")).toBe(true);
   });
 
-  test("is cleaned as ever when it answers", async () => {
+  test("is cleaned up normally if it is reachable", async () => {
     await apply({});
     expect(await engine.apply("", without("forget"))).toMatchObject({ failed: [], deleted: 3, kept: 0 });
   });

@@ -1,7 +1,7 @@
 /**
- * What runs when (C1, C5 to C13), for any circuit and any story of edits, hand edits and hosts that do not answer: from
- * the circuit's text through compiler, engine and provider to hosts in memory. What is expected is worked out here from
- * the story alone.
+ * Property tests for when steps and handlers run (C1, C5 to C13), with random circuits, configuration edits, drift and
+ * unreachable hosts. They run the compiler, engine and provider against in-memory hosts, and compute the expected
+ * results independently from the edits.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,27 +15,27 @@ import { type StoredState, summarizeActions } from "../testing/engine.ts";
 import { type MemoryHost, type MemoryHosts, memoryHosts, memoryKinds } from "../testing/memory-hosts.ts";
 
 interface Step {
-  /** Keys of its own instances; none: it has one on each host. */
+  /** The step's `for_each` keys. If empty, the step has one instance per host. */
   readonly keys: readonly string[];
-  /** Indexes of handlers. */
+  /** The indexes of the handlers that the step notifies. */
   readonly notify: readonly number[];
 }
 
-/** Steps that make things, one that runs something when one of them changes, and two handlers. */
+/** A generated circuit: steps that create objects, a command that one of them triggers, and two handlers. */
 interface Circuit {
   readonly hosts: readonly string[];
   readonly steps: readonly Step[];
   readonly triggeredBy: number;
 }
 
-/** What is edited in its text. */
+/** The parts of the circuit's configuration that the test edits between applies. */
 interface Settings {
-  /** Of each step. */
+  /** The content of each step. */
   readonly content: readonly string[];
   readonly onRemove: readonly string[];
-  /** Its `when`. */
+  /** The `when` condition of each step. */
   readonly on: readonly boolean[];
-  /** Of the handlers. */
+  /** The service action of both handlers. */
   readonly action: "restart" | "reload";
   readonly user: string;
 }
@@ -45,7 +45,7 @@ const handlers = [0, 1];
 const instancesOf = ({ keys }: Step, at: number): readonly string[] =>
   keys.length === 0 ? [`t${at}`] : keys.map((key) => `t${at}${key}`);
 
-/** All things that a host has. */
+/** Lists the objects that the circuit manages on each host. */
 const thingsOf = ({ steps }: Circuit) =>
   steps.flatMap((step, at) => instancesOf(step, at).map((name) => ({ step: at, name })));
 
@@ -109,7 +109,7 @@ type Happening =
   | { readonly what: "onRemove"; readonly step: number; readonly to: string }
   | { readonly what: "when"; readonly step: number }
   | { readonly what: "action" | "user" }
-  /** Somebody edits a thing on a host. */
+  /** An object is changed directly on a host. */
   | { readonly what: "drift"; readonly host: number; readonly thing: number; readonly to: string };
 
 const happening: fc.Arbitrary<Happening> = fc.oneof(
@@ -123,10 +123,10 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
   fc.record({ what: fc.constantFrom("action" as const, "user" as const) }),
   fc.record({ what: fc.constant("drift" as const), host: fc.nat(2), thing: fc.nat(9), to: word }),
 );
-/** Rounds of things that happen, each followed by an apply. */
+/** Generates rounds of edits. Each round is followed by an apply. */
 const stories = fc.array(fc.array(happening, { maxLength: 3 }), { minLength: 1, maxLength: 4 });
 
-/** A circuit on its hosts, with its state file. */
+/** A circuit with its in-memory hosts and its state file. */
 interface Fleet extends MemoryHosts {
   readonly circuit: Circuit;
   readonly statePath: string;
@@ -201,7 +201,7 @@ function start(fleet: Fleet, refresh = true): Promise<Run> {
   });
 }
 
-/** @returns the plan's actions by address */
+/** Applies the circuit and returns the planned actions by address. */
 async function apply(fleet: Fleet): Promise<Readonly<Record<string, string>>> {
   const run = await start(fleet);
   expect(run.diagnostics).toEqual([]);
@@ -210,7 +210,7 @@ async function apply(fleet: Fleet): Promise<Readonly<Record<string, string>>> {
   return summarizeActions(run.plan!);
 }
 
-/** By address of the instance. */
+/** Reads the revision of each instance from the state, keyed by address. */
 function revisionsOf({ statePath }: Fleet): ReadonlyMap<string, string> {
   const state = JSON.parse(readFileSync(statePath, "utf8")) as StoredState;
   return new Map(
@@ -223,7 +223,7 @@ function revisionsOf({ statePath }: Fleet): ReadonlyMap<string, string> {
   );
 }
 
-/** What an apply is to do on a host, given what was configured at the last one. */
+/** Predicts the operations and new revisions on a host, given the settings of the previous apply. */
 function expectedOn(host: string, { things }: MemoryHost, fleet: Fleet, last: Settings) {
   const { circuit, settings } = fleet;
   const wanted = (step: number) => settings.content[step]!;
@@ -259,7 +259,7 @@ function addressOf({ steps }: Circuit, host: string, name: string, at: number): 
   return `conn3x_thing.c__s${at}["${key}"]`;
 }
 
-/** Where in the circuit something is done: steps in order, then handlers in order. */
+/** Returns a sort key for a log line: steps in declaration order, followed by handlers in declaration order. */
 function placeOf(line: string): number {
   const [, verb, name] = line.split(" ");
   if (verb === "put" || verb === "drop") return Number(name!.slice(1, 2));
@@ -274,7 +274,7 @@ const everywhere = (fleet: Fleet, last: Settings) => {
   };
 };
 
-test("C1, C5, C6, C7, C8, C9, C10, C11, C13: a handler runs where a step that notifies it changed, once, and nowhere else", async () => {
+test("C1, C5, C6, C7, C8, C9, C10, C11, C13: runs a handler exactly once, and only on hosts where a notifying step changed", async () => {
   await fc.assert(
     fc.asyncProperty(circuits, stories, (circuit, story) =>
       withFleet(circuit, async (fleet) => {
@@ -312,7 +312,7 @@ test("C1, C5, C6, C7, C8, C9, C10, C11, C13: a handler runs where a step that no
   );
 }, 60_000);
 
-test("C12: without a refresh nothing is read; a host that does not answer keeps what is stored, with one warning", async () => {
+test("C12: reads no host without a refresh, and keeps the stored state of an unreachable host with a warning", async () => {
   await fc.assert(
     fc.asyncProperty(circuits, fc.array(happening, { maxLength: 4 }), (circuit, drawn) =>
       withFleet(circuit, async (fleet) => {

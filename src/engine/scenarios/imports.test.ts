@@ -1,4 +1,4 @@
-/** `import` blocks: what is on a host already becomes an instance. */
+/** Tests importing existing objects into the state, with `import` blocks and with the import command. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -32,8 +32,8 @@ resource "test_file" "web__x" {
 const block = (to: string, id: string, more = "") => `import {\n  to = ${to}\n  id = "${id}"\n  ${more}\n}\n`;
 const both = block("test_file.web__x[each.value]", "${each.value}:/x", 'for_each = toset(["h1", "h2"])');
 
-describe("what is there", () => {
-  test("is taken over as it is, and is in the state afterwards", async () => {
+describe("an import block", () => {
+  test("adds a matching object to the state without changing it", async () => {
     const plan = await engine.plan("", using(files() + both));
     expect(plan.changes.map(({ decision, importing }) => [decision.action, importing])).toEqual([
       ["none", "h1:/x"],
@@ -56,7 +56,7 @@ describe("what is there", () => {
     expect(again.stateChanged).toBe(false);
   });
 
-  test("is changed where the configuration wants something else", async () => {
+  test("updates an imported object that differs from the configuration", async () => {
     const text = files("new") + block('test_file.web__x["h1"]', "h1:/x");
     expect(summarizeActions(await engine.plan("", using(text)))).toEqual({
       'test_file.web__x["h1"]': "update config",
@@ -66,13 +66,13 @@ describe("what is there", () => {
     expect(engine.hosts.files.get("h1:/x")).toBe("new");
   });
 
-  test("goes into a module", async () => {
+  test("imports an object into a module", async () => {
     const text = `module "m" {\n source = "./files"\n count = 1\n}\n${block('module.m[0].test_file.web__x["h2"]', "h2:/x")}`;
     await engine.apply("", { ...using(text, { "./files": files() }), limit: ["h2"] });
     expect(engine.state().resources).toMatchObject([{ module: "module.m[0]", name: "web__x" }]);
   });
 
-  test("is imported by a saved plan as it was shown", async () => {
+  test("is applied from a saved plan", async () => {
     const path = join(engine.statePath, "..", "plan");
     const run = await engine.start("", { ...using(files() + both), saves: true });
     expect(await run.save!(path)).toEqual([]);
@@ -83,16 +83,16 @@ describe("what is there", () => {
     });
   });
 
-  test("is left alone by a destroy", async () => {
+  test("is ignored by a destroy", async () => {
     const options = { ...using(files() + both), mode: "destroy" as const };
     expect((await engine.plan("", options)).changes).toEqual([]);
   });
 });
 
-describe("is refused", () => {
+describe("an invalid import block", () => {
   test.each([
     [
-      "what is not there",
+      "an object that does not exist",
       files() + block('test_file.web__x["h1"]', "h1:/y"),
       "Nothing to import: There is no h1:/y.",
     ],
@@ -107,7 +107,7 @@ describe("is refused", () => {
       'Import target is not in the configuration: test_file.web__x["h3"] is not in the configuration. Add the resource or step before you import it, because its settings define the desired state of the imported object.',
     ],
     [
-      "an id that is not known",
+      "an unknown ID",
       `${files() + block('test_file.web__x["h1"]', '${test_file.web__x["h2"].revision}')}`,
       "Invalid import ID: The import ID depends on values that are known only after apply. Apply the resources that it depends on first.",
     ],
@@ -116,12 +116,16 @@ describe("is refused", () => {
       files() + block('test_file.web__x["h1"]', "h1:/x") + block('test_file.web__x["h1"]', "h2:/x"),
       'Duplicate import block: Another import block already targets test_file.web__x["h1"]. Remove one of the blocks.',
     ],
-    ["a module", files() + block("module.m", "h1:/x"), expect.stringMatching(/^Invalid resource address/)],
-  ])("%s", async (_, text, problem) => {
+    [
+      "a module address",
+      files() + block("module.m", "h1:/x"),
+      expect.stringMatching(/^Invalid resource address/),
+    ],
+  ])("is rejected for %s", async (_, text, problem) => {
     expect(await engine.problems("", using(text))).toEqual([problem]);
   });
 
-  test("in a module", async () => {
+  test("is rejected in a child module", async () => {
     const inner = files() + block('test_file.web__x["h1"]', "h1:/x");
     expect(await engine.problems("", using('module "m" {\n source = "./m"\n}', { "./m": inner }))).toEqual([
       expect.stringMatching(/^Import block not allowed in a child module/),
@@ -129,7 +133,7 @@ describe("is refused", () => {
   });
 });
 
-describe("by itself, without a plan", () => {
+describe("the import command", () => {
   const importing = (text: string, address: string, id: string) =>
     importInstance({
       ...using(text),
@@ -142,7 +146,7 @@ describe("by itself, without a plan", () => {
       events: () => undefined,
     });
 
-  test("is in the state, as the host has it, and the next plan says what differs", async () => {
+  test("stores the object as it is on the host, so that the next plan shows the differences", async () => {
     expect(await importing(files("new"), 'test_file.web__x["h1"]', "h1:/x")).toEqual([]);
     expect(engine.state().resources[0]?.instances).toMatchObject([
       { index_key: "h1", attributes: { content: "as it was" } },
@@ -155,22 +159,27 @@ describe("by itself, without a plan", () => {
   });
 
   test.each([
-    ["what is not there", 'test_file.web__x["h1"]', "h1:/y", "Nothing to import"],
-    ["what is not configured", "test_file.y", "h1:/x", "Import target is not in the configuration"],
+    ["an object that does not exist", 'test_file.web__x["h1"]', "h1:/y", "Nothing to import"],
+    [
+      "a resource that is not configured",
+      "test_file.y",
+      "h1:/x",
+      "Import target is not in the configuration",
+    ],
     [
       "a key that is not configured",
       'test_file.web__x["h3"]',
       "h1:/x",
       "Import target is not in the configuration",
     ],
-    ["no address", "test_file.web__x[h1]", "h1:/x", "Invalid resource address"],
-  ])("is refused for %s", async (_, address, id, summary) => {
+    ["an invalid address", "test_file.web__x[h1]", "h1:/x", "Invalid resource address"],
+  ])("rejects %s", async (_, address, id, summary) => {
     const problems = await importing(files(), address, id);
     expect(problems.map((problem) => problem.summary)).toEqual([summary]);
     expect(existsSync(engine.statePath)).toBe(false);
   });
 
-  test("is refused where something is already", async () => {
+  test("rejects an address that is already in the state", async () => {
     await importing(files(), 'test_file.web__x["h1"]', "h1:/x");
     const again = await importing(files(), 'test_file.web__x["h1"]', "h2:/x");
     expect(again.map(({ summary }) => summary)).toEqual(["Address already in use"]);

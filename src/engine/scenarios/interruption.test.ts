@@ -1,6 +1,6 @@
 /**
- * Whatever stops an apply between a step's change and its handler, the next one runs the handler (C9, C10); a failure
- * stops its own host only; and no step begins before the one before it is done everywhere.
+ * Tests that the next apply runs a pending handler after any interruption (C9, C10), that a failure affects only its
+ * own host, and that each step finishes on all hosts before the next step starts.
  */
 import { rmSync } from "node:fs";
 import fc from "fast-check";
@@ -34,7 +34,7 @@ async function expectNothingLeft(engine: TestEngine, text: string): Promise<void
   expect(new Set(Object.values(summarizeActions(await engine.plan(text))))).toEqual(new Set(["none"]));
 }
 
-test("a step begins when the one before it is done on every host", async () => {
+test("starts a step only after the previous step has finished on every host", async () => {
   await fc.assert(
     fc.asyncProperty(scenario, (of) =>
       withEngine(async (engine) => {
@@ -50,7 +50,7 @@ test("a step begins when the one before it is done on every host", async () => {
   );
 });
 
-test("a failure stops the later steps and the handler of its host, and of no other", async () => {
+test("skips the later steps and the handler only on the host where a step failed", async () => {
   const failing = fc.array(fc.tuple(fc.nat(3), fc.nat(3), fc.constantFrom("wholly", "partly")), {
     maxLength: 3,
   });
@@ -81,7 +81,7 @@ test("a failure stops the later steps and the handler of its host, and of no oth
   );
 });
 
-test("a process killed at any moment loses no handler", async () => {
+test("runs pending handlers in the next apply after the process is killed at any point", async () => {
   await fc.assert(
     fc.asyncProperty(scenario, fc.nat(20), fc.boolean(), (of, survives, afresh) =>
       withEngine(async (engine) => {
@@ -100,7 +100,7 @@ test("a process killed at any moment loses no handler", async () => {
         void run.apply().then(() => {
           ended = true;
         });
-        // Until it stands still: everything it still does waits for a call that does not come back.
+        // Wait until the run stalls, with all remaining work blocked on calls that never return.
         for (let quiet = 0; quiet < 20 && !ended; quiet++) {
           const before = calls;
           await new Promise((resolve) => setTimeout(resolve, 1));

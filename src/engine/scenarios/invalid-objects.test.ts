@@ -1,4 +1,7 @@
-/** Wrong settings are found before a host is asked: of a few instances each, and of the rest when they are planned. */
+/**
+ * Tests early validation. A sample of each resource's instances is validated before any host is contacted, and the rest
+ * when they are planned.
+ */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Provider } from "../../core/provider.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -15,7 +18,7 @@ afterEach(() => engine.remove());
 const resource = (name: string, count: number): string =>
   `resource "test_file" "${name}" {\n count = ${count}\n path = "/${name}/\${count.index}"\n content = "x"\n}\n`;
 
-/** Notes which paths were validated before the first host was asked to plan, and refuses one. */
+/** Wraps the provider to reject one path and to record which paths are validated before planning starts. */
 function watching(refused: string): {
   readonly provider: Provider;
   readonly first: string[];
@@ -42,7 +45,7 @@ function watching(refused: string): {
   return watch;
 }
 
-test("a hundred are looked at first, shared among resources, and all of small ones", async () => {
+test("divides a budget of 100 early validations among the resources", async () => {
   const watch = watching("/b/60");
   const text = resource("a", 3) + resource("b", 80);
   expect(await engine.problems(text, { provider: watch.provider })).toEqual(["Bad path: /b/60"]);
@@ -53,19 +56,19 @@ test("a hundred are looked at first, shared among resources, and all of small on
   expect(watch.asked).toBe(true);
 });
 
-test("two of each, however many resources there are; what is wrong with one of them asks no host", async () => {
+test("validates at least two instances of each resource early, and plans nothing if one is invalid", async () => {
   const names = Array.from({ length: 90 }, (_, i) => `r${i}`);
   const text = names.map((name) => resource(name, 4)).join("");
   const watch = watching("/r89/1");
   expect(await engine.problems(text, { provider: watch.provider })).toEqual(["Bad path: /r89/1"]);
-  // Once something is found all are looked at, so that its error names every host.
+  // After the first error, all instances are validated so that the error can list every affected host.
   expect(watch.first.slice(0, names.length * 2)).toEqual(
     names.flatMap((name) => [`/${name}/0`, `/${name}/1`]),
   );
   expect(watch.asked).toBe(false);
 });
 
-test("an object is validated once, unless it refers to a resource", async () => {
+test("validates an object only once unless it refers to another resource", async () => {
   const provider = fakeProvider(engine.hosts);
   const validate = vi.spyOn(provider, "validateResourceConfig");
   const referring = 'resource "test_file" "b" {\n path = "/b"\n content = test_file.a[0].content\n}\n';

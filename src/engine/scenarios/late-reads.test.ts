@@ -1,4 +1,4 @@
-/** What could not be read for the plan is read after the apply. */
+/** Tests that instances which could not be refreshed during the plan are read again after the apply. */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type TestEngine, testEngine } from "../testing/engine.ts";
 
@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => engine.remove());
 
-test("only what is as stored is confirmed; the rest is named, and not touched", async () => {
+test("confirms instances that match the state, and reports the others without changing them", async () => {
   const { hosts } = engine;
   hosts.files.set("here:/edited", "by hand").delete("here:/gone");
   hosts.beforeApply = () => hosts.down.clear();
@@ -27,11 +27,11 @@ test("only what is as stored is confirmed; the rest is named, and not touched", 
   expect(hosts.files.get("here:/edited")).toBe("by hand");
 });
 
-test("what still cannot be read is not confirmed", async () => {
+test("does not confirm instances whose host is still unreachable", async () => {
   expect((await engine.apply(stored + start)).confirmed).toEqual(new Set());
 });
 
-test("where nothing was done, nothing is asked twice", async () => {
+test("does not read the instances again if the apply changed nothing", async () => {
   engine.hosts.logins.length = 0;
   await engine.apply(stored);
   expect(engine.hosts.logins).toHaveLength(3);

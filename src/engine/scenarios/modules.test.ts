@@ -1,4 +1,4 @@
-/** Modules: their instances, values and addresses, and what depends on what through them. */
+/** Tests modules: instances, variables and outputs, dependencies, targeting and moves. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
@@ -13,7 +13,7 @@ const using = (text: string, modules: Readonly<Record<string, string>>) => ({
   configuration: parseTestConfiguration(text, modules),
 });
 
-/** Writes a file on each of its hosts. */
+/** A module that writes two files on each of its hosts. */
 const files = `
 variable "hosts" {
   type    = set(string)
@@ -55,19 +55,23 @@ output "path" {
 const plan = async (text: string, modules: Readonly<Record<string, string>>) =>
   summarizeActions(await engine.plan("", using(text, modules)));
 
-describe("instances", () => {
+describe("module instances", () => {
   test.each([
-    ["one", "", ["module.m."]],
-    ["by key", 'for_each = { x = 1, "y.z" = 2 }', ['module.m["x"].', 'module.m["y.z"].']],
-    ["by number", "count = 2", ["module.m[0].", "module.m[1]."]],
-    ["none", "count = 0", []],
-  ])("%s", async (_, meta, prefixes) => {
+    ["a single instance by default", "", ["module.m."]],
+    [
+      "one instance per for_each key",
+      'for_each = { x = 1, "y.z" = 2 }',
+      ['module.m["x"].', 'module.m["y.z"].'],
+    ],
+    ["numbered instances with count", "count = 2", ["module.m[0].", "module.m[1]."]],
+    ["no instances with count = 0", "count = 0", []],
+  ])("plans %s", async (_, meta, prefixes) => {
     const text = `module "m" {\n source = "./files"\n ${meta}\n path = "/x"\n}`;
     const expected = prefixes.flatMap((prefix) => [
       [`${prefix}test_file.web__a["h1"]`, "create create"],
       [`${prefix}test_file.web__b["h1"]`, "create create"],
     ]);
-    // Two instances may not manage one file: each key has a path of its own.
+    // Give each instance its own path, because two instances must not manage the same file.
     const own = text.replace(
       '"/x"',
       meta === "" ? '"/x"' : meta.startsWith("count") ? '"/x${count.index}"' : '"/x${each.key}"',
@@ -75,7 +79,7 @@ describe("instances", () => {
     expect(await plan(own, { "./files": files })).toEqual(Object.fromEntries(expected));
   });
 
-  test("of modules in modules", async () => {
+  test("plans the instances of nested modules", async () => {
     const outer =
       'module "inner" {\n source = "./files"\n for_each = toset(["k"])\n path = "/${each.key}"\n}';
     expect(
@@ -91,7 +95,7 @@ describe("instances", () => {
     ]);
   });
 
-  test("must be known without any resource", async () => {
+  test("rejects a for_each that depends on a resource", async () => {
     const text = `${file("r")}\nmodule "m" {\n source = "./files"\n for_each = toset([test_file.r.revision])\n path = "/x"\n}`;
     expect(await engine.problems("", using(text, { "./files": files }))).toEqual([
       'Instances of module "m" depend on a resource: The embedded engine must evaluate a module\'s count or for_each before it plans any resource. Compute the value from variables and local values only, or use -engine=tofu.',
@@ -102,8 +106,8 @@ describe("instances", () => {
 const file = (name: string, more = "") =>
   `resource "test_file" "${name}" {\n path = "/${name}"\n content = "x"\n ${more}\n ssh {\n address = "h1"\n }\n}\n`;
 
-describe("values", () => {
-  test("variables, outputs and what is not given", async () => {
+describe("module variables and outputs", () => {
+  test("passes values between modules and uses defaults for unset variables", async () => {
     const text = `
 module "first" {
   source = "./files"
@@ -131,22 +135,22 @@ output "all" { value = module.second }
 
   test.each([
     [
-      "of the wrong type",
+      "a value of the wrong type",
       'text = "x"\n hosts = 5',
       'Invalid value for variable "hosts": The value from module "m" is not valid: set of string required, but have number.\nIn module.m.',
     ],
     [
-      "null where that may not be",
+      "null for a non-nullable variable",
       "text = null",
       'Variable "text" must not be null: The variable is declared with nullable = false. Set it to a value other than null.\nIn module.m.',
     ],
-  ])("%s", async (_, setting, problem) => {
+  ])("rejects %s", async (_, setting, problem) => {
     const text = `module "m" {\n source = "./files"\n ${setting}\n path = "/x"\n}`;
     const strict = files.replace('  default  = "usual"\n', "");
     expect(await engine.problems("", using(text, { "./files": strict }))).toEqual([problem]);
   });
 
-  test("are checked in each instance, also where nothing uses them", async () => {
+  test("validates a variable in each module instance, even if it is unused", async () => {
     const checked = `variable "n" {
   validation {
     condition     = var.n < 2
@@ -159,7 +163,7 @@ output "all" { value = module.second }
     ]);
   });
 
-  test("with conditions, whose values come from resources", async () => {
+  test("plans a module whose validated variable depends on a resource", async () => {
     const text = `module "first" {
       source = "./m"
       given  = "x"
@@ -191,7 +195,7 @@ output "all" { value = module.second }
     });
   });
 
-  test("sensitive ones stay so on their way", async () => {
+  test("keeps values sensitive when they pass through a module", async () => {
     const inner = `variable "s" { sensitive = true }
 output "out" { value = "<\${var.s}>" }
 output "length" { value = nonsensitive(length(var.s)) }`;
@@ -206,7 +210,7 @@ output "shown" { value = module.m.out }`;
     ]);
   });
 
-  test("path.module is where the module is", async () => {
+  test("sets path.module to the module's directory", async () => {
     const where = 'output "where" { value = "${path.module} ${path.root}" }';
     const outer =
       'module "in" {\n source = "../b"\n}\noutput "both" { value = [path.module, module.in.where] }';
@@ -216,9 +220,9 @@ output "shown" { value = module.m.out }`;
   });
 
   test.each([
-    ["no such output", "module.m.nothing", 'Reference to undeclared module.m output "nothing"'],
-    ["no such instance", 'module.k["z"].path', "Unknown instance of module.k"],
-  ])("%s", async (_, expression, problem) => {
+    ["an undeclared output", "module.m.nothing", 'Reference to undeclared module.m output "nothing"'],
+    ["a module instance that does not exist", 'module.k["z"].path', "Unknown instance of module.k"],
+  ])("rejects a reference to %s", async (_, expression, problem) => {
     const text = `module "m" {\n source = "./files"\n path = "/m"\n}
 module "k" {\n source = "./files"\n for_each = toset(["y"])\n path = "/k"\n}
 output "o" { value = ${expression} }`;
@@ -242,7 +246,7 @@ module "b" {
 }
 `;
 
-  test("are stored without the keys of modules, looking through outputs and calls", async () => {
+  test("are stored without module keys and followed through outputs and module calls", async () => {
     await engine.apply("", using(chain, { "./files": files }));
     const stored = engine
       .state()
@@ -261,7 +265,7 @@ module "b" {
     });
   });
 
-  test("order what is made, and what ends", async () => {
+  test("determine the order of creates and deletions", async () => {
     await engine.apply("", using(chain, { "./files": files }));
     const place = (what: string) => engine.hosts.log.indexOf(what);
     expect(place("write h1:/a1")).toBeLessThan(place("write h1:/r"));
@@ -274,7 +278,7 @@ module "b" {
     expect(engine.state().resources).toEqual([]);
   });
 
-  test("are the reason of what follows from them", async () => {
+  test("are reported as the reason for a triggered action", async () => {
     const text = `
 module "a" {
   source = "./files"
@@ -296,7 +300,7 @@ resource "test_action" "run" {
     ]);
   });
 
-  test("in a cycle through modules are refused", async () => {
+  test("are rejected if they form a cycle through modules", async () => {
     const pass = 'variable "in" {}\noutput "out" { value = var.in }';
     const text = `module "a" {\n source = "./pass"\n in = module.b.out\n}
 module "b" {\n source = "./pass"\n in = module.a.out\n}`;
@@ -312,7 +316,7 @@ module "b" {\n source = "./pass"\n in = 1\n for_each = module.a.out\n}`;
 });
 
 describe("a failure", () => {
-  test("holds back its own module's instance and host only", async () => {
+  test("blocks later steps only in the same module instance and on the same host", async () => {
     const text = `module "m" {\n source = "./files"\n for_each = toset(["x", "y"])\n hosts = ["h1", "h2"]\n path = "/\${each.key}"\n}`;
     engine.hosts.failing.set("h1:/x", "wholly");
     const { failed, notDone } = await engine.apply("", using(text, { "./files": files }));
@@ -321,7 +325,7 @@ describe("a failure", () => {
   });
 });
 
-describe("what is selected", () => {
+describe("targeting in modules", () => {
   const text = `module "m" {\n source = "./files"\n for_each = toset(["x", "y"])\n path = "/\${each.key}"\n}\n${file("r")}`;
   const [xa, xb, ya, yb] = ["x", "y"].flatMap((key) =>
     ["a", "b"].map((name) => `module.m["${key}"].test_file.web__${name}["h1"]`),
@@ -335,12 +339,12 @@ describe("what is selected", () => {
     [{ circuit: ["web"] }, [xa, xb, ya, yb]],
     [{ circuit: ['module.m["y"].web'] }, [ya, yb]],
     [{ step: ["a"] }, [xa, ya]],
-  ])("%o", async (selection, expected) => {
+  ])("plans only the instances that %o selects", async (selection, expected) => {
     const { changes } = await engine.plan("", { ...using(text, { "./files": files }), ...selection });
     expect(changes.map(({ address }) => address).sort()).toEqual([...expected].sort());
   });
 
-  test("with what is stored, when it is to be destroyed", async () => {
+  test("destroys the targeted instances and their dependents", async () => {
     await engine.apply("", using(text, { "./files": files }));
     const options = { ...using(text, { "./files": files }), mode: "destroy" as const };
     const addresses = async (target: string) => {
@@ -351,7 +355,7 @@ describe("what is selected", () => {
     expect(await addresses('module.m["y"].test_file.web__b')).toEqual([yb]);
   });
 
-  test("to be replaced", async () => {
+  test("replaces a requested instance inside a module", async () => {
     await engine.apply("", using(text, { "./files": files }));
     const actions = summarizeActions(
       await engine.plan("", { ...using(text, { "./files": files }), replace: [ya!] }),
@@ -360,7 +364,7 @@ describe("what is selected", () => {
   });
 });
 
-describe("what moves", () => {
+describe("moved and removed blocks with modules", () => {
   const call = (name: string, meta = "", path = "/x") =>
     `module "${name}" {\n source = "./files"\n ${meta}\n path = "${path}"\n}\n`;
   const move = (from: string, to: string) => `moved {\n from = ${from}\n to = ${to}\n}\n`;
@@ -368,11 +372,15 @@ describe("what moves", () => {
 
   test.each([
     ["a module", call("a"), call("b") + move("module.a", "module.b")],
-    ["with all of its instances", call("a", each), call("b", each) + move("module.a", "module.b")],
-    ["to a key", call("a"), call("a", each) + move("module.a", 'module.a["k"]')],
-    ["from a key", call("a", each), call("b") + move('module.a["k"]', "module.b")],
-    ["twice", call("a"), call("c") + move("module.b", "module.c") + move("module.a", "module.b")],
-  ])("%s", async (_, before, after) => {
+    ["a module with all of its instances", call("a", each), call("b", each) + move("module.a", "module.b")],
+    ["a module to an instance key", call("a"), call("a", each) + move("module.a", 'module.a["k"]')],
+    ["a module from an instance key", call("a", each), call("b") + move('module.a["k"]', "module.b")],
+    [
+      "a module through two moved blocks",
+      call("a"),
+      call("c") + move("module.b", "module.c") + move("module.a", "module.b"),
+    ],
+  ])("moves %s without changing the hosts", async (_, before, after) => {
     await engine.apply("", using(before, { "./files": files }));
     const moved = await engine.plan("", using(after, { "./files": files }));
     expect(moved.changes.map(({ decision, movedFrom }) => [decision.action, movedFrom?.slice(0, 8)])).toEqual(
@@ -390,7 +398,7 @@ describe("what moves", () => {
     ]);
   });
 
-  test("into a module, out of one, and within one", async () => {
+  test("moves a resource into, within and out of a module", async () => {
     await engine.apply("", using(file("in"), {}));
     const inside = { "./one": file("in") };
     const text = `module "m" {\n source = "./one"\n}\n${move("test_file.in", "module.m.test_file.in")}`;
@@ -408,11 +416,11 @@ describe("what moves", () => {
   });
 
   test.each([
-    ["a module that gets a count", call("a"), call("a", "count = 1")],
-    ["a module that loses it", call("a", "count = 2", "/x${count.index}"), call("a", "", "/x0")],
-    ["a resource that gets one", file("r"), file("r", "count = 1")],
-    ["a resource that loses it", file("r", "count = 1"), file("r")],
-  ])("by itself: %s", async (_, before, after) => {
+    ["count is added to a module", call("a"), call("a", "count = 1")],
+    ["count is removed from a module", call("a", "count = 2", "/x${count.index}"), call("a", "", "/x0")],
+    ["count is added to a resource", file("r"), file("r", "count = 1")],
+    ["count is removed from a resource", file("r", "count = 1"), file("r")],
+  ])("moves instances automatically when %s", async (_, before, after) => {
     await engine.apply("", using(before, { "./files": files }));
     const { changes } = await engine.plan("", using(after, { "./files": files }));
     const staying = changes.filter(({ decision }) => decision.action !== "delete");
@@ -424,13 +432,13 @@ describe("what moves", () => {
     expect(engine.hosts.log.filter((what) => what.startsWith("write"))).toEqual([]);
   });
 
-  test("not where each has a key of its own", async () => {
+  test("does not move instances if count stays in place", async () => {
     await engine.apply("", using(file("r", "count = 2").replace('"/r"', '"/r${count.index}"'), {}));
     const actions = await plan(file("r", "count = 2").replace('"/r"', '"/r${count.index}"'), {});
     expect(actions).toEqual({ "test_file.r[0]": "none", "test_file.r[1]": "none" });
   });
 
-  test("a module is no resource", async () => {
+  test("rejects a move from a module to a resource", async () => {
     await engine.apply("", using(call("a"), { "./files": files }));
     const text = move("module.a", "test_file.x");
     expect(await engine.problems("", using(text, {}))).toEqual([
@@ -439,7 +447,7 @@ describe("what moves", () => {
   });
 
   test.each(["module.a", "module.a.test_file.web__a", 'module.a["k"].test_file.web__a["h1"]'])(
-    "removed and kept: %s",
+    "keeps the objects on the host when a removed block names %s",
     async (from) => {
       await engine.apply("", using(call("a", each), { "./files": files }));
       const text = `removed {\n from = ${from}\n lifecycle {\n destroy = false\n }\n}`;
@@ -451,7 +459,7 @@ describe("what moves", () => {
   );
 });
 
-test("states say which module an instance is in", async () => {
+test("records the module of each resource in the state", async () => {
   const text = 'module "m" {\n source = "./files"\n for_each = toset(["x"])\n path = "/x"\n}';
   await engine.apply("", using(text, { "./files": files }));
   expect(engine.state().resources.map(({ module, name }) => [module, name])).toEqual([

@@ -1,4 +1,4 @@
-/** `moved` and `removed` blocks: what is stored gets another address, or is only forgotten. */
+/** Tests `moved` and `removed` blocks, which change the address of an instance or drop it from the state. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Address, Configuration } from "../../compiler/model.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
@@ -18,7 +18,7 @@ function address(text: string): Address {
   return { modules: [], resource: { type: "test_file", name: name!, key: key && JSON.parse(key) } };
 }
 
-/** @param moves pairs of names in `test_file` */
+/** Returns a configuration with `moved` blocks, each given as a pair of `test_file` resource names. */
 function moved(
   text: string,
   ...moves: readonly (readonly [string, string])[]
@@ -33,7 +33,7 @@ function moved(
   };
 }
 
-describe("what moved, in a run about a part", () => {
+describe("a move in a targeted run", () => {
   const before = file("a") + file("b").replaceAll("/x", "/y") + file("other").replaceAll("/x", "/z");
   const after = file("b") + file("c").replaceAll("/x", "/y") + file("other").replaceAll("/x", "/z");
   const moves = [
@@ -41,7 +41,7 @@ describe("what moved, in a run about a part", () => {
     ["a", "b"],
   ] as const;
 
-  test("that names neither address stays where it is", async () => {
+  test("is skipped if neither address is targeted", async () => {
     await engine.apply(before);
     const target = { target: ["test_file.other"] };
     const plan = await engine.plan("", { ...moved(after, ...moves), ...target });
@@ -54,7 +54,7 @@ describe("what moved, in a run about a part", () => {
     });
   });
 
-  test("goes with what is in its way", async () => {
+  test("also moves the instance that occupies its destination", async () => {
     await engine.apply(before);
     await engine.apply("", { ...moved(after, ...moves), target: ["test_file.b"] });
     expect(summarizeActions(await engine.plan(after))).toEqual({
@@ -65,11 +65,11 @@ describe("what moved, in a run about a part", () => {
   });
 });
 
-describe("what moved", () => {
+describe("a moved block", () => {
   test.each([
     ["to another name", file("a"), file("b"), [["a", "b"]], "test_file.b"],
     [
-      "twice",
+      "through two blocks",
       file("a"),
       file("c"),
       [
@@ -86,7 +86,7 @@ describe("what moved", () => {
       [['a["j"]', 'a["k"]']],
       'test_file.a["k"]',
     ],
-  ] as const)("%s stays as it is on its host", async (_, before, after, moves, now) => {
+  ] as const)("moves an instance %s without changing the host", async (_, before, after, moves, now) => {
     await engine.apply(before);
     const plan = await engine.plan("", moved(after, ...moves));
     expect(summarizeActions(plan)).toEqual({ [now]: "none" });
@@ -98,28 +98,28 @@ describe("what moved", () => {
     expect(again.changes[0]!.movedFrom).toBe(undefined);
   });
 
-  test("a plan alone moves nothing in the state", async () => {
+  test("does not change the state during a plan", async () => {
     await engine.apply(file("a"));
     await engine.plan("", moved(file("b"), ["a", "b"]));
     expect(engine.state().resources.map(({ name }) => name)).toEqual(["a"]);
   });
 
-  test("to an address that is taken stays, with a warning", async () => {
+  test("is skipped with a warning if the destination is occupied", async () => {
     await engine.apply(`${file("a")}${file("b")}`);
     const { diagnostics } = await engine.plan("", moved(file("b"), ["a", "b"]));
     expect(diagnostics).toContainEqual(expect.objectContaining({ summary: "Cannot move instance" }));
   });
 });
 
-describe("what is still configured", () => {
+describe("an address that is still in the configuration", () => {
   const each = (...keys: string[]) =>
     `resource "test_file" "a" {\n for_each = toset(${JSON.stringify(keys)})\n path = "/\${each.key}"\n content = "x"\n}\n`;
 
   test.each([
     ["a resource", file("a") + file("b").replaceAll("/x", "/y"), "a", "b", "test_file.a"],
-    ["one that is to be new", file("a"), "a", "c", "test_file.a"],
+    ["a resource with an undeclared destination", file("a"), "a", "c", "test_file.a"],
     ["an instance", each("k", "l"), 'a["k"]', 'a["l"]', 'test_file.a["k"]'],
-  ])("is not moved: %s", async (_, text, from, to, address) => {
+  ])("cannot be the source of a move: %s", async (_, text, from, to, address) => {
     await engine.apply(text);
     engine.hosts.log.length = 0;
     const before = engine.state();
@@ -129,7 +129,7 @@ describe("what is still configured", () => {
     expect([engine.hosts.log, engine.state()]).toEqual([[], before]);
   });
 
-  test.each([true, false])("is not removed, with destroy = %s", async (destroy) => {
+  test.each([true, false])("cannot be named in a removed block with destroy = %s", async (destroy) => {
     await engine.apply(file("a"));
     const { configuration } = moved(file("a"));
     const { range } = configuration.resources[0]!;
@@ -141,7 +141,7 @@ describe("what is still configured", () => {
     ]);
   });
 
-  test("is told once of a block that is about many", async () => {
+  test("is reported only once for a block that moves several resources", async () => {
     const text = file("a") + file("b").replaceAll("/x", "/y");
     const { configuration } = moved(text, ["a", "c"], ["b", "d"]);
     expect(configuration.moved[0]!.range).toBe(configuration.moved[1]!.range);
@@ -150,7 +150,7 @@ describe("what is still configured", () => {
     ]);
   });
 
-  test("may have the name that something else left; blocks that were followed may stay", async () => {
+  test("is allowed if another move reuses it, even after the moves have been applied", async () => {
     await engine.apply(file("a") + file("b").replaceAll("/x", "/y"));
     const now = moved(file("b") + file("c").replaceAll("/x", "/y"), ["b", "c"], ["a", "b"]);
     expect(await engine.apply("", now)).toMatchObject({ created: 0, deleted: 0 });
@@ -168,17 +168,20 @@ describe("what is still configured", () => {
 test.each([
   [false, { kept: 1, deleted: 0 }, true],
   [true, { kept: 0, deleted: 1 }, false],
-])("removed, with destroy = %s", async (destroy, counts, isThere) => {
-  await engine.apply(file("a"));
-  const { configuration } = moved("");
-  const { range } = parseTestConfiguration(file("a")).resources[0]!;
-  const removed = [{ from: address("a"), destroy, range }];
-  expect(await engine.apply("", { configuration: { ...configuration, removed } })).toMatchObject(counts);
-  expect(engine.hosts.files.has("here:/x")).toBe(isThere);
-  expect(engine.state().resources).toEqual([]);
-});
+])(
+  "drops the instance from the state for a removed block with destroy = %s",
+  async (destroy, counts, isThere) => {
+    await engine.apply(file("a"));
+    const { configuration } = moved("");
+    const { range } = parseTestConfiguration(file("a")).resources[0]!;
+    const removed = [{ from: address("a"), destroy, range }];
+    expect(await engine.apply("", { configuration: { ...configuration, removed } })).toMatchObject(counts);
+    expect(engine.hosts.files.has("here:/x")).toBe(isThere);
+    expect(engine.state().resources).toEqual([]);
+  },
+);
 
-test("of a host with another name: all keys that a step has there", async () => {
+test("moves all of a step's instances on a host when the host is renamed", async () => {
   const step = (host: string) => `resource "test_file" "web__a" {
   for_each = toset(["${host}/x", "${host}/y", "other/x"])
   path     = "/\${split("/", each.key)[1]}"

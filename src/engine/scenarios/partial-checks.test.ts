@@ -1,7 +1,7 @@
 /**
- * Checks and conditions in runs that are not about everything: refresh-only, of a part, and those that destroy. What
- * OpenTofu 1.12.6 has for the same configuration of its own `terraform_data` is expected, but for what is said of variables
- * in a run of a part: ours looks at all of them.
+ * Tests checks and conditions in refresh-only, targeted and destroy runs. The expected results are those of OpenTofu
+ * 1.12.6 for the same configuration with `terraform_data`, except that Conn3x validates all variables in a targeted
+ * run.
  */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Plan } from "../plan.ts";
@@ -19,7 +19,7 @@ const condition = (kind: string, text: string, message: string) =>
 const file = (name: string, conditions: string) =>
   `resource "test_file" "${name}" {\n path = "/${name}"\n content = "1"\n lifecycle {\n${conditions}}\n}\n`;
 
-/** @param limit what all that is to fail compares with; 0: all of it holds */
+/** Returns a configuration whose conditions compare values with `limit`. All conditions pass if `limit` is 0. */
 const site = (limit: number) => `
 variable "v" {
   default = 3
@@ -39,7 +39,7 @@ output "bad" {
   ${condition("precondition", `var.v > ${limit}`, "out bad")}
 }`;
 
-/** `ADDRESS STATUS: INSTANCE STATUS MESSAGES …` */
+/** Formats each check result as `ADDRESS STATUS: INSTANCE STATUS MESSAGES …`. */
 const checksOf = ({ checks = [] }: Plan): readonly string[] =>
   checks.map(
     ({ address, status, instances }) =>
@@ -49,7 +49,7 @@ const said = ({ diagnostics }: Plan) =>
   diagnostics.map(({ severity, detail }) => `${severity}: ${detail}`).sort();
 
 describe("refresh-only", () => {
-  test("what does not hold of what there is is a warning, and is in the plan", async () => {
+  test("reports failed conditions as warnings and includes them in the plan", async () => {
     await engine.apply(site(0));
     const plan = await engine.plan(site(10), { mode: "refresh-only" });
     expect(said(plan)).toEqual(["check c", "out bad", "post a", "pre a"].map((text) => `warning: ${text}`));
@@ -63,7 +63,7 @@ describe("refresh-only", () => {
     ]);
   });
 
-  test("they are about what was found on the hosts, and kept in the state", async () => {
+  test("evaluates conditions against the refreshed objects and stores the results", async () => {
     await engine.apply(site(0));
     engine.hosts.files.set([...engine.hosts.files.keys()].find((path) => path.endsWith("/b"))!, "2");
     const run = await engine.start(site(0), { mode: "refresh-only" });
@@ -78,7 +78,7 @@ describe("refresh-only", () => {
     });
   });
 
-  test("of what is not there yet only what does not need it is looked at", async () => {
+  test("evaluates only the conditions that do not depend on objects that have yet to be created", async () => {
     const plan = await engine.plan(site(10), { mode: "refresh-only" });
     expect(said(plan)).toEqual([
       "warning: The condition depends on values that are not known yet. It will be checked when this plan is applied.",
@@ -89,7 +89,7 @@ describe("refresh-only", () => {
   });
 });
 
-test("of a part: of what it is about, and that of the rest nothing is known", async () => {
+test("evaluates only the targeted conditions and marks the others as unknown", async () => {
   await engine.apply(site(0));
   const more = { target: ["test_file.b"] };
   const plan = await engine.plan(site(10), more);
@@ -110,7 +110,7 @@ test("of a part: of what it is about, and that of the rest nothing is known", as
   });
 });
 
-test("where all ends nothing is looked at", async () => {
+test("evaluates no conditions during a destroy", async () => {
   await engine.apply(site(0));
   const plan = await engine.plan(site(10), { mode: "destroy" });
   expect(said(plan)).toEqual([]);
@@ -124,7 +124,7 @@ test("where all ends nothing is looked at", async () => {
   ]);
 });
 
-test("what has no instance has passed, and each condition has one place for all instances of its module", async () => {
+test("passes a resource without instances, and groups the results of all module instances", async () => {
   const inner = `variable "n" {}\n${file("a", condition("precondition", "var.n < 2", "n"))}`;
   const text = `module "m" {\n source = "./m"\n for_each = { a = 1, b = 1 }\n n = each.value\n}
 resource "test_file" "none" {\n count = 0\n path = "/n"\n lifecycle {\n${condition("precondition", "path.module == path.root", "x")}}\n}\n`;

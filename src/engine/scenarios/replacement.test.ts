@@ -1,6 +1,6 @@
 /**
- * Replacements: which half comes first, what stays when a run is cut off in between, and what triggers one. U2: create,
- * then what depends on it, then delete.
+ * Tests the order of a replacement, recovery from an interrupted replacement, and replacement triggers. U2:
+ * `create_before_destroy` creates the new object, updates its dependents, and then deletes the old object.
  */
 import { rmSync } from "node:fs";
 import fc from "fast-check";
@@ -19,7 +19,10 @@ const file = (name: string, path: string, more = ""): string =>
 const lifecycle = (text: string): string => `  lifecycle {\n    ${text}\n  }`;
 const first = lifecycle("create_before_destroy = true");
 
-/** Base, what is replaced, and what depends on that. */
+/**
+ * Returns a configuration in which `b` depends on `a`, which depends on `base`. Changing `version` replaces `base` and
+ * `a`.
+ */
 const chain = (version: string, more = first): string =>
   `${file("base", `/base${version}`)}${file("a", `/a${version}`, `  depends_on = [test_file.base]\n${more}`)}` +
   `resource "test_file" "b" {\n  path = "/b"\n  content = test_file.a.path\n  ssh {\n    address = "h"\n  }\n}\n`;
@@ -41,7 +44,7 @@ const stored = (engine: TestEngine): readonly string[] =>
     );
 
 describe("create_before_destroy", () => {
-  test("U2: creates, then does what depends on it, then deletes; what it depends on is replaced so, too", async () => {
+  test("U2: creates, updates dependents and then deletes, and propagates to dependencies", async () => {
     await engine.apply(chain("1"));
     const plan = await engine.plan(chain("2"));
     expect(
@@ -70,7 +73,7 @@ describe("create_before_destroy", () => {
     ]);
   });
 
-  test("U3: a plan knows what is updated or replaced because of a replacement, and nothing else", async () => {
+  test("U3: lists only the dependents that change because of a replacement", async () => {
     const more = (version: string) =>
       `resource "test_file" "c" {\n  path = "/c\${test_file.a.path}"\n  ssh {\n    address = "h"\n  }\n}\n${file("free", `/free${version}`)}`;
     await engine.apply(chain("1", "") + more("1"));
@@ -92,13 +95,13 @@ describe("create_before_destroy", () => {
     ).toEqual([]);
   });
 
-  test("U2: without it the old object goes first", async () => {
+  test("U2: deletes the old object first if the setting is absent", async () => {
     await engine.apply(chain("1", ""));
     await engine.apply(chain("2", ""));
     expect(engine.hosts.log.slice(0, 3)).toEqual(["remove h:/a1", "remove h:/base1", "write h:/base2"]);
   });
 
-  test("that came or went is stored, as OpenTofu does, though nothing else changes", async () => {
+  test("is updated in the state even if nothing else changes, as in OpenTofu", async () => {
     await engine.apply(chain("1", ""));
     await engine.apply(chain("1"));
     const flags = engine.state().resources.map(({ instances }) => instances[0]!.create_before_destroy);
@@ -111,7 +114,7 @@ describe("create_before_destroy", () => {
     ]);
   });
 
-  test("and so is what an unchanged instance comes after", async () => {
+  test("updates the stored dependencies of an otherwise unchanged instance", async () => {
     const kept = file("kept", "/kept", "  depends_on = [test_file.a]");
     const of = () => engine.state().resources.find(({ name }) => name === "kept")?.instances[0]?.dependencies;
     await engine.apply(file("a", "/a") + kept);
@@ -120,7 +123,7 @@ describe("create_before_destroy", () => {
     expect(of()).toEqual(["test_file.b"]);
   });
 
-  test("what is written is not deleted afterwards: the warning names both", async () => {
+  test("warns and skips the deletion if the old and new objects are the same on the host", async () => {
     const text = file("a", "/a", first);
     await engine.apply(text);
     const plan = await engine.plan(text, { replace: ["test_file.a"] });
@@ -138,12 +141,12 @@ describe("create_before_destroy", () => {
     expect(stored(engine)).toEqual(["a /a"]);
   });
 
-  test("a replacement that makes nothing leaves the old object as the instance", async () => {
+  test("keeps the old object as the current one if the create fails without changes", async () => {
     await engine.apply(chain("1"));
     engine.hosts.failing.set("h:/a2", "wholly");
     const { failed } = await engine.apply(chain("2"));
     expect(failed.map(({ address }) => address)).toEqual(["test_file.a"]);
-    // What depends on it is not done, so what it depended on stays.
+    // The dependent was not applied, so the deposed object that it depended on is kept.
     expect(stored(engine)).toEqual(["a /a1", "b /b", "base /base2", "base /base1 deposed"]);
     engine.hosts.failing.clear();
     expect(summarizeActions(await engine.plan(chain("2")))).toMatchObject({
@@ -154,7 +157,7 @@ describe("create_before_destroy", () => {
     expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
   });
 
-  test("a replacement that fails half-way leaves both, and the next run one new object", async () => {
+  test("keeps both objects if the create fails partway, and only the new object after the next run", async () => {
     await engine.apply(chain("1"));
     engine.hosts.failing.set("h:/a2", "partly");
     await engine.apply(chain("2"));
@@ -177,12 +180,12 @@ describe("create_before_destroy", () => {
     ]);
     const { deleted, replaced } = await engine.apply(chain("2"));
     expect([deleted, replaced]).toEqual([2, 1]);
-    // The tainted new object is the same on the host as what replaces it.
+    // The tainted object is not deleted, because it has the same path as its replacement.
     expect(engine.hosts.log).toEqual(["write h:/a2", "write h:/b", "remove h:/a1", "remove h:/base1"]);
     expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
   });
 
-  test("what is left of a replacement goes with its instance, and when that is not configured any more", async () => {
+  test("deletes deposed objects on destroy and when their resource is removed", async () => {
     for (const mode of ["destroy", "normal"] as const) {
       await engine.apply(chain("1"));
       engine.hosts.failing.set("h:/b", "wholly");
@@ -197,9 +200,9 @@ describe("create_before_destroy", () => {
   });
 
   test.each([
-    ["beside its instance", "wholly", ["b /b", "base /base2", "c /a2"]],
-    ["that is tainted", "partly", ["b /b", "base /base2", "c /a2"]],
-  ] as const)("what is left moves with its address, as in OpenTofu: %s", async (_, failure, expected) => {
+    ["an untainted instance", "wholly", ["b /b", "base /base2", "c /a2"]],
+    ["a tainted instance", "partly", ["b /b", "base /base2", "c /a2"]],
+  ] as const)("moves deposed objects together with %s, as in OpenTofu", async (_, failure, expected) => {
     await engine.apply(chain("1"));
     engine.hosts.failing.set(failure === "wholly" ? "h:/b" : "h:/a2", failure);
     await engine.apply(chain("2"));
@@ -218,7 +221,7 @@ describe("create_before_destroy", () => {
     expect(stored(engine).toSorted()).toEqual(expected);
   });
 
-  test("what is left and gone from its host is forgotten", async () => {
+  test("drops a deposed object from the state if it no longer exists on the host", async () => {
     await engine.apply(chain("1"));
     engine.hosts.failing.set("h:/b", "wholly");
     await engine.apply(chain("2"));
@@ -231,7 +234,7 @@ describe("create_before_destroy", () => {
     expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
   });
 
-  test("killed at any moment, the next run leaves the new objects and no old one", async () => {
+  test("leaves only the new objects in the next run after the process is killed at any point", async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(5), fc.boolean(), async (survives, isDone) => {
         const engine = testEngine();
@@ -242,7 +245,7 @@ describe("create_before_destroy", () => {
           await new Promise<void>((resolve) => {
             engine.hosts.beforeApply = (what) => {
               if (calls++ < survives) return undefined;
-              // Done on the host, and nobody heard of it.
+              // Simulate a change that reached the host but was never recorded.
               if (isDone && what !== "h:/a1" && what !== "h:/base1") engine.hosts.files.set(what, "x");
               resolve();
               return new Promise(() => undefined);
@@ -266,7 +269,7 @@ describe("create_before_destroy", () => {
     );
   });
 
-  test("a handler of what is replaced runs before the old object goes", async () => {
+  test("runs the handler of a replaced step before deleting the old object", async () => {
     const text = (version: string) =>
       `${file("web__a", `/a${version}`, first)}resource "test_action" "web__run" {\n  name = "run"\n  triggers = [test_file.web__a.revision]\n  depends_on = [test_file.web__a]\n  ssh {\n    address = "h"\n  }\n}\n`;
     await engine.apply(text("1"));
@@ -291,7 +294,7 @@ describe("replace_triggered_by", () => {
   ] as const) {
     test(`${trigger} replaces ${replaced.length === 0 ? "nothing" : replaced.join(" and ")}`, async () => {
       await engine.apply(text("one", trigger));
-      // Made together with it: nothing is replaced.
+      // Creating both resources in the same apply does not trigger a replacement.
       expect(engine.hosts.log.filter((line) => line.startsWith("remove"))).toEqual([]);
       const plan = await engine.plan(text("two", trigger));
       const found = plan.changes.filter(({ address }) => address.startsWith("test_file.a"));
@@ -309,7 +312,7 @@ describe("replace_triggered_by", () => {
     });
   }
 
-  test("a replaced one says so, and what it depends on comes first", async () => {
+  test("reports a replaced trigger as the reason, and creates the trigger first", async () => {
     await engine.apply(text("one", "test_file.t[each.key]"));
     const moved = text("one", "test_file.t[each.key]").replace("/x", "/z");
     const plan = await engine.plan(moved);
@@ -333,7 +336,7 @@ describe("replace_triggered_by", () => {
     ['test_file.t["none"]', 'replace_triggered_by refers to test_file.t["none"], which is not in this plan'],
     ["test_file.t.content", "replace_triggered_by refers to test_file.t, which is not in this plan"],
   ] as const) {
-    test(`${trigger} is refused`, async () => {
+    test(`rejects ${trigger}`, async () => {
       const problems = await engine.problems(text("one", trigger));
       expect(problems.length).toBeGreaterThan(0);
       for (const problem of problems) expect(problem).toContain(said);
@@ -345,7 +348,7 @@ describe("ignore_changes", () => {
   const text = (content: string, names: string, path = "/a"): string =>
     file("a", path, lifecycle(`ignore_changes = ${names}`)).replace('"x"', `"${content}"`);
 
-  test("all leaves everything as it is stored, blocks too", async () => {
+  test("ignores changes to all arguments and blocks if set to all", async () => {
     await engine.apply(text("one", "all"));
     const edited = text("two", "all", "/b").replace('"h"', '"g"');
     expect(summarizeActions(await engine.plan(edited, { refresh: false }))).toEqual({
@@ -353,7 +356,7 @@ describe("ignore_changes", () => {
     });
   });
 
-  test("does not hold for what failed to be made", async () => {
+  test("does not apply to an instance whose create failed", async () => {
     engine.hosts.failing.set("h:/a", "partly");
     await engine.apply(text("one", "[content]"));
     engine.hosts.failing.clear();
@@ -367,14 +370,14 @@ describe("ignore_changes", () => {
     ["content", "must be a list of arguments"],
     ["[ssh.nothing]", 'In ssh.nothing: The argument "nothing" does not exist'],
   ] as const) {
-    test(`${names} is refused`, async () => {
+    test(`rejects ${names}`, async () => {
       const [problem] = await engine.problems(text("one", names));
       expect(problem).toContain(said);
     });
   }
 });
 
-test("several instances are replaced when that is asked for, and a tainted one without", async () => {
+test("replaces the requested instances as well as any tainted instance", async () => {
   const text = `${file("a", "/a")}${file("b", "/b")}${file("c", "/c")}`;
   engine.hosts.failing.set("h:/c", "partly");
   await engine.apply(text);
@@ -387,7 +390,7 @@ test("several instances are replaced when that is asked for, and a tainted one w
   });
 });
 
-test("prevent_destroy holds through what is asked for, what triggers, and the removal of a host", async () => {
+test("enforces prevent_destroy for -replace, replace_triggered_by and the removal of a host", async () => {
   const text = (hosts: string, content = "x") =>
     `resource "test_file" "t" {\n  path = "/t"\n  content = "${content}"\n}\n` +
     `resource "test_file" "web__a" {\n  for_each = toset(${hosts})\n  path = "/a"\n  ssh {\n    address = each.key\n  }\n  lifecycle {\n    prevent_destroy = true\n    replace_triggered_by = [test_file.t]\n  }\n}\n`;

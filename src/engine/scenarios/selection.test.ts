@@ -1,4 +1,4 @@
-/** Runs that are about a part of the configuration: what is left out is neither read nor changed, and stays stored. */
+/** Tests targeted runs. Instances outside the selection are neither read nor changed, and remain in the state. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { Plan } from "../plan.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => engine.remove());
 
-/** Three steps, a handler of the second, on hosts h1 and h2; and a resource of no circuit. */
+/** Returns three steps and a handler for the second step on hosts h1 and h2, plus one resource outside the circuit. */
 const circuit = (content = "one") => `
 locals {
   hosts = { h1 = "h1", h2 = "h2" }
@@ -46,7 +46,7 @@ output "b" {
 }
 `;
 
-/** Addresses of what the plan changes, without types and circuit. */
+/** Lists the addresses that the plan changes, without the resource type and circuit prefix. */
 const changing = (plan: Plan): readonly string[] =>
   Object.entries(summarizeActions(plan))
     .filter(([, action]) => action !== "none")
@@ -56,23 +56,23 @@ const changing = (plan: Plan): readonly string[] =>
 const two = { h1: ['a["h1"]', 'b["h1"]', 'c["h1"]', 'reload["h1"]'] };
 
 test.each([
-  ["a step, with its handler", { step: ["b"] }, ['b["h1"]', 'b["h2"]', 'reload["h1"]', 'reload["h2"]']],
+  ["a step and its handler", { step: ["b"] }, ['b["h1"]', 'b["h2"]', 'reload["h1"]', 'reload["h2"]']],
   [
-    "an instance, with what is before it on its host",
+    "an instance and the preceding steps on its host",
     { target: ['test_file.web__b["h1"]'] },
     ['a["h1"]', 'b["h1"]'],
   ],
   ["a resource", { target: ["test_file.alone"] }, ["alone"]],
   ["a host", { limit: ["h1"] }, two.h1],
-  ["hosts by a pattern", { limit: ["?1"] }, two.h1],
+  ["the hosts that match a pattern", { limit: ["?1"] }, two.h1],
   ["a circuit on a host", { circuit: ["web"], limit: ["h1"] }, two.h1],
   ["a step on a host", { step: ["a"], limit: ["h*1"] }, ['a["h1"]']],
-] as const)("%s", async (_, names, expected) => {
+] as const)("selects %s", async (_, names, expected) => {
   await engine.apply(circuit());
   expect(changing(await engine.plan(circuit("two"), names))).toEqual(expected);
 });
 
-test("what is left out is neither read nor changed, and planned the next time", async () => {
+test("skips unselected instances and plans them in the next full run", async () => {
   await engine.apply(circuit());
   engine.hosts.down.add("h2");
   const planned = await engine.plan(circuit("two"), { limit: ["h1"] });
@@ -89,7 +89,7 @@ test("what is left out is neither read nor changed, and planned the next time", 
   ]);
 });
 
-test("a handler that was left out runs when it is not", async () => {
+test("runs an unselected pending handler in the next full run", async () => {
   await engine.apply(circuit());
   await engine.apply(circuit("two"), { target: ["test_file.web__b"] });
   expect(engine.hosts.log).not.toContain("run h1:nginx");
@@ -97,8 +97,8 @@ test("a handler that was left out runs when it is not", async () => {
   expect(engine.hosts.log).toContain("run h1:nginx");
 });
 
-describe("destroying a part", () => {
-  test("takes what comes after it along, and keeps outputs", async () => {
+describe("a targeted destroy", () => {
+  test("also destroys dependents, and keeps the outputs", async () => {
     await engine.apply(circuit());
     const plan = await engine.plan(circuit(), { mode: "destroy", target: ['test_file.web__b["h1"]'] });
     expect(changing(plan)).toEqual(['b["h1"]', 'c["h1"]', 'reload["h1"]']);
@@ -107,7 +107,7 @@ describe("destroying a part", () => {
     expect(engine.hosts.files.has("h2:/b")).toBe(true);
   });
 
-  test("of a host", async () => {
+  test("destroys only the instances on the selected host", async () => {
     await engine.apply(circuit());
     await engine.apply(circuit(), { mode: "destroy", limit: ["h2"] });
     expect([...engine.hosts.files.keys()].sort()).toEqual(["h1:/a", "h1:/b", "h1:/c", "here:/alone"]);
@@ -122,7 +122,7 @@ test.each([
     { limit: ["db*"] },
     "Unknown host db*: This name was not found in the configuration or the state. Valid names: h1, h2.",
   ],
-] as const)("%o is an error that says what there is", async (names, expected) => {
+] as const)("rejects %o and suggests valid names", async (names, expected) => {
   await engine.apply(circuit());
   expect(await engine.problems(circuit(), names)).toEqual([expect.stringContaining(expected)]);
 });

@@ -19,10 +19,10 @@ const content = (
   attribute = "content",
 ): Value => getPath(plan.changes.find((change) => change.address === address)!.after, at(attribute))!;
 
-describe("what is not known while planning", () => {
+describe("a value that is computed during the apply", () => {
   const text = `${file("a", 'path = "/a"\ncontent = "a"')}${file("b", 'path = "/b"\ncontent = "rev ${test_file.a.revision}"')}`;
 
-  test("is unknown in the plan, and there when the instance is applied", async () => {
+  test("is unknown in the plan and resolved when the instance is applied", async () => {
     const plan = await engine.plan(text);
     expect(isUnknown(content(plan, "test_file.b"))).toBe(true);
     expect(plan.changes.map(({ address }) => address)).toEqual(["test_file.a", "test_file.b"]);
@@ -34,8 +34,8 @@ describe("what is not known while planning", () => {
     });
   });
 
-  test("may turn out to be what it was: then nothing is done", async () => {
-    // The length of a revision stays the same.
+  test("causes no update if it resolves to the previous value", async () => {
+    // The first character of a test revision never changes.
     const stable = text.replace("rev ${test_file.a.revision}", "${substr(test_file.a.revision, 0, 1)}");
     await engine.apply(stable);
     const changed = stable.replace('content = "a"', 'content = "b"');
@@ -43,13 +43,13 @@ describe("what is not known while planning", () => {
     const revision = engine.state().resources[1]!.instances[0]!.attributes.revision;
     expect(await engine.apply(changed)).toMatchObject({ updated: 1, failed: [] });
     expect(engine.hosts.log).toEqual(["write here:/a"]);
-    // Who counts what was said to be updated comes to the same number.
+    // The events must agree with the number of updates in the outcome.
     const said = engine.events.filter((event) => event.kind === "apply_complete" && !event.unchanged);
     expect(said).toMatchObject([{ action: "update", subject: { address: "test_file.a" } }]);
     expect(engine.state().resources[1]!.instances[0]!.attributes.revision).toBe(revision);
   });
 
-  test("holds back who refers to it when it fails", async () => {
+  test("blocks the instances that refer to it if its resource fails", async () => {
     engine.hosts.failing.set("here:/a", "wholly");
     const outcome = await engine.apply(text);
     expect(outcome.failed.map(({ address }) => address)).toEqual(["test_file.a"]);
@@ -57,7 +57,7 @@ describe("what is not known while planning", () => {
     expect(engine.events.at(-1)).toMatchObject({ kind: "apply_skipped", because: "test_file.a failed" });
   });
 
-  test("must not be which instances there are", async () => {
+  test("is rejected in count and in for_each keys", async () => {
     expect(
       await engine.problems(
         text.replace('path = "/b"', "for_each = toset([test_file.a.revision])\npath = each.key"),
@@ -70,14 +70,14 @@ describe("what is not known while planning", () => {
     ).toEqual([expect.stringContaining('"count" is not known yet')]);
   });
 
-  test("nor is any index known where there are no instances", async () => {
+  test("is not evaluated from count.index if count is 0", async () => {
     const none = 'variable "paths" { default = [] }\n';
     const each =
       'resource "test_file" "a" {\n  count = length(var.paths)\n  path = var.paths[count.index]\n}\n';
     expect(await engine.apply(none + each)).toMatchObject({ created: 0, failed: [] });
   });
 
-  test("may be in the values of for_each", async () => {
+  test("is allowed in for_each values", async () => {
     const each = `${file("a", 'path = "/a"')}locals {
       all = { x = test_file.a.revision, y = "fixed" }
     }
@@ -99,7 +99,7 @@ describe("sensitive values", () => {
   }
   ${file("a", 'path = "/a"\ncontent = "token ${var.token}"\nsecret = "also"')}`;
 
-  test("reach the provider, are marked in the plan and remembered in the state", async () => {
+  test("are passed to the provider, marked in the plan and recorded in the state", async () => {
     const plan = await engine.plan(text);
     expect(isMarked(content(plan, "test_file.a"), "sensitive")).toBe(true);
     expect(isMarked(content(plan, "test_file.a", "secret"), "sensitive")).toBe(true);
@@ -117,7 +117,7 @@ describe("sensitive values", () => {
     expect(summarizeActions(await engine.plan(text))).toEqual({ "test_file.a": "none" });
   });
 
-  test("keep what hosts say about them out of messages, and nothing else does", async () => {
+  test("suppress host output only for instances whose content is sensitive", async () => {
     const more = `${text}${file("b", 'path = "/b"\nsecret = var.token')}${file("c", 'path = "/c"\nssh { address = var.token }')}`;
     await engine.apply(more);
     expect([...engine.hosts.sensitiveApplies]).toEqual(["here:/a"]);
@@ -126,7 +126,7 @@ describe("sensitive values", () => {
     expect([...engine.hosts.sensitiveApplies]).toEqual(["here:/a"]);
   });
 
-  test("are not shown by an output that does not say so", async () => {
+  test("are rejected in an output that is not declared sensitive", async () => {
     const shown = `${text}output "x" { value = test_file.a.content }`;
     expect(await engine.problems(shown)).toEqual([
       expect.stringContaining('Output "x" refers to sensitive values'),
@@ -137,7 +137,7 @@ describe("sensitive values", () => {
     expect(engine.state().outputs.x).toMatchObject({ value: "token t0ps3cret", sensitive: true });
   });
 
-  test("are no keys of instances", async () => {
+  test("are rejected as for_each keys", async () => {
     const each = text.replace('path = "/a"', "for_each = toset([var.token])\npath = each.key");
     const said = await engine.problems(each);
     expect(said).toEqual([expect.stringContaining('Sensitive value in "for_each"')]);
@@ -145,46 +145,58 @@ describe("sensitive values", () => {
   });
 });
 
-describe("what is wrong in a configuration is said, each thing once", () => {
+describe("reports a configuration error exactly once", () => {
   for (const [what, text, said] of [
     [
-      "a cycle",
+      "for a dependency cycle",
       `${file("a", "path = test_file.b.path")}${file("b", "path = test_file.c.path")}${file("c", "path = test_file.a.path")}`,
       ["test_file.a → test_file.b → test_file.c → test_file.a"],
     ],
-    ["itself", file("a", "path = test_file.a.path"), ["test_file.a refers to itself"]],
-    ["locals in a cycle", "locals {\n a = local.b\n b = local.a\n}", ["local.a → local.b → local.a"]],
-    ["a misspelt argument", file("a", 'path = "/a"\ncontnet = "x"'), ['Did you mean "content"?']],
-    ["a misspelt block", file("a", 'path = "/a"\nshs {\n}'), ['Did you mean "ssh"?']],
-    ["a missing argument", file("a", 'content = "x"'), ['Missing required argument "path"']],
-    ["a computed argument", file("a", 'path = "/a"\nsha = "x"'), ['"sha" cannot be set']],
-    ["a wrong type", file("a", 'path = ["/a"]'), ['Incorrect value type for "path"']],
-    ["a null that is required", file("a", "path = null"), ['"path" must not be null']],
-    ["an unknown type", 'resource "test_fil" "a" {\n}', ['Did you mean "test_file"?']],
+    ["for a self-reference", file("a", "path = test_file.a.path"), ["test_file.a refers to itself"]],
     [
-      "an unknown variable",
+      "for a cycle between locals",
+      "locals {\n a = local.b\n b = local.a\n}",
+      ["local.a → local.b → local.a"],
+    ],
+    ["for a misspelt argument", file("a", 'path = "/a"\ncontnet = "x"'), ['Did you mean "content"?']],
+    ["for a misspelt block", file("a", 'path = "/a"\nshs {\n}'), ['Did you mean "ssh"?']],
+    ["for a missing argument", file("a", 'content = "x"'), ['Missing required argument "path"']],
+    [
+      "for a value assigned to a computed attribute",
+      file("a", 'path = "/a"\nsha = "x"'),
+      ['"sha" cannot be set'],
+    ],
+    ["for a value of the wrong type", file("a", 'path = ["/a"]'), ['Incorrect value type for "path"']],
+    ["for a required argument that is null", file("a", "path = null"), ['"path" must not be null']],
+    ["for an unknown resource type", 'resource "test_fil" "a" {\n}', ['Did you mean "test_file"?']],
+    [
+      "for an unknown variable",
       'variable "name" {\n default = "x"\n}\noutput "x" {\n value = var.nmae\n}',
       ['Did you mean "name"?'],
     ],
     [
-      "an unknown instance",
+      "for an unknown instance",
       `${file("a", 'for_each = { x = 1 }\npath = "/a"')}output "x" {\n value = test_file.a["y"].path\n}`,
       ["Unknown instance of test_file.a"],
     ],
     [
-      "the same on every host",
+      "for an error that occurs in every instance",
       file("a", 'for_each = { a = 1, b = 2, c = 3 }\npath = "/${each.name}"'),
       ['"each" has no attribute "name"'],
     ],
-    ["each outside of for_each", file("a", "path = each.key"), ['Invalid reference to "each"']],
-    ["a list for for_each", file("a", 'for_each = ["a"]\npath = "/a"'), ["Convert it with toset()"]],
-    ["a negative count", file("a", 'count = -1\npath = "/a"'), ['Invalid "count" argument: The value is -1']],
+    ["for each without for_each", file("a", "path = each.key"), ['Invalid reference to "each"']],
+    ["for a list in for_each", file("a", 'for_each = ["a"]\npath = "/a"'), ["Convert it with toset()"]],
     [
-      "a second provider",
+      "for a negative count",
+      file("a", 'count = -1\npath = "/a"'),
+      ['Invalid "count" argument: The value is -1'],
+    ],
+    [
+      "for a second provider configuration",
       'provider "test" {\n}\nprovider "test" {\n alias = "b"\n}',
       ["Multiple provider configurations"],
     ],
-    ["a data source", 'output "x" {\n value = data.x.y\n}', ["data.x.y"]],
+    ["for a data source", 'output "x" {\n value = data.x.y\n}', ["data.x.y"]],
   ] as const) {
     test(what, async () => {
       const found = await engine.problems(text);
@@ -195,7 +207,7 @@ describe("what is wrong in a configuration is said, each thing once", () => {
 });
 
 describe("meta-arguments", () => {
-  test("count makes numbered instances", async () => {
+  test("count creates numbered instances", async () => {
     const text = (count: number) =>
       `${file("a", `count = ${count}\npath = "/\${count.index}"`)}output "all" { value = test_file.a[*].path }`;
     await engine.apply(text(3));
@@ -208,7 +220,7 @@ describe("meta-arguments", () => {
     });
   });
 
-  test("prevent_destroy keeps an instance from a replacement and a destroy", async () => {
+  test("prevent_destroy blocks both replacement and destruction", async () => {
     const text = file("a", 'path = "/a"\nlifecycle {\n prevent_destroy = true\n}');
     await engine.apply(text);
     expect(await engine.problems(text.replace('"/a"', '"/b"'))).toEqual([
@@ -219,7 +231,7 @@ describe("meta-arguments", () => {
     ]);
   });
 
-  test("ignore_changes leaves an argument as it is stored", async () => {
+  test("ignore_changes ignores configuration changes and drift in an argument", async () => {
     const text = file("a", 'path = "/a"\ncontent = "one"\nlifecycle {\n ignore_changes = [content]\n}');
     await engine.apply(text);
     expect(summarizeActions(await engine.plan(text.replace("one", "two")))).toEqual({
@@ -230,7 +242,7 @@ describe("meta-arguments", () => {
   });
 });
 
-describe("an object that another address holds", () => {
+describe("an object that another resource also manages", () => {
   const text = (name: string, path = "/a") =>
     file(name, `path = "${path}"\ncontent = "x"\nssh {\n address = "h1"\n}`);
 
@@ -252,20 +264,20 @@ describe("an object that another address holds", () => {
     expect(engine.state().resources.map(({ name }) => name)).toEqual(["new"]);
   });
 
-  test("is not deleted by the replacement of another", async () => {
+  test("is not deleted when its previous resource is replaced", async () => {
     await engine.apply(text("a") + text("b", "/b"));
     await engine.apply(text("a", "/c") + text("b", "/a"));
     expect(engine.hosts.log).toEqual(["remove h1:/b", "write h1:/c", "write h1:/a"]);
   });
 
-  test("is deleted when it is on another host", async () => {
+  test("is deleted if the other resource is on a different host", async () => {
     await engine.apply(text("old"));
     await engine.apply(text("new").replace("h1", "h2"));
     expect(engine.hosts.log).toEqual(["remove h1:/a", "write h2:/a"]);
   });
 });
 
-test("an instance is replaced when that is asked for", async () => {
+test("replaces an instance that is named with -replace", async () => {
   const text = file("a", 'path = "/a"');
   await engine.apply(text);
   expect(summarizeActions(await engine.plan(text, { replace: ["test_file.a"] }))).toEqual({
@@ -280,7 +292,7 @@ test("an instance is replaced when that is asked for", async () => {
 
 describe("outputs", () => {
   const text = `${file("a", 'path = "/a"\ncontent = "x"')}output "big" {\n value = 9007199254740993\n}\noutput "rev" {\n value = test_file.a.revision\n}\noutput "none" {\n value = null\n}`;
-  test("are planned, stored exactly, and the same object when they stay", async () => {
+  test("are planned, stored without losing precision, and reused if unchanged", async () => {
     const plan = await engine.plan(text);
     expect(plan.outputs.map(({ name }) => name)).toEqual(["big", "rev"]);
     expect(isUnknown(plan.outputs[1]!.after!)).toBe(true);
@@ -298,7 +310,7 @@ describe("outputs", () => {
 
 describe("refresh only", () => {
   const text = `${file("a", 'path = "/a"\ncontent = "x"')}${file("b", 'path = "/b"\ncontent = "x"')}`;
-  test("shows and stores what the hosts have, and changes nothing there", async () => {
+  test("reports and stores drift without changing the hosts", async () => {
     await engine.apply(text);
     engine.hosts.files.set("here:/a", "by hand");
     engine.hosts.files.delete("here:/b");
@@ -335,7 +347,7 @@ describe("variables", () => {
   const wrong = (declaration: string, ...variables: VariableInput[]) =>
     engine.problems(`variable "x" {\n${declaration}\n}`, { variables });
 
-  test("come from outside, the last one counts, or are the default", async () => {
+  test("use the last supplied value, or otherwise the default", async () => {
     expect(await valueFrom('default = "d"')).toBe('"d"');
     expect(await valueFrom('default = "d"', input("x", "one"), input("x", "two"))).toBe('"two"');
     expect(await valueFrom("type = number", input("x", "9007199254740993"))).toBe("9007199254740993");
@@ -349,7 +361,7 @@ describe("variables", () => {
     ).toBe('"d"');
   });
 
-  test("that are wrong are said", async () => {
+  test("report missing, invalid and undeclared values", async () => {
     expect(await wrong("")).toEqual([expect.stringContaining('No value for variable "x"')]);
     expect(await wrong("type = number", input("x", "abc"))).toEqual([
       expect.stringContaining('Invalid value for variable "x"'),
@@ -370,12 +382,12 @@ describe("variables", () => {
     ).toEqual([expect.stringContaining("Give more than 3.")]);
   });
 
-  test("of the environment may be for something else", async () => {
+  test("ignore environment variables for undeclared names", async () => {
     expect(await valueFrom('default = "d"', input("other", "1", { source: "TF_VAR_other" }))).toBe('"d"');
   });
 });
 
-test("a state with other providers' resources is refused", async () => {
+test("rejects a state with another provider's managed resources, but preserves its data sources", async () => {
   const resource = (mode: string) => ({
     mode,
     type: "null_resource",
@@ -401,7 +413,7 @@ test("a state with other providers' resources is refused", async () => {
   expect(engine.state().resources.map(({ type }) => type)).toEqual(["null_resource", "test_file"]);
 });
 
-describe("a step with keys of its own", () => {
+describe("a step with for_each", () => {
   const text = (content: string) => `locals {
     hosts = ["h1", "h2"]
     pairs = { for pair in setproduct(local.hosts, ["x", "y"]) : "\${pair[0]}/\${pair[1]}" => pair[0] }
@@ -413,7 +425,7 @@ describe("a step with keys of its own", () => {
     triggers = [{ for k, v in test_file.web__a : k => v.revision if startswith(k, "\${each.key}/") }]
   }`;
 
-  test("notifies on its own host, by its instances there", async () => {
+  test("notifies the handler only on the host of the changed instance", async () => {
     await engine.apply(text("one"));
     const handlers = engine.state().resources.find(({ type }) => type === "test_action")!.instances;
     expect(handlers.map(({ attributes }) => attributes.triggers)).toEqual([

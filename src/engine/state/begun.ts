@@ -1,23 +1,27 @@
 /**
- * @module Instances whose create or update has started but not finished, for recovery after a killed run. An unfinished create
- * is in no state, although its object may exist; for an unfinished update the state has the prior object. An update that
- * gives its object another id is recorded as both.
+ * @module Tracks creates and updates that have started but not finished, for recovery after a killed run. An unfinished
+ * create is missing from the state, although its object may exist on the host. For an unfinished update, the state
+ * still has the prior object. An update that changes the object's ID is recorded as both.
  */
 
 import { type InstanceKey, type ResourceName, resourceAddress } from "../../values/address.ts";
 import type { JournalEntry } from "./journal/journal-entry.ts";
 import type { StateInstance, StateResource } from "./state.ts";
 
+/** The set of instances whose create or update has started but not finished. */
 export class Begun {
   readonly #resources = new Map<
     string,
     ResourceName & { readonly instances: Map<InstanceKey, StateInstance> }
   >();
 
-  /** Instances that were being changed, by address. */
+  /** The instance keys with an unfinished update, by resource address. */
   readonly #updates = new Map<string, Set<InstanceKey>>();
 
-  /** Those that were being made, by address. Each instance as it was to be: what was not known yet is null in it, and it counts as tainted. */
+  /**
+   * The unfinished creates, by resource address. Each instance is marked as tainted and holds its planned values, with
+   * null for unknown values.
+   */
   get resources(): ReadonlyMap<string, StateResource> {
     return this.#resources;
   }
@@ -45,7 +49,7 @@ export class Begun {
     return this.#updates.get(resource)?.has(key) ?? false;
   }
 
-  /** Instances that were being changed. */
+  /** Yields the instances that have an unfinished update. */
   *updates(): Iterable<{ readonly resource: string; readonly key: InstanceKey }> {
     for (const [resource, keys] of this.#updates) for (const key of keys) yield { resource, key };
   }
@@ -59,12 +63,12 @@ export class Begun {
     if (found?.instances.size === 0) this.#resources.delete(resource);
   }
 
-  /** Follows what a journal says. */
+  /** Starts or ends an unfinished change according to a journal entry. */
   note(entry: JournalEntry): void {
     if (entry.kind === "begin") this.begin(entry.type, entry.name, entry.instance, entry.module);
     else if (entry.kind === "update") this.beginUpdate(entry.resource, entry.key);
     else if (entry.kind === "put") {
-      // An old object says nothing of the one that replaces it.
+      // Storing a deposed object does not mean that its replacement has been created.
       if (entry.instance.deposed === undefined) this.end(resourceAddress(entry), entry.instance.key);
     } else if ("resource" in entry && entry.deposed === undefined) this.end(entry.resource, entry.key);
   }

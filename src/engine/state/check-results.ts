@@ -1,5 +1,5 @@
 /**
- * @module Results of checks in states: `check_results`.
+ * @module Reads and writes the `check_results` field of a state.
  *
  * Source: OpenTofu's state format version 4.
  */
@@ -10,30 +10,38 @@ import { parseJson } from "../../values/json/json.ts";
 import { asArray, isJsonObject } from "../../values/json/json-tree.ts";
 import { compareText } from "../../values/set-order.ts";
 
-/** Of a `check` block, or of the conditions of a variable, an output or a resource's instance, in one instance of a module. */
+/**
+ * The result of a `check` block, or of the conditions of a variable, output or resource instance, in one module
+ * instance.
+ */
 export interface CheckResult {
   readonly kind: (typeof checkKinds)[number];
-  /** `check.a`, `module.b["x"].var.c`, `conn3x_file.web__config["web1"]` */
+  /**
+   * The address of the checked object, such as `check.a`, `module.b["x"].var.c` or `conn3x_file.web__config["web1"]`.
+   */
   readonly address: string;
   readonly status: (typeof checkStatuses)[number];
-  /** Messages of the failed conditions. */
+  /** The error messages of the failed conditions. */
   readonly messages: readonly string[];
 }
 
-/** What is configured to be looked at, whatever instances there are of it. */
+/** A configuration object that has conditions, regardless of how many instances it has. */
 export type Checkable = Pick<CheckResult, "kind" | "address">;
 
-/** What one check or condition of the configuration came to, in all instances of its module. */
+/** The combined result of one configuration object's conditions across all of its instances. */
 export interface ConfiguredCheck extends Checkable, Pick<CheckResult, "status"> {
-  /** Empty where there are none, and where it was not looked at: it is `unknown` then. */
+  /**
+   * The result for each instance. Empty if the object has no instances, or if it was not evaluated and its status is
+   * `unknown`.
+   */
   readonly instances: readonly CheckResult[];
 }
 
 /**
- * By their addresses in the configuration, sorted.
+ * Groups check results by configuration address and sorts the groups.
  *
- * @param others what is configured besides, or has results, too
- * @param status of those others that have none
+ * @param others objects to include even if they have no results
+ * @param status the status for objects without results
  */
 export function configuredChecks(
   results: readonly CheckResult[],
@@ -50,7 +58,7 @@ export function configuredChecks(
   });
 }
 
-/** JSON text; `null` for none. */
+/** Serialises check results as JSON for the state. An empty list becomes `null`. */
 export function checkResultsText(checks: readonly ConfiguredCheck[]): string {
   if (checks.length === 0) return "null";
   return JSON.stringify(
@@ -69,13 +77,13 @@ const objectOf = ({ address, status, messages }: CheckResult): object => ({
   ...(messages.length === 0 ? {} : { failure_messages: messages }),
 });
 
-/** The address without keys: only that of a resource has keys of its own. */
+/** Returns the address of a checked object without module keys and resource instance keys. */
 function configurationAddress({ kind, address }: Checkable): string {
   const parsed = kind === "resource" ? parseAddress(address) : undefined;
   return withoutModuleKeys(parsed === undefined ? address : formatAddress({ ...parsed, key: undefined }));
 }
 
-/** Reads what {@link checkResultsText}, or another engine, has written. What this version does not know is left out. */
+/** Parses the `check_results` JSON of a state from any engine. Unknown object kinds are skipped. */
 export function readCheckResults(text: string): readonly ConfiguredCheck[] {
   const stored = parseJson(text);
   const checks = asArray(stored).filter((item) => isJsonObject(item));
@@ -97,12 +105,12 @@ export function readCheckResults(text: string): readonly ConfiguredCheck[] {
 const knownStatus = (text: unknown): CheckResult["status"] =>
   checkStatuses.find((status) => status === text) ?? "unknown";
 
-/** All that there are. */
+/** The kinds of configuration object that can have check results. */
 export const checkKinds = ["check", "var", "output_value", "resource"] as const;
 
 export const checkStatuses = ["pass", "fail", "error", "unknown"] as const;
 
-/** The combined status of several results. */
+/** Returns the most severe status among the results, or `pass` if the list is empty. */
 export const worst = (results: readonly Pick<CheckResult, "status">[]): CheckResult["status"] =>
   (["error", "fail", "unknown"] as const).find((status) => results.some((one) => one.status === status)) ??
   "pass";

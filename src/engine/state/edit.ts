@@ -1,6 +1,4 @@
-/**
- * @module Changes of a state without any host: `state rm`, `state mv`, `state push`.
- */
+/** @module Modifies a state without contacting any host, for `state rm`, `state mv` and `state push`. */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { backendAt } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
@@ -12,15 +10,15 @@ import { stateParts } from "./write-state.ts";
 
 export interface EditOptions {
   readonly path: StateLocation;
-  /** For those who find the state locked: `state rm`. */
+  /** The operation name that is recorded in the lock, such as `state rm`. */
   readonly operation: string;
-  /** Milliseconds to wait for a lock that somebody else holds. */
+  /** How long to wait if another process holds the lock, in milliseconds. */
   readonly lockTimeout: number;
 }
 
 /**
- * Locks the state, takes in what an interrupted run left, and lets `edit` change it. What it changed before it reported
- * an error is stored too, so it must look first.
+ * Locks the state, recovers the journal of any interrupted run, and calls `edit` to modify the state. Changes are saved
+ * even if `edit` returns an error, so it must validate its input before it changes anything.
  */
 export function editState(
   options: EditOptions,
@@ -35,9 +33,9 @@ export function editState(
 }
 
 /**
- * Puts another state in place of the stored one, which stays beside it as `.backup`.
+ * Replaces the stored state. A local state file is first copied to a `.backup` file.
  *
- * @param force also over a state of another lineage, or a newer one
+ * @param force whether to overwrite a state that has a different lineage or a higher serial
  */
 export function pushState(
   options: EditOptions,

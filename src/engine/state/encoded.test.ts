@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { encoded } from "./encoded.ts";
 
-describe("encoded", () => {
+describe("encodeText", () => {
   it.each([
-    ["nothing", []],
+    ["an empty list", []],
     ["small parts", ["a", "", "é", "🐈"]],
     ["parts of all sizes", ["x".repeat(300_000), "é".repeat(200_000), "y", "z".repeat(600_000)]],
-  ])("of %s is the whole", (_, parts) => {
+  ])("returns the bytes and hash of the joined text for %s", (_, parts) => {
     const whole = Buffer.from(parts.join(""));
     const { bytes, hash } = encoded(parts.values());
     expect(Buffer.concat([...bytes]).equals(whole)).toBe(true);

@@ -1,9 +1,9 @@
 /**
- * @module A large text as bytes, made part by part: as one string it would be in memory several times over.
+ * @module Encodes large text as UTF-8 in chunks. Building a single string would keep several copies of it in memory.
  */
 import { createHash } from "node:crypto";
 
-/** A text, or a function that makes the same one at every call. */
+/** A string, or a function that returns the same string on every call. */
 export type TextPart = string | (() => string);
 
 const textOf = (part: TextPart): string => (typeof part === "string" ? part : part());
@@ -11,18 +11,21 @@ const textOf = (part: TextPart): string => (typeof part === "string" ? part : pa
 export const wholeText = (parts: Iterable<TextPart>): string => Array.from(parts, textOf).join("");
 
 export interface EncodedText {
-  /** May be iterated more than once. */
+  /** The UTF-8 chunks, which can be iterated more than once. */
   readonly bytes: Iterable<Uint8Array>;
-  /** How many bytes there are. */
+  /** The total size in bytes. */
   readonly size: number;
-  /** SHA-256 of all bytes. */
+  /** The hash that identifies the content, in hexadecimal. */
   readonly hash: string;
 }
 
-/** Characters that are encoded together. */
+/** The number of characters to collect before a chunk is encoded. */
 const batch = 1 << 18;
 
-/** The parts are taken at once; their bytes are made whenever they are needed, and not kept. */
+/**
+ * Encodes text parts as UTF-8 and computes their SHA-256 hash. The parts are collected immediately, but the bytes are
+ * regenerated on each iteration to save memory.
+ */
 export function encoded(parts: Iterable<TextPart>): EncodedText {
   const taken = [...parts];
   const bytes = { [Symbol.iterator]: () => batches(taken) };

@@ -1,6 +1,6 @@
 /**
- * @module `errored.tfstate`, in the directory that the run is in: OpenTofu's name for a state that could not be stored in its
- * backend. OpenTofu never removes it; neither do we, but say when it is of no use any more.
+ * @module Manages `errored.tfstate` in the working directory, which holds a state that could not be saved to its
+ * backend. Like OpenTofu, Conn3x never deletes the file, but it warns when the file has become obsolete.
  */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
@@ -11,7 +11,7 @@ import type { StateIdentity } from "./store.ts";
 
 const path = "errored.tfstate";
 
-/** @returns whole sentences: where the state is now, and what to do with it; or why it is not there */
+/** Writes `errored.tfstate`. Returns a message that explains how to upload the file, or why it could not be written. */
 export async function keepErroredState(bytes: Parameters<typeof replaceFile>[1]): Promise<string> {
   try {
     await replaceFile(path, bytes, { mode: 0o600 });
@@ -22,9 +22,8 @@ export async function keepErroredState(bytes: Parameters<typeof replaceFile>[1])
 }
 
 /**
- * Says that the file is not needed, if it has what the stored state has.
- *
- * @param stored the state as it is after the journal of that run was taken in
+ * Returns a warning that `errored.tfstate` can be deleted if its lineage and serial match the stored state. Call this
+ * function after the journal of the failed run has been recovered.
  */
 export async function neededNoMore({ lineage, serial }: StateIdentity): Promise<readonly Diagnostic[]> {
   const text = await readRegular(path).then(String, () => undefined);

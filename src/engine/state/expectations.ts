@@ -1,6 +1,4 @@
-/**
- * @module Checks of the form of a state file.
- */
+/** @module Helpers that read JSON values from a state file and throw a `StateError` if a value has the wrong type. */
 import type { InstanceKey } from "../../values/address.ts";
 import { type JsonKind, JsonScanner } from "../../values/json/json-scanner.ts";
 import { oneLine } from "./write-state.ts";
@@ -48,8 +46,8 @@ export function expectKey(scanner: JsonScanner, address: string): InstanceKey {
 }
 
 /**
- * What was read before, by its text: all instances of a resource have the same dependencies and mostly the same private
- * data and sensitive paths, and thousands of copies would be much of what a large state takes in memory.
+ * A cache of parsed values, keyed by their JSON text. The instances of a resource share their dependencies and usually
+ * their private data and sensitive paths. Without the cache, these copies would take up much of a large state's memory.
  */
 export interface KnownParts {
   readonly lists: Map<string, readonly string[]>;
@@ -59,12 +57,10 @@ export interface KnownParts {
 
 export const noKnownParts = (): KnownParts => ({ lists: new Map(), bytes: new Map(), texts: new Map() });
 
-/**
- * A text that does not hold the file's. What V8 cuts out of a text is a view that keeps all of it in memory.
- */
+/** Copies a string. A V8 substring is a view of its parent string, which would keep the whole state file in memory. */
 export const detached = (text: string): string => Buffer.from(text).toString();
 
-/** JSON text without the file's layout, detached from it. */
+/** Returns a single-line copy of JSON text that no longer references the content of the state file. */
 export const compactText = (json: string): string => (json.includes("\n") ? oneLine(json) : detached(json));
 
 export function expectBytes(scanner: JsonScanner, known: KnownParts): Uint8Array {
@@ -77,7 +73,7 @@ export function expectBytes(scanner: JsonScanner, known: KnownParts): Uint8Array
   return bytes;
 }
 
-/** JSON text in one line, the same string for equal ones. */
+/** Reads the next value as single-line JSON text. Equal values share one string. */
 export function sharedText(scanner: JsonScanner, known: KnownParts): string {
   const text = scanner.raw();
   const found = known.texts.get(text);

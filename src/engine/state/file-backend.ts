@@ -1,6 +1,6 @@
 /**
- * @module A state in a file of this machine, as OpenTofu's local backend has it. A new one is for its owner only, which
- * OpenTofu's is not: it holds secrets. Who shares it gives it another mode, which is kept.
+ * @module Stores a state in a local file, like OpenTofu's `local` backend. Unlike in OpenTofu, only the owner can read
+ * a new state file, because it contains secrets. The mode of an existing file is preserved, so it can still be shared.
  */
 
 import { createHash } from "node:crypto";
@@ -11,7 +11,7 @@ import type { StateBackend, StateLocation } from "./state-backend.ts";
 import { hashIfThere, stateFileText, textIfThere } from "./state-file-text.ts";
 import { journalPath } from "./store.ts";
 
-/** How long completed work may be in the journal only. Milliseconds. */
+/** The delay before journalled changes are written to the state file, in milliseconds. */
 export const foldInterval = 2000;
 
 export const fileBackend = (path: string): StateBackend => ({
@@ -37,7 +37,7 @@ export const fileBackend = (path: string): StateBackend => ({
 export const backendAt = (location: StateLocation): StateBackend =>
   typeof location === "string" ? fileBackend(location) : location;
 
-/** Keeps what was in a state file beside it, as readable for others as the file and no more. */
+/** Writes the `.backup` file with the same permissions as the state file. */
 const backUp = (path: string, content: string | Uint8Array): Promise<void> =>
   replaceFile(`${path}.backup`, content, { like: path, newFileMode: 0o600 });
 

@@ -1,4 +1,4 @@
-/** Where `state mv` puts what is in modules. */
+/** Tests the destination addresses that `state mv` computes for modules and their resources. */
 import { describe, expect, test } from "vitest";
 import { parseAddress } from "../../values/address.ts";
 import { planMoves } from "./instance-edits.ts";
@@ -41,7 +41,7 @@ const moves = (source: string, destination: string) => {
 describe("state mv", () => {
   test.each([
     [
-      "a module with all of its instances",
+      "moves a module with all of its instances",
       "module.a",
       "module.d",
       [
@@ -51,7 +51,7 @@ describe("state mv", () => {
       ],
     ],
     [
-      "one of its instances",
+      "moves one instance of a module",
       'module.a["x"]',
       "module.d[0]",
       [
@@ -59,22 +59,42 @@ describe("state mv", () => {
         ['module.a["x"].module.b.conn3x_file.g', "module.d[0].module.b.conn3x_file.g"],
       ],
     ],
-    ["to a key", "module.c", 'module.c["k"]', [["module.c.conn3x_file.f", 'module.c["k"].conn3x_file.f']]],
     [
-      "into a module",
+      "moves a module to an instance key",
+      "module.c",
+      'module.c["k"]',
+      [["module.c.conn3x_file.f", 'module.c["k"].conn3x_file.f']],
+    ],
+    [
+      "moves a resource into a module",
       "conn3x_file.f",
       "module.d.conn3x_file.f",
       [["conn3x_file.f", "module.d.conn3x_file.f"]],
     ],
     [
-      "out of a module",
+      "moves an instance out of a module",
       'module.a["y"].conn3x_file.f["h1"]',
       "conn3x_file.other",
       [['module.a["y"].conn3x_file.f["h1"]', "conn3x_file.other"]],
     ],
-    ["several instances to one", "module.a", 'module.d["k"]', "Source address matches multiple instances"],
-    ["a module to a resource", "module.c", "conn3x_file.x", "Invalid module address"],
-    ["a resource to a module", "conn3x_file.f", "module.d", "Invalid resource address"],
-    ["to what is there", "conn3x_file.f", "module.c.conn3x_file.f", "Address already in use"],
+    [
+      "rejects moving several instances to one address",
+      "module.a",
+      'module.d["k"]',
+      "Source address matches multiple instances",
+    ],
+    ["rejects moving a module to a resource address", "module.c", "conn3x_file.x", "Invalid module address"],
+    [
+      "rejects moving a resource to a module address",
+      "conn3x_file.f",
+      "module.d",
+      "Invalid resource address",
+    ],
+    [
+      "rejects a destination that is already in the state",
+      "conn3x_file.f",
+      "module.c.conn3x_file.f",
+      "Address already in use",
+    ],
   ])("%s", (_, source, destination, expected) => expect(moves(source, destination)).toEqual(expected));
 });

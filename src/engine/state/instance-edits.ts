@@ -64,7 +64,7 @@ const uniqueAddresses = (instances: readonly StoredInstance[]): readonly string[
   ...new Set(instances.map(({ address }) => address)),
 ];
 
-/** An instance and where it goes. */
+/** A stored instance and its destination address. */
 interface Move {
   readonly from: StoredInstance;
   readonly resource: ResourceName;
@@ -72,7 +72,9 @@ interface Move {
   readonly to: string;
 }
 
-/** A resource or module goes with all of its instances and keeps their keys; an instance goes by itself. */
+/**
+ * Computes the moves for `state mv`. Moving a resource or module moves all of its instances and preserves their keys.
+ */
 export function planMoves(
   instances: readonly StoredInstance[],
   source: string,
@@ -132,7 +134,7 @@ function moveResource(selected: readonly StoredInstance[], source: string, desti
   };
 }
 
-/** Without a key on either side all of the module's instances go, and keep theirs. */
+/** Computes the moves for a module. If neither address has a key, all module instances move and keep their keys. */
 function moveModule(
   selected: readonly StoredInstance[],
   source: readonly ModuleStep[],

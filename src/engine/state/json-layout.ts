@@ -1,24 +1,28 @@
 /**
- * @module How OpenTofu lays out and escapes the JSON of a state file, so that both engines print the same bytes.
+ * @module Indents and escapes JSON like OpenTofu, so that both engines print a state identically.
  *
- * Source: Go's `encoding/json` (`MarshalIndent` with two spaces, HTML escaping on), which OpenTofu writes states with.
+ * Source: Go's `encoding/json` (`MarshalIndent` with two spaces and HTML escaping), which OpenTofu uses to write
+ * states.
  */
 
 const escaped = /[<>&\u2028\u2029]/g;
 
-/** JSON text in the state file's escaping. The characters concerned occur in JSON only in strings. */
+/**
+ * Applies Go's HTML escaping to JSON text. A global replacement is safe because these characters occur only inside
+ * strings.
+ */
 export function escapeLikeGo(json: string): string {
   return json.replace(escaped, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
 
-/** A string as the state file writes it. */
+/** Encodes a string as JSON with the escaping that state files use. */
 export const jsonString = (text: string): string => escapeLikeGo(JSON.stringify(text));
 
 /**
- * JSON text over several lines.
+ * Reformats JSON text with line breaks and two-space indentation.
  *
- * @param json text of one value, in any layout
- * @param depth how deep the line is on which it begins: each level is two spaces
+ * @param json one JSON value, with any whitespace
+ * @param depth the indentation level of the line on which the value starts
  */
 export function layOut(json: string, depth: number): string {
   const out: string[] = [];
@@ -69,7 +73,7 @@ function skipSpace(text: string, from: number): number {
   return at;
 }
 
-/** Position of a string's closing quote. */
+/** Returns the index of the closing quote of the JSON string that begins at `start`. */
 function endOfString(text: string, start: number): number {
   let at = start + 1;
   while (text.charCodeAt(at) !== 0x22) at += text.charCodeAt(at) === 0x5c ? 2 : 1;

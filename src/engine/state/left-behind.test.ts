@@ -27,7 +27,7 @@ const goneProcess = async () => {
   return JSON.stringify({ Process: { ...(await readProcessIdentity(process.pid)), pid, started: "1" } });
 };
 
-test("what killed processes were writing goes when the lock is taken", async () => {
+test("removes the temporary files of killed processes when the lock is acquired", async () => {
   for (const name of [
     ".terraform.tfstate.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp",
     ".terraform.tfstate.backup.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp",
@@ -42,7 +42,7 @@ test("what killed processes were writing goes when the lock is taken", async () 
   await lock!.release();
 });
 
-test("what may still be written stays, and so does everything that is not ours", async () => {
+test("keeps unrelated files and temporary files that may still be in use", async () => {
   make(lockFile, JSON.stringify({ Process: await readProcessIdentity(process.pid) }));
   make(lockFile.replace("7d", "8d"), "{");
   make(".terraform.tfstate.swp", "", 999);
@@ -55,8 +55,8 @@ test("what may still be written stays, and so does everything that is not ours",
   expect(readdirSync(folder)).toEqual(before);
 });
 
-test.runIf(process.getuid?.() === 0)("a disk without room leaves no half lock", async (context) => {
-  // One page, which the directory's files share.
+test.runIf(process.getuid?.() === 0)("leaves no partial lock file on a full disk", async (context) => {
+  // The file system has room for only one page, which the filler file uses up.
   if (spawnSync("mount", ["-t", "tmpfs", "-o", "size=4k", "tmpfs", folder]).status !== 0) context.skip();
   try {
     make("filler", "x".repeat(4096));

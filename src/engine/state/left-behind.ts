@@ -1,6 +1,4 @@
-/**
- * @module Removes what killed processes left beside a state file while they wrote it or took its lock.
- */
+/** @module Removes the temporary files that killed processes left behind while writing or locking a state file. */
 import { readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { hasProcessExited, type ProcessIdentity } from "../../platform/files/process-identity.ts";
@@ -8,16 +6,19 @@ import { readRegular } from "../../platform/files/read-regular.ts";
 import { temporaryNamePattern } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
 
-/** Milliseconds after which half a lock file is certainly not being written any more. */
+/** The age in milliseconds after which an incomplete lock file is considered abandoned. */
 const longEnough = 60_000;
 
-/** To be called by who holds the lock. Never fails: what cannot be removed disturbs nobody. */
+/**
+ * Removes abandoned temporary files next to a state file. The caller must hold the state lock. Errors are ignored,
+ * because leftover files are harmless.
+ */
 export async function removeLeftBehind(statePath: string): Promise<void> {
   const directory = dirname(statePath);
   const name = basename(statePath).replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
-  // Of `replaceFile`, for the state, its backup and its journal: only who holds the lock writes these.
+  // Only the lock holder replaces the state, backup and journal, so these temporary files are always stale.
   const replacing = temporaryNamePattern(`(?:${name}|${name}\\.backup|\\.${name}\\.journal)`);
-  // Of `lockState`: others may be taking their turn.
+  // These temporary files may belong to a running process that is waiting for the lock.
   const locking = new RegExp(`^\\.${name}\\.lock\\.info(\\.takeover)?\\.[0-9a-f-]{36}$`);
   const entries = await readdir(directory).catch(() => []);
   for (const entry of entries) {

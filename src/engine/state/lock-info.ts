@@ -1,29 +1,27 @@
-/**
- * @module Who holds a lock, in OpenTofu's format: every backend stores it, and errors show it.
- */
+/** @module Creates, parses and formats the description of a state lock. It uses OpenTofu's lock info format. */
 import { randomUUID } from "node:crypto";
 import { hostname, userInfo } from "node:os";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ProcessIdentity } from "../../platform/files/process-identity.ts";
 
-/** Content of the lock file: OpenTofu's members, and the process for our own. */
+/** The description of a state lock: OpenTofu's fields, plus the process identity in lock files that Conn3x writes. */
 export interface LockInfo {
   readonly ID: string;
-  /** `plan`, `apply`, … */
+  /** The operation that holds the lock, such as `OperationTypeApply`. */
   readonly Operation: string;
   readonly Info: string;
-  /** `user@machine` */
+  /** The lock holder, as `user@machine`. */
   readonly Who: string;
-  /** OpenTofu's is a number alone. Ours names Conn3x, for those who read it in a message of OpenTofu. */
+  /** The version of the lock holder. Conn3x adds its name to the number, because OpenTofu may display this field. */
   readonly Version: string;
-  /** RFC 3339. */
+  /** The time at which the lock was created, in RFC 3339 format. */
   readonly Created: string;
   readonly Path: string;
   readonly Process?: ProcessIdentity;
 }
 
-/** The description of our lock, for others. */
+/** Creates the description of a new lock for the current user, with a random ID. */
 export const lockInfo = (operation: string, path: string): LockInfo => ({
   ID: randomUUID(),
   Operation: operation,
@@ -42,7 +40,10 @@ function userName(): string {
   }
 }
 
-/** What a description of a lock says; undefined for what is none. Another program may write fewer members. */
+/**
+ * Parses lock info, or returns undefined if the text is not a JSON object. Locks from other programs may lack some
+ * fields.
+ */
 export function lockInfoIn(text: string): LockInfo | undefined {
   try {
     const info: unknown = JSON.parse(text);
@@ -52,13 +53,17 @@ export function lockInfoIn(text: string): LockInfo | undefined {
   }
 }
 
-/** OpenTofu writes the name of its constant: `OperationTypeApply`. */
+/** Converts an OpenTofu operation name such as `OperationTypeApply` to its display form, `apply`. */
 const operationText = (operation: unknown): string =>
   String(operation)
     .replace(/^OperationType(?=.)/, "")
     .toLowerCase();
 
-/** @param remedy a sentence: what to do about a lock whose holder has ended */
+/**
+ * Returns the error for a state that another process has locked.
+ *
+ * @param remedy a sentence that explains how to release the lock if its holder has exited
+ */
 export const lockedProblem = (lines: readonly string[], remedy: string): Diagnostic =>
   errorDiagnostic(
     "state-locked",
@@ -66,7 +71,9 @@ export const lockedProblem = (lines: readonly string[], remedy: string): Diagnos
     `${lines.join("\n")}\nWait for the lock to be released, or use -lock-timeout to retry automatically. ${remedy}`,
   );
 
-/** Another program may write fewer members than we do: those that are there are shown. */
+/**
+ * Formats the available fields of a lock as lines for an error message. Returns `fallback` if all fields are missing.
+ */
 export function lockLines(info: Partial<LockInfo> | undefined, nameless: string): readonly string[] {
   const { ID, Path, Operation, Who, Version, Created } = info ?? {};
   const members = { ID, Path, Operation: Operation && operationText(Operation), Who, Version, Created };

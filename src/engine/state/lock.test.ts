@@ -25,7 +25,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const request = (timeout = 0) => ({ statePath, operation: "OperationTypePlan", timeout });
 
-/** As OpenTofu's local backend writes it. */
+/** A lock as OpenTofu's `local` backend writes it. */
 const tofuLock: LockInfo = {
   ID: "1eeacf51-7a70-eb10-f305-43d515b5ea70",
   Operation: "OperationTypeApply",
@@ -36,7 +36,7 @@ const tofuLock: LockInfo = {
   Path: "terraform.tfstate",
 };
 
-test("a lock is held until it is released, and leaves nothing behind", async () => {
+test("excludes other runs until the lock is released, and leaves no files behind", async () => {
   const { lock } = await lockState(request());
   const second = await lockState(request());
   expect(second.lock).toBeUndefined();
@@ -49,7 +49,7 @@ test("a lock is held until it is released, and leaves nothing behind", async () 
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test("a lock says what is done, and by which version", async () => {
+test("records the operation and the Conn3x version in the lock", async () => {
   const { lock } = await lockState(request());
   const { problem } = await lockState(request());
   expect(problem?.detail).toContain("Operation: plan\n");
@@ -59,19 +59,19 @@ test("a lock says what is done, and by which version", async () => {
   expect(written).toEqual(lock!.info);
 });
 
-test("of many who try at once one gets it", async () => {
+test("grants the lock to exactly one of many concurrent callers", async () => {
   const all = await Promise.all(Array.from({ length: 20 }, () => lockState(request())));
   expect(all.filter(({ lock }) => lock !== undefined)).toHaveLength(1);
 });
 
-test("who waits gets it when it is released", async () => {
+test("grants the lock to a waiting caller after it is released", async () => {
   const { lock } = await lockState(request());
   const waiting = lockState(request(5000));
   await lock!.release();
   expect((await waiting).lock).toBeDefined();
 });
 
-test("OpenTofu's lock is respected and said in its words", async () => {
+test("respects an OpenTofu lock and reports its holder", async () => {
   writeFileSync(lockPath(statePath), JSON.stringify(tofuLock));
   const { problem } = await lockState(request());
   expect(problem?.detail).toContain("Who:       somebody@elsewhere");
@@ -79,28 +79,28 @@ test("OpenTofu's lock is respected and said in its words", async () => {
   expect(existsSync(lockPath(statePath))).toBe(true);
 });
 
-/** Whether a lock that says so about its process is taken over. */
+/** Checks whether a lock that is held by the given process can be taken over. */
 async function takenOver(identity: ProcessIdentity): Promise<boolean> {
   writeFileSync(lockPath(statePath), JSON.stringify({ ...tofuLock, Process: identity }));
   return (await lockState(request())).lock !== undefined;
 }
 
-test("the lock of a process that is gone is taken over", async () => {
+test("takes over the lock of a process that has exited", async () => {
   const { pid } = spawnSync("true");
   expect(await takenOver({ ...(await readProcessIdentity(process.pid)), pid })).toBe(true);
 });
 
-test("so is that of an earlier process with the number of a running one", async () => {
+test("takes over the lock of a process whose PID has been reused", async () => {
   expect(await takenOver({ ...(await readProcessIdentity(process.pid)), started: "1" })).toBe(true);
 });
 
-test("so is that of a process before the machine was started again", async () => {
+test("takes over a lock from before the last reboot", async () => {
   const machineId = (await readProcessIdentity(process.pid)).machineId;
   const before = { ...(await readProcessIdentity(process.pid)), boot: "another" };
   expect(await takenOver(before)).toBe(machineId !== "");
 });
 
-test("that of a running process is not, nor one of which nothing is known here", async () => {
+test("does not take over the lock of a running process or of one that cannot be checked", async () => {
   const running = await readProcessIdentity(process.pid);
   const { pid } = spawnSync("true");
   const gone = { ...running, pid };
@@ -114,19 +114,19 @@ test("that of a running process is not, nor one of which nothing is known here",
   }
 });
 
-test.each(["", "null", "7", "{"])("a lock file that says %j is held", async (text) => {
+test.each(["", "null", "7", "{"])("treats a lock file that contains %j as held", async (text) => {
   writeFileSync(lockPath(statePath), text);
   const { problem } = await lockState(request());
   expect(problem?.summary).toBe("Error acquiring the state lock");
   expect(problem?.detail).toContain(`no longer running, delete ${lockPath(statePath)}.`);
 });
 
-test("a lock file that cannot be read is held", async () => {
+test("treats an unreadable lock file as held", async () => {
   mkdirSync(lockPath(statePath));
   expect((await lockState(request())).problem?.detail).toContain("does not identify the lock holder");
 });
 
-test("releasing leaves another's lock alone", async () => {
+test("does not remove another process's lock on release", async () => {
   const { lock } = await lockState(request());
   writeFileSync(lockPath(statePath), JSON.stringify(tofuLock));
   await lock!.release();

@@ -1,16 +1,16 @@
 /**
- * @module The lock on a state file, shared with OpenTofu's local backend as far as Node can.
+ * @module Locks a local state file, as compatibly with OpenTofu's `local` backend as Node allows.
  *
- * OpenTofu locks the state file itself with fcntl, which Node does not offer, and writes who holds the lock into
- * `.terraform.tfstate.lock.info`. Here that file is the lock: it is made only if it does not exist. So
+ * OpenTofu locks the state file with fcntl, which Node does not support, and describes the lock holder in
+ * `.terraform.tfstate.lock.info`. Conn3x uses the exclusive creation of that file as the lock. As a result:
  *
- * - two runs of the embedded engine exclude each other;
- * - a running OpenTofu or Terraform is noticed by its lock file;
- * - an OpenTofu that starts later does not notice us (it overwrites the file). Its writing to the state is noticed
- *   then: the store refuses to replace a state file that somebody else has written.
+ * - Two runs of the embedded engine exclude each other.
+ * - Conn3x detects a running OpenTofu or Terraform by its lock file.
+ * - An OpenTofu process that starts later ignores the lock and overwrites the file. If it then writes the state, the
+ *   store detects the change and refuses to overwrite it.
  *
- * A lock of our own whose process is gone on this machine is taken over, by one process at a time: who does it holds a
- * second lock beside it. One of another machine or another program is not: it cannot be known here whether it still runs.
+ * Conn3x takes over a lock that an exited Conn3x process left on the same machine. A second lock file ensures that only
+ * one process does so. Locks from other machines or programs are never taken over, because their holder may be running.
  */
 import { randomUUID } from "node:crypto";
 import { basename, dirname, join } from "node:path";
@@ -23,23 +23,23 @@ import { link, open, rename, rm } from "../../platform/files/write.ts";
 import { removeLeftBehind } from "./left-behind.ts";
 import { type LockInfo, lockedProblem, lockInfo, lockInfoIn, lockLines } from "./lock-info.ts";
 
-/** How often a held lock is tried again. Milliseconds. */
+/** The delay between attempts to acquire a held lock, in milliseconds. */
 const retryInterval = 250;
 
 export interface Lock {
   readonly info: LockInfo;
   /**
-   * Removes the lock if it is still ours.
+   * Releases the lock if this process still holds it.
    *
-   * @returns what kept it from being removed
+   * @returns any errors that prevented the release
    */
   release(): Promise<readonly Diagnostic[]>;
 }
 
 export interface LockTerms {
-  /** For those who find the state locked, in OpenTofu's words: `OperationTypeApply`, `state rm`. */
+  /** The operation name to record in the lock, as OpenTofu spells it, such as `OperationTypeApply` or `state rm`. */
   readonly operation: string;
-  /** Milliseconds to wait for somebody else's lock. */
+  /** How long to wait if another process holds the lock, in milliseconds. */
   readonly timeout: number;
 }
 
@@ -54,7 +54,7 @@ export type Locked =
 export const lockPath = (statePath: string): string =>
   join(dirname(statePath), `.${basename(statePath)}.lock.info`);
 
-/** Takes the lock, waiting as long as was asked for. */
+/** Acquires the lock on a state file, retrying until the timeout expires. */
 export async function lockState(request: LockRequest): Promise<Locked> {
   const path = lockPath(request.statePath);
   const info = await newInfo(request);
@@ -76,28 +76,28 @@ export async function lockState(request: LockRequest): Promise<Locked> {
   }
 }
 
-/** A lock file that is there. */
+/** An existing lock file. */
 interface HeldLock {
   readonly path: string;
   readonly text: string;
-  /** Undefined when it does not say who holds it. */
+  /** The parsed content, or undefined if the file is unreadable or invalid. */
   readonly info: LockInfo | undefined;
 }
 
-/** @returns the lock that somebody else holds; undefined when it is taken */
+/** Tries to acquire a lock file. Returns undefined on success, or the existing lock if another process holds it. */
 async function take(path: string, text: string): Promise<HeldLock | undefined> {
   for (;;) {
     if (await createWhole(path, text)) return undefined;
     const held = await readLock(path);
-    // Released meanwhile.
+    // The holder released the lock in the meantime, so try again.
     if (held === undefined) continue;
     return held.info !== undefined && (await isStale(held.info)) ? takeOver(held, text) : held;
   }
 }
 
 /**
- * Replaces a stale lock by another one, so that there is no moment without any. Several may find it stale at
- * the same time: only who holds the lock on doing this does it, and only if nobody has done it before.
+ * Atomically replaces a stale lock. Several processes may detect the stale lock at once, so each must first acquire a
+ * takeover lock and then check that the stale lock is still in place.
  */
 async function takeOver({ path, text: stale }: HeldLock, text: string): Promise<HeldLock | undefined> {
   const guard = `${path}.takeover`;
@@ -118,7 +118,7 @@ async function newInfo({ statePath, operation }: LockRequest): Promise<LockInfo>
   return { ...lockInfo(operation, statePath), Process: await readProcessIdentity(process.pid) };
 }
 
-/** Creates the file together with its content. False when it exists. */
+/** Creates a file and its content in one atomic step. Returns false if the file already exists. */
 async function createWhole(path: string, text: string): Promise<boolean> {
   const temporary = await writeBeside(path, text);
   try {
@@ -134,7 +134,7 @@ async function createWhole(path: string, text: string): Promise<boolean> {
   }
 }
 
-/** For file systems without hard links. */
+/** Creates a file exclusively on file systems without hard links. Returns false if the file already exists. */
 async function createPlainly(path: string, text: string): Promise<boolean> {
   try {
     await writeNew(path, text);
@@ -155,14 +155,14 @@ async function replaceWhole(path: string, text: string): Promise<void> {
   }
 }
 
-/** @returns path of the new file */
+/** Writes a uniquely named temporary file next to `path`, and returns its path. */
 async function writeBeside(path: string, text: string): Promise<string> {
   const temporary = `${path}.${randomUUID()}`;
   await writeNew(temporary, text);
   return temporary;
 }
 
-/** A disk without room takes the name and not the content: then the name goes, too. */
+/** Creates a new file. If writing the content fails, for example on a full disk, the empty file is removed. */
 async function writeNew(path: string, text: string): Promise<void> {
   const file = await open(path, "wx", 0o600);
   try {
@@ -175,7 +175,10 @@ async function writeNew(path: string, text: string): Promise<void> {
   }
 }
 
-/** Undefined when there is none. One that may not be read does not say who holds it. */
+/**
+ * Reads a lock file, or returns undefined if it does not exist. An unreadable file counts as a lock with an unknown
+ * holder.
+ */
 async function readLock(path: string): Promise<HeldLock | undefined> {
   try {
     const text = (await readRegular(path)).toString("utf8");
@@ -198,10 +201,10 @@ async function release(path: string, id: string): Promise<readonly Diagnostic[]>
 }
 
 /**
- * Removes the lock on a state file that somebody else has left.
+ * Removes a lock file that another process left behind.
  *
- * @param id that its lock file says
- * @returns what kept it from being removed
+ * @param id the lock ID, which must match the ID in the file
+ * @returns an error if the lock was not removed
  */
 export async function forceUnlockFile(statePath: string, id: string): Promise<Diagnostic | undefined> {
   const path = lockPath(statePath);

@@ -1,6 +1,4 @@
-/**
- * @module Opens the state on disk: reads it, and takes in what an interrupted run left in its journal.
- */
+/** @module Opens a state for reading and writing. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { truncate } from "../../platform/files/write.ts";
 import { Begun } from "./begun.ts";
@@ -17,13 +15,15 @@ import { StoreWriter } from "./store-writer.ts";
 export type OpenedStore =
   | {
       readonly store: StateStore;
-      /** Warnings about what an earlier run left. */
+      /** Warnings about files that an earlier run left behind. */
       readonly warnings: readonly Diagnostic[];
       readonly problem?: undefined;
     }
   | { readonly store?: undefined; readonly warnings?: undefined; readonly problem: Diagnostic };
 
-/** Reads the state, and takes in what an interrupted run left in its journal. */
+/**
+ * Reads the state and recovers any changes from the journal of an interrupted run. The caller must hold the state lock.
+ */
 export async function openStore(location: StateLocation): Promise<OpenedStore> {
   const backend = backendAt(location);
   try {
@@ -47,7 +47,7 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
   if (read.kind === "damaged") return { problem: damagedJournal(backend, read) };
   if (read.kind === "misfit") return { problem: misfit(backend, file, read.base) };
   applyEntries(state, read.entries);
-  // What a killed process left of its last line must not run into what is appended.
+  // Drop a partial last line, which would otherwise corrupt the next line that is appended.
   await truncate(backend.journal, Buffer.byteLength(journal.slice(0, journal.lastIndexOf("\n") + 1)));
   const begun = withoutStored(read.begun, state);
   const writer = new StoreWriter(backend, file, state, hash, begun);
@@ -59,7 +59,10 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
   };
 }
 
-/** What has been made after all, by whatever engine, is not open any more; nor is a change of what is gone. */
+/**
+ * Returns the changes that are still unfinished. Omits creates that any engine has since completed, and updates of
+ * instances that have been removed.
+ */
 function withoutStored(begun: Begun, state: State): Begun {
   const open = new Begun();
   for (const [address, { module, type, name, instances }] of begun.resources) {

@@ -35,12 +35,12 @@ const put = () =>
   });
 const files = () => readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]);
 
-test("no file is an empty state", async () => {
+test("treats a missing file as an empty state", async () => {
   expect((await peekState(path)).file?.resources.size).toBe(0);
   expect(files()).toEqual([]);
 });
 
-test("an empty file where a state was stored before is an error, which names the backup; alone it is no state", async () => {
+test("rejects an empty state file only if a backup exists", async () => {
   await put();
   await editState(edit(), (store) => {
     store.remove("conn3x_file.a", "h1");
@@ -61,7 +61,7 @@ test("an empty file where a state was stored before is an error, which names the
   expect((await openStore(path)).problem).toBe(undefined);
 });
 
-test("what a cut-off run left in its journal counts, and nothing is written", async () => {
+test("includes the journal of an interrupted run without writing any file", async () => {
   expect(await put()).toEqual([]);
   const { store } = await openStore(path);
   store!.put("conn3x_file", "b", instance);
@@ -73,7 +73,7 @@ test("what a cut-off run left in its journal counts, and nothing is written", as
   await store!.close();
 });
 
-test("a journal that does not fit is refused", async () => {
+test("rejects a journal that does not match the state", async () => {
   await put();
   writeFileSync(journalPath(path), headerLine({ lineage: "x", serial: 7, hash: "y" }) + settled + removed);
   expect((await peekState(path)).problem?.summary).toBe("Failed to read state journal");
@@ -83,14 +83,14 @@ const settled = settleLine("conn3x_file.a", "x");
 const removed = removeLine("conn3x_file.a", "x");
 
 test.each([
-  ["from its beginning", "nonsense\n", ["mv ", ".journal.damaged"], "head -n"],
+  ["in its header", "nonsense\n", ["mv ", ".journal.damaged"], "head -n"],
   [
-    "somewhere inside",
+    "in a later line",
     `${headerLine({ lineage: "x", serial: 7, hash: "y" })}${settled}nonsense\n${removed}`,
     ["line 3", "head -n 2 "],
     "xx",
   ],
-])("one that is damaged %s is refused with what to do", async (_, text, parts, not) => {
+])("rejects a journal that is corrupt %s and explains how to recover", async (_, text, parts, not) => {
   await put();
   writeFileSync(journalPath(path), text);
   const before = files();
@@ -102,7 +102,7 @@ test.each([
   expect(files()).toEqual(before);
 });
 
-test("a pushed state takes the stored one's place, which stays as the backup; an older or another one does not", async () => {
+test("backs up and replaces the state on push, but requires force for an older serial or another lineage", async () => {
   await put();
   const old = readFileSync(path, "utf8");
   const newer = old.replace(/"serial": \d+/, '"serial": 7').replace('"/a"', '"/b"');

@@ -1,7 +1,4 @@
-/**
- * @module Reads a state without changing anything: nothing is locked and nothing is written, and what an interrupted run left in its
- * journal counts as stored.
- */
+/** @module Reads a state without locking or writing it. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { backendAt } from "./file-backend.ts";
 import { applyEntries, damagedJournal, readJournal } from "./journal/journal.ts";
@@ -14,7 +11,10 @@ export type Peeked =
   | { readonly file: StateFile; readonly problem?: undefined }
   | { readonly file?: undefined; readonly problem: Diagnostic };
 
-/** A file that is not there is an empty state. */
+/**
+ * Returns the state, including the changes in the journal of an interrupted run. A missing file is treated as an empty
+ * state.
+ */
 export async function peekState(location: StateLocation): Promise<Peeked> {
   const backend = backendAt(location);
   try {

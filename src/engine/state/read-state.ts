@@ -1,6 +1,4 @@
-/**
- * @module Reads a state file in OpenTofu's format version 4. What is not such a state is refused, never repaired.
- */
+/** @module Parses a state file in OpenTofu's format version 4. Invalid files are rejected and never repaired. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
@@ -37,8 +35,10 @@ export type ReadState =
   | { readonly state?: undefined; readonly problem: Diagnostic };
 
 /**
- * @param text content of the file; an empty one is no state yet, as for OpenTofu
- * @param path for messages
+ * Parses the content of a state file.
+ *
+ * @param text the file content. As in OpenTofu, an empty file is an empty state.
+ * @param path the name of the file, for error messages
  */
 export function readState(text: string, path: string): ReadState {
   if (text.trim() === "") return { state: emptyStateFile };
@@ -56,7 +56,7 @@ export function readState(text: string, path: string): ReadState {
   }
 }
 
-/** @throws the error itself when it is something else */
+/** Converts a parsing error to a `StateError`, and rethrows any other error. */
 function asStateError(error: unknown): StateError {
   if (error instanceof StateError) return error;
   if (error instanceof JsonSyntaxError) return corrupt(`The file is not valid JSON (${error.message}).`);
@@ -106,7 +106,7 @@ function readFile(scanner: JsonScanner): StateFile {
   const foreign: ForeignResource[] = [];
   let checkResults = "null";
   scanner.object((name) => {
-    // First, or whatever else is found would be called damaged.
+    // Detect encryption early, so that the file is not reported as corrupt or invalid.
     if (name === "encrypted_data") throw encrypted();
     if (name === "version") {
       version = scanner.plain();
@@ -130,7 +130,7 @@ function readFile(scanner: JsonScanner): StateFile {
   return { toolVersion, serial, lineage, outputs, resources, foreign, checkResults };
 }
 
-/** Reads the `outputs` member. */
+/** Reads the `outputs` field of a state. */
 export function readOutputs(scanner: JsonScanner): ReadonlyMap<string, StateOutput> {
   const outputs = new Map<string, StateOutput>();
   if (scanner.kind() === "null") {
@@ -173,7 +173,7 @@ function readResources(
       return;
     }
     if (resources.has(address)) throw corrupt(`The file contains ${address} twice.`);
-    // A resource without instances is what remains of a removed one.
+    // An entry without instances is left over from a removed resource.
     if (instances.current.size + instances.deposed.size === 0) return;
     const { module, type, name } = head;
     const { current, deposed } = instances;
@@ -195,14 +195,14 @@ interface Instances {
   readonly deposed: ReadonlyMap<string, StateInstance>;
 }
 
-/** Reads a resource; its instances only when it is one of ours. */
+/** Reads a resource entry. Its instances are parsed only if the Conn3x provider manages it. */
 function readResource(scanner: JsonScanner): {
   readonly head: Head;
   readonly instances: Instances | undefined;
 } {
   const head = { module: "", mode: "", type: "", name: "", provider: "" };
   let instances: Instances | undefined;
-  // Where they come before what says whose they are.
+  // Holds the raw `instances` field if it precedes the fields that identify the provider.
   let early: string | undefined;
   expect(scanner, "object", "a resource");
   scanner.object((name) => {
@@ -247,7 +247,7 @@ function readInstances(scanner: JsonScanner, address: string): Instances {
   return { current, deposed };
 }
 
-/** Reads one instance object. `address` is for messages. */
+/** Reads one resource instance. `address` is used in error messages. */
 export function readInstance(
   scanner: JsonScanner,
   address: string,

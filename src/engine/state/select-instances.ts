@@ -8,9 +8,9 @@ import { formatModulePath, parseAddress } from "../../values/address.ts";
 import type { StoredInstance } from "./stored-instances.ts";
 
 /**
- * The instances that addresses name. Those of resources and modules stand for all of their instances.
+ * Returns the instances that match the addresses. A resource or module address matches all of its instances.
  *
- * @returns a problem when an address names nothing
+ * @returns an error in `problem` if an address matches no instance
  */
 export function selectInstances(
   instances: readonly StoredInstance[],
@@ -29,7 +29,7 @@ const namesOf = ({ address, resource }: StoredInstance): readonly string[] => [
   ...modulesOf(resource),
 ];
 
-/** Every module that contains a resource, with its key and without: `module.a`, `module.a["x"]`. */
+/** Lists the modules that contain a resource, both with and without their keys: `module.a`, `module.a["x"]`. */
 function modulesOf(resource: string): readonly string[] {
   if (!resource.startsWith("module.")) return [];
   const { modules = [] } = parseAddress(resource) ?? {};

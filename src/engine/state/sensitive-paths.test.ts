@@ -5,7 +5,7 @@ import { readSensitivePaths, sensitivePathsText } from "./sensitive-paths.ts";
 
 const marks = new Set(["sensitive"] as const);
 
-test("paths are written as OpenTofu does, each once", () => {
+test("writes paths in OpenTofu's format without duplicates", () => {
   const path = [{ attribute: "input" }, { attribute: "deep" }, { key: "k" }, { index: 0 }];
   const text = sensitivePathsText([
     { path, marks },
@@ -23,11 +23,11 @@ test("paths are written as OpenTofu does, each once", () => {
   ]);
 });
 
-test("other marks are not remembered", () => {
+test("omits marks other than sensitive", () => {
   expect(sensitivePathsText([{ path: [], marks: new Set(["ephemeral"] as const) }])).toBe("[]");
 });
 
-test("any path is read back", () => {
+test("round-trips any path", () => {
   const step: fc.Arbitrary<PathStep> = fc.oneof(
     fc.record({ attribute: fc.string() }),
     fc.record({ index: fc.nat() }),
@@ -41,7 +41,7 @@ test("any path is read back", () => {
   );
 });
 
-test("what is not understood is passed over", () => {
+test("skips unrecognised paths", () => {
   expect(readSensitivePaths('[[{"type":"new"}],"x",[{"type":"get_attr","value":"a"}]]')).toEqual([
     { path: [{ attribute: "a" }], marks },
   ]);

@@ -1,7 +1,8 @@
 /**
- * @module Paths of sensitive values in the form that states have: `sensitive_attributes`.
+ * @module Reads and writes `sensitive_attributes`, the paths of an instance's sensitive values in a state.
  *
- * Source: OpenTofu's state format version 4: steps `get_attr` with a name, and `index` with a number or a string.
+ * Source: OpenTofu's state format version 4. A path step is `get_attr` with a name, or `index` with a number or a
+ * string.
  */
 
 import { BigFloat } from "../../values/big-float.ts";
@@ -17,7 +18,7 @@ import { jsonString } from "./json-layout.ts";
 
 const sensitive: MarkedPath["marks"] = new Set(["sensitive"]);
 
-/** Skips paths that are not understood: a newer version may write more of them. */
+/** Parses `sensitive_attributes`. Unrecognised paths are skipped, because a newer version may add other step types. */
 export const readSensitivePaths = memoizeByString(100, readPaths);
 
 function readPaths(text: string): readonly MarkedPath[] {
@@ -41,7 +42,7 @@ function readStep(json: Json): PathStep | undefined {
   return data instanceof BigFloat ? { index: data.toNumber() } : undefined;
 }
 
-/** In a fixed order, each path once. */
+/** Serialises the paths that are marked as sensitive, sorted and without duplicates. */
 export function sensitivePathsText(paths: readonly MarkedPath[]): string {
   const texts = paths.filter(({ marks }) => marks.has("sensitive")).map(({ path }) => pathText(path));
   return `[${[...new Set(texts)].sort(compareText).join(",")}]`;

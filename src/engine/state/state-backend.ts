@@ -1,6 +1,6 @@
 /**
- * @module Where a state is kept, behind one interface: in a file, on a server, in a database. The journal is always a file
- * of this machine, so that what a run does is durable at once, wherever the state itself goes.
+ * @module The common interface of state storage in a file, on an HTTP server or in a database. The journal is always a
+ * local file, so that each change can be saved immediately with any backend.
  */
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
@@ -8,38 +8,39 @@ import type { EncodedText, TextPart } from "./encoded.ts";
 import type { Locked, LockTerms } from "./lock.ts";
 import type { StateFileText } from "./state-file-text.ts";
 
+/** The storage for one state. */
 export interface StateBackend {
-  /** For messages: a path, or an address without what is secret in it. */
+  /** The file path or the address without credentials, for messages. */
   readonly name: string;
-  /** Path of the journal. */
+  /** The path of the local journal file. */
   readonly journal: string;
-  /** How long completed work may be in the journal only. Milliseconds. */
+  /** The delay before journalled changes are written to the state, in milliseconds. */
   readonly foldInterval: number;
-  /** Whether it is on another machine, so that a state may be worth keeping here when it cannot be stored there. */
+  /** Whether the state is stored on a server instead of in a local file. */
   readonly isRemote: boolean;
-  /** What `init` says once about its connection: others could read or change the state on it. */
+  /** A warning that `init` shows if the connection to the backend is insecure. */
   readonly caution?: Diagnostic | undefined;
-  /** Takes the state's lock, and makes ready for writing. */
+  /** Acquires the state lock and prepares the backend for writing. */
   lock(terms: LockTerms): Promise<Locked>;
   /**
-   * Ends a lock that somebody else has left.
+   * Releases a lock that another process left behind.
    *
-   * @returns what kept it from being ended
+   * @returns an error if the lock was not released
    */
   forceUnlock(id: string): Promise<Diagnostic | undefined>;
-  /** @throws BackendError, or the file system's error */
+  /** Reads the stored state. Throws a `BackendError` or a file system error on failure. */
   read(): Promise<StateFileText>;
-  /** Identifies the content of a state: hexadecimal digits; `none` for no state. */
+  /** Returns a hexadecimal hash of a state's content, or `none` for a missing or empty state. */
   hashOf(text: string | undefined): string;
-  /** Bytes of a text to be written, with what {@link hashOf} says of it. */
+  /** Encodes a serialised state for writing, and computes its size and hash. */
   encode(parts: Iterable<TextPart>): EncodedText;
-  /** {@link hashOf} of what is there now. @throws as {@link read} does */
+  /** Returns the hash of the currently stored state. Throws the same errors as {@link read}. */
   presentHash(): Promise<string>;
-  /** Keeps what is there now beside it, where the backend keeps no other history. @throws as {@link read} does */
+  /** Backs up the stored state. Remote backends skip this step. Throws the same errors as {@link read}. */
   backUp(): Promise<void>;
-  /** Puts a state in place of what is there. @throws as {@link read} does */
+  /** Replaces the stored state. Throws the same errors as {@link read}. */
   write(content: EncodedText): Promise<void>;
-  /** Ends connections. A lock must have been released before. */
+  /** Closes any open connections. The caller must release the lock first. */
   close(): Promise<void>;
 }
 
@@ -57,11 +58,7 @@ export class BackendError extends Error {
   }
 }
 
-/**
- * The diagnostic for an error that a backend has thrown.
- *
- * @throws the error itself when it is something else
- */
+/** Converts a `BackendError` or a system error to a diagnostic, and rethrows any other error. */
 export function backendProblem(error: unknown, code: string, summary: string, name: string): Diagnostic {
   if (error instanceof BackendError) return error.diagnostic;
   if ((error as NodeJS.ErrnoException).code === undefined) throw error;

@@ -1,6 +1,6 @@
 /**
- * @module The text of a state file. An empty one is no state yet: OpenTofu makes it when it takes the lock. But where a
- * state was stored before, it is what a failing disk has left of that.
+ * @module Reads a local state file. An empty file normally means that no state exists yet, because OpenTofu creates the
+ * file when it takes the lock. If a backup contains a state, however, the empty file indicates data loss.
  */
 import { createHash } from "node:crypto";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -11,8 +11,10 @@ export type StateFileText =
   | { readonly text?: undefined; readonly problem: Diagnostic };
 
 /**
- * @returns the text; undefined when there is no file
- * @throws the file system's error when it cannot be read
+ * Reads a state file. The text is undefined if the file does not exist. An empty file with a non-empty backup is an
+ * error.
+ *
+ * @throws the file system error if the file cannot be read
  */
 export async function stateFileText(path: string): Promise<StateFileText> {
   const text = await textIfThere(path);
@@ -21,7 +23,7 @@ export async function stateFileText(path: string): Promise<StateFileText> {
   return backup === undefined || backup.trim() === "" ? { text } : { problem: emptied(path) };
 }
 
-/** SHA-256 of a file's content; undefined when the file is missing or empty. */
+/** Returns the SHA-256 hash of a file, or undefined if the file is missing or empty. */
 export async function hashIfThere(path: string): Promise<string | undefined> {
   const hash = createHash("sha256");
   let isEmpty = true;
@@ -37,7 +39,7 @@ export async function hashIfThere(path: string): Promise<string | undefined> {
   return isEmpty ? undefined : hash.digest("hex");
 }
 
-/** Undefined when the file does not exist. */
+/** Reads a file as UTF-8, or returns undefined if it does not exist. */
 export async function textIfThere(path: string): Promise<string | undefined> {
   try {
     return (await readRegular(path)).toString("utf8");

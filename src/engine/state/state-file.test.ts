@@ -12,7 +12,7 @@ import { State, type StateFile, type StateInstance, storedProvider } from "./sta
 import { valueText } from "./value-text.ts";
 import { compareKeys, stateParts, stateText } from "./write-state.ts";
 
-/** States that real engines wrote for `capture.tf`; as ours, when their provider is replaced by ours. */
+/** Reads a state that OpenTofu or Terraform wrote for `capture.tf`. */
 const fixture = (name: string): string =>
   readFileSync(new URL(`../testing/fixtures/${name}`, import.meta.url), "utf8");
 const asOurs = (text: string): string =>
@@ -34,14 +34,14 @@ describe("a state that another engine wrote", () => {
     "opentofu-1.12-deposed.tfstate",
     "opentofu-empty.tfstate",
   ]) {
-    test(`${name} is written again byte for byte, as ours and as foreign`, () => {
+    test(`${name} round-trips byte for byte, with Conn3x resources and with foreign resources`, () => {
       const text = fixture(name).trimEnd();
       expect(stateText(read(text)).trimEnd()).toBe(text);
       expect(stateText(read(asOurs(text))).trimEnd()).toBe(asOurs(text));
     });
   }
 
-  test("is understood", () => {
+  test("is parsed into resources, outputs and check results", () => {
     const state = read(asOurs(fixture("opentofu-1.12.tfstate")));
     expect(state.toolVersion).toBe("1.12.6");
     expect([...state.resources.keys()]).toEqual([
@@ -64,7 +64,7 @@ describe("a state that another engine wrote", () => {
     expect(state.checkResults).toContain('"check.x"');
   });
 
-  test("has old objects that replacements left beside the instances", () => {
+  test("keeps deposed objects separate from the current instances", () => {
     const state = read(asOurs(fixture("opentofu-1.12-deposed.tfstate")));
     const { instances, deposed } = state.resources.get("terraform_data.a")!;
     expect([...instances.keys()]).toEqual(["x", "y"]);
@@ -75,8 +75,8 @@ describe("a state that another engine wrote", () => {
   });
 });
 
-test("objects that another engine wrote are written again as they were", () => {
-  // Of `terraform_data`: it has values of any type in it.
+test("serialises objects exactly as the other engine wrote them", () => {
+  // This is the schema of `terraform_data`, whose attributes accept values of any type.
   const dynamic = dynamicType;
   const type = objectOf({ id: stringType, input: dynamic, output: dynamic, triggers_replace: dynamic });
   let objects = 0;
@@ -91,29 +91,41 @@ test("objects that another engine wrote are written again as they were", () => {
   expect(objects).toBe(7);
 });
 
-test("an unknown and an infinity are not stored", () => {
+test("refuses to serialise unknown values and infinite numbers", () => {
   expect(() => valueText(unknownValue(stringType), stringType)).toThrow(RangeError);
   expect(() => valueText(numberValue(Number.POSITIVE_INFINITY), numberType)).toThrow(RangeError);
 });
 
-describe("what is not a state to work with is refused", () => {
+describe("invalid state files", () => {
   const good = fixture("opentofu-empty.tfstate");
   for (const [what, text, summary] of [
-    ["half a file", fixture("opentofu-1.12.tfstate").slice(0, 2000), "State file is corrupt"],
-    ["another JSON", '{"a": 1}', "Invalid state file"],
-    ["an array", "[]", "Invalid state file"],
-    ["a newer format", good.replace('"version": 4', '"version": 5'), "State file format is too new"],
-    ["an older format", good.replace('"version": 4', '"version": 3'), "State file format is too old"],
-    ["a format that is no number", good.replace('"version": 4', '"version": "4"'), "State file is corrupt"],
+    ["rejects a truncated file", fixture("opentofu-1.12.tfstate").slice(0, 2000), "State file is corrupt"],
+    ["rejects an unrelated JSON object", '{"a": 1}', "Invalid state file"],
+    ["rejects a JSON array", "[]", "Invalid state file"],
     [
-      "an encrypted one",
+      "rejects a newer format version",
+      good.replace('"version": 4', '"version": 5'),
+      "State file format is too new",
+    ],
+    [
+      "rejects an older format version",
+      good.replace('"version": 4', '"version": 3'),
+      "State file format is too old",
+    ],
+    [
+      "rejects a format version that is not a number",
+      good.replace('"version": 4', '"version": "4"'),
+      "State file is corrupt",
+    ],
+    [
+      "rejects an encrypted state",
       '{"meta":{},"encrypted_data":"YQ==","encryption_version":"v0"}',
       "State file is encrypted",
     ],
-    ["one without lineage", good.replace("lineage", "x"), "State file is corrupt"],
-    ["one with a negative serial", good.replace(/"serial": \d+/, '"serial": -1'), "State file is corrupt"],
+    ["rejects a missing lineage", good.replace("lineage", "x"), "State file is corrupt"],
+    ["rejects a negative serial", good.replace(/"serial": \d+/, '"serial": -1'), "State file is corrupt"],
     [
-      "one with a module that is no address",
+      "rejects an invalid module address",
       asOurs(fixture("opentofu-1.12.tfstate")).replace(
         '"mode": "managed"',
         '"module": "module.a[", "mode": "managed"',
@@ -121,12 +133,12 @@ describe("what is not a state to work with is refused", () => {
       "State file is corrupt",
     ],
     [
-      "one with an instance twice",
+      "rejects a duplicate instance",
       asOurs(fixture("opentofu-1.12.tfstate")).replace('"index_key": 1', '"index_key": 0'),
       "State file is corrupt",
     ],
     [
-      "one with an old object twice",
+      "rejects a duplicate deposed object",
       asOurs(fixture("opentofu-1.12-deposed.tfstate")).replace("d04f75eb", "e6eed53b"),
       "State file is corrupt",
     ],
@@ -134,7 +146,7 @@ describe("what is not a state to work with is refused", () => {
     test(what, () => expect(readState(text, "terraform.tfstate").problem?.summary).toBe(summary));
   }
 
-  test("an empty file is no state yet", () => expect(read("").serial).toBe(0));
+  test("treats an empty file as an empty state", () => expect(read("").serial).toBe(0));
 });
 
 const instance = (key: InstanceKey, attributes = "{}"): StateInstance => ({
@@ -148,7 +160,7 @@ const instance = (key: InstanceKey, attributes = "{}"): StateInstance => ({
   createBeforeDestroy: false,
 });
 
-test("instances are put, replaced and removed, and a resource goes with its last one", () => {
+test("adds, replaces and removes instances, and removes a resource with its last instance", () => {
   const state = new State(read(""));
   state.put("conn3x_file", "a", instance("h1"));
   state.put("conn3x_file", "a", instance("h2"));
@@ -160,7 +172,7 @@ test("instances are put, replaced and removed, and a resource goes with its last
   expect(state.resources.size).toBe(0);
 });
 
-test("what is stored is the JSON that OpenTofu wrote, whatever changes while it is being written", () => {
+test("writes a consistent snapshot even if the state changes during the write", () => {
   const text = asOurs(fixture("opentofu-1.12.tfstate"));
   const file = read(text);
   const state = new State(file);
@@ -170,7 +182,7 @@ test("what is stored is the JSON that OpenTofu wrote, whatever changes while it 
   expect(layOut(Buffer.concat([...bytes]).toString(), 0)).toBe(text.trimEnd());
 });
 
-test("whatever instances there are come back from what is written", () => {
+test("round-trips arbitrary instances", () => {
   const key = fc.oneof(fc.constant(undefined), fc.nat(), fc.string());
   const stored = fc.record({
     key,
@@ -196,7 +208,7 @@ test("whatever instances there are come back from what is written", () => {
   );
 });
 
-test("any JSON is laid out as JSON.stringify does with two spaces", () => {
+test("indents any JSON like JSON.stringify with two spaces", () => {
   fc.assert(
     fc.property(fc.jsonValue(), (json) => {
       expect(layOut(JSON.stringify(json), 0)).toBe(JSON.stringify(json, null, 2));

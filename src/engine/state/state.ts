@@ -1,72 +1,76 @@
 /**
- * @module The state that the engine keeps between runs, in OpenTofu's state format version 4.
+ * @module The in-memory model of a state in OpenTofu's state format version 4.
  *
- * Objects are kept as JSON text: their schemas are the provider's, and their numbers may have more digits than
- * JavaScript's have. An instance is immutable; {@link State} holds which there are and changes in constant time.
+ * Objects are kept as JSON text, because only the provider has their schemas and their numbers may exceed JavaScript's
+ * precision. Instances are immutable, and {@link State} adds or removes one in constant time.
  */
 import { type InstanceKey, type ResourceName, resourceAddress } from "../../values/address.ts";
 
-/** Version of OpenTofu whose state format this is: written into a new state. */
+/** The OpenTofu version that is written to the `terraform_version` field of a new state. */
 export const stateToolVersion = "1.12.0";
 
-/** How a state names our provider. The same for both engines, so that each takes the other's state. */
+/** The address of the Conn3x provider in a state. It is the same for all engines, so that they can share a state. */
 export const storedProvider = 'provider["registry.opentofu.org/conn3x/conn3x"]';
 
-/** A stored instance. */
+/** A resource instance in the state. */
 export interface StateInstance {
   readonly key: InstanceKey;
   readonly tainted: boolean;
   readonly schemaVersion: number;
-  /** JSON text of the object. */
+  /** The attributes of the object, as JSON text. */
   readonly attributes: string;
-  /** JSON text of the array of paths (`sensitive_attributes`). */
+  /** The paths of the sensitive values (`sensitive_attributes`), as JSON text. */
   readonly sensitivePaths: string;
   readonly private: Uint8Array;
-  /** Addresses of all resources that it came after, directly or not; sorted. */
+  /** The sorted addresses of all resources that the instance depends on, directly or indirectly. */
   readonly dependencies: readonly string[];
   readonly createBeforeDestroy: boolean;
-  /** Of an old object whose replacement was made before it was deleted: its key among such objects, 8 hexadecimal digits. */
+  /**
+   * The deposed key (8 hexadecimal digits). It is set on an old object that `create_before_destroy` has yet to delete.
+   */
   readonly deposed?: string;
 }
 
-/** What all instances of a resource share. */
+/** A resource in the state, with its instances. */
 export interface StateResource extends ResourceName {
   readonly instances: ReadonlyMap<InstanceKey, StateInstance>;
-  /** Old objects of its instances that are still to be deleted, by their keys. Absent: none. */
+  /** The deposed objects that have yet to be deleted, by deposed key. May be absent if the resource has none. */
   readonly deposed?: ReadonlyMap<string, StateInstance>;
 }
 
 export interface StateOutput {
-  /** JSON text of the value. */
+  /** The value of the output, as JSON text. */
   readonly value: string;
-  /** JSON text of its type. */
+  /** The type of the output, as JSON text. */
   readonly type: string;
   readonly sensitive: boolean;
 }
 
-/** A part of a state that is not the engine's own: kept exactly as it was found. */
+/** A resource in the state that the embedded engine does not manage. It is preserved unchanged. */
 export interface ForeignResource {
-  /** For the order in the file. */
+  /** The module address, which is used to sort the resources in the file. */
   readonly module: string;
   readonly mode: string;
   readonly type: string;
   readonly name: string;
-  /** For messages: `module.a.null_resource.b`. */
+  /** The full address for messages, such as `module.a.null_resource.b`. */
   readonly address: string;
   readonly json: string;
 }
 
-/** Everything that a state file says. */
+/** The parsed content of a state file. */
 export interface StateFile {
   readonly toolVersion: string;
   readonly serial: number;
-  /** Empty in a state that was never written. */
+  /** The unique ID of the state's history. Empty if the state has never been written. */
   readonly lineage: string;
   readonly outputs: ReadonlyMap<string, StateOutput>;
-  /** By address: `conn3x_file.web__config`, `module.a["x"].conn3x_file.web__config`. */
+  /**
+   * The resources, keyed by an address such as `conn3x_file.web__config` or `module.a["x"].conn3x_file.web__config`.
+   */
   readonly resources: ReadonlyMap<string, StateResource>;
   readonly foreign: readonly ForeignResource[];
-  /** JSON text of `check_results`. */
+  /** The `check_results` field, as JSON text. */
   readonly checkResults: string;
 }
 
@@ -85,7 +89,7 @@ interface OpenResource extends StateResource {
   readonly deposed: Map<string, StateInstance>;
 }
 
-/** The instances as they are now. */
+/** The mutable state of a run: the current instances, outputs and check results. */
 export class State {
   readonly #base: StateFile;
   readonly #resources = new Map<string, OpenResource>();
@@ -115,7 +119,7 @@ export class State {
     return this.#outputs;
   }
 
-  /** JSON text. */
+  /** The `check_results` field, as JSON text. */
   get checkResults(): string {
     return this.#checkResults;
   }
@@ -124,7 +128,7 @@ export class State {
     return this.#resources.get(resource)?.instances.get(key);
   }
 
-  /** The object of an instance, and its deposed objects. */
+  /** Returns the current object of an instance, followed by its deposed objects. */
   objects(resource: string, key: InstanceKey): readonly StateInstance[] {
     const { instances, deposed } = this.#resources.get(resource) ?? {};
     const current = instances?.get(key);
@@ -132,7 +136,7 @@ export class State {
     return current === undefined ? old : [current, ...old];
   }
 
-  /** Puts an instance in, in place of the one with its key; an old object beside it. */
+  /** Adds or replaces an instance. A deposed object is stored separately and does not replace the current object. */
   put(type: string, name: string, instance: StateInstance, module = ""): void {
     const address = resourceAddress({ module, type, name });
     let resource = this.#resources.get(address);
@@ -144,7 +148,7 @@ export class State {
     else resource.deposed.set(instance.deposed, instance);
   }
 
-  /** @param deposed of an old object; else the instance itself */
+  /** Removes an instance's current object, or one of its deposed objects if `deposed` is set. */
   remove(address: string, key: InstanceKey, deposed?: string): void {
     const resource = this.#resources.get(address);
     if (resource === undefined) return;
@@ -161,7 +165,10 @@ export class State {
     this.#checkResults = text;
   }
 
-  /** What a file with the present instances says. Not a copy: write it before the next change. */
+  /**
+   * Returns the state as a `StateFile`. The result shares data with this object, so serialise it before the next
+   * change.
+   */
   toFile(identity: { readonly serial: number; readonly lineage: string }): StateFile {
     const parts = { outputs: this.#outputs, resources: this.#resources, checkResults: this.#checkResults };
     return { ...this.#base, ...identity, ...parts };

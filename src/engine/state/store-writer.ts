@@ -1,6 +1,7 @@
 /**
- * @module Keeps the state on disk up to date while a run works: every completed instance goes to the journal at once, and
- * the journal into the state file now and then, so that a killed process loses nothing and many instances cost linear time.
+ * @module Saves the state during a run. Each completed change is appended to the journal immediately, and the journal
+ * is periodically folded (merged) into the state. A killed process therefore loses no changes, and the total write time
+ * grows linearly with the number of instances.
  */
 
 import { randomUUID } from "node:crypto";
@@ -30,7 +31,10 @@ import { BackendError, type StateBackend } from "./state-backend.ts";
 import type { StateIdentity, StateStore } from "./store.ts";
 import { stateParts } from "./write-state.ts";
 
-/** A larger state is written less often, in proportion: else the time for that would grow with the square of its size. */
+/**
+ * Scales the interval between state writes with the size of the state. A fixed interval would make the total write time
+ * quadratic.
+ */
 const bytesPerMillisecond = 500;
 
 export class StoreWriter implements StateStore {
@@ -41,16 +45,16 @@ export class StoreWriter implements StateStore {
   readonly #backend: StateBackend;
   #lineage: string;
   #serial: number;
-  /** Hash of the state file as this run last read or wrote it. */
+  /** The hash of the state as this run last read or wrote it. */
   #hash: string;
   #journal: JournalFile | undefined;
-  /** Whether the journal has its first line. */
+  /** Whether the journal's header line has been written. */
   #headed = false;
   #changed = false;
   #backedUp = false;
   readonly #unrecorded = new Unrecorded();
   #timer: NodeJS.Timeout | undefined;
-  /** Bytes of the last fold. */
+  /** The size in bytes of the most recently encoded state. */
   #size = 0;
   #folding: Promise<void> = Promise.resolve();
 
@@ -129,7 +133,9 @@ export class StoreWriter implements StateStore {
     return [this.problem, this.#unrecorded.problem(this.#backend)].filter((problem) => problem !== undefined);
   }
 
-  /** Writes the state with an earlier run's journal in it, and removes the journal but for what is still open. */
+  /**
+   * Saves the changes recovered from an earlier run's journal, and then reduces the journal to its unfinished changes.
+   */
   async takeIn(lineage: string, changed: boolean): Promise<readonly Diagnostic[]> {
     if (this.file.lineage === "" && lineage !== "") this.#lineage = lineage;
     if (changed) {
@@ -143,7 +149,10 @@ export class StoreWriter implements StateStore {
     return this.problem === undefined ? [] : [this.problem];
   }
 
-  /** Leaves only what is still open of a journal whose changes the state file has. */
+  /**
+   * Rewrites the journal with only the unfinished changes, or deletes it if there are none. The state must be up to
+   * date.
+   */
   async #shorten(): Promise<void> {
     const path = this.#backend.journal;
     const making = [...this.begun.resources.values()].flatMap(({ instances, ...name }) =>
@@ -172,7 +181,10 @@ export class StoreWriter implements StateStore {
     else this.#unrecorded.note(change);
   }
 
-  /** Also after something failed: each line is complete in itself, and the next start cannot know it otherwise. */
+  /**
+   * Appends a line to the journal and returns whether it succeeded. It tries even after an earlier failure, because
+   * each line is self-contained and may be the only record of a change.
+   */
   #append(line: () => string): boolean {
     try {
       this.#startJournal().append(line());
@@ -204,7 +216,10 @@ export class StoreWriter implements StateStore {
     this.#folding = this.#folding.then(() => (this.#changed ? this.#fold("more to come") : undefined));
   }
 
-  /** Never rejects: what goes wrong is kept as the store's problem, and the journal stays. */
+  /**
+   * Writes the current state to the backend. A failure is stored in `problem` instead of being thrown, and the journal
+   * is kept.
+   */
   async #fold(backend: "last" | "more to come"): Promise<void> {
     this.#timer = undefined;
     this.#changed = false;
@@ -214,7 +229,7 @@ export class StoreWriter implements StateStore {
     this.#size = content.size;
     try {
       await this.#checkUntouched();
-      // Durable before the state file has it: whatever happens in between, the next start finds out.
+      // Flush the marker before writing the state, so that the next run can determine whether the write succeeded.
       if (this.#headed) this.#journal?.append(foldedLine(content.hash));
       await this.#journal?.durable();
       await this.#backUp();
@@ -224,7 +239,7 @@ export class StoreWriter implements StateStore {
       this.#unrecorded.clear();
     } catch (error) {
       this.#changed = true;
-      // A server may answer again before the end; until then the journal has it all.
+      // The server may recover before the run ends, and the journal holds all changes until then.
       if (error instanceof BackendError && backend === "more to come") return;
       this.#fail(error);
       if (backend === "last" && error instanceof BackendError) await this.#keepHere(content);
@@ -236,14 +251,14 @@ export class StoreWriter implements StateStore {
       throw new PlainError("another program modified the state during this run");
   }
 
-  /** Keeps the state from before this run as a backup. */
+  /** Backs up the previous state before this run's first write. */
   async #backUp(): Promise<void> {
     if (this.#backedUp) return;
     await this.#backend.backUp();
     this.#backedUp = true;
   }
 
-  /** As OpenTofu does where a state cannot be stored elsewhere. */
+  /** Writes the state to `errored.tfstate`, as OpenTofu does if the backend cannot save it. */
   async #keepHere({ bytes }: EncodedText): Promise<void> {
     const kept = await keepErroredState(bytes);
     const { problem } = this;

@@ -48,20 +48,20 @@ const keys = (store: StateStore): unknown[] => [
   ...(store.state.resources.get("conn3x_file.a")?.instances.keys() ?? []),
 ];
 
-/** A state with one instance `old`, written and closed. */
+/** Writes a state with the single instance `old`. */
 async function written(): Promise<void> {
   const store = await open();
   store.put("conn3x_file", "a", instance("old"));
   expect(await store.close()).toEqual([]);
 }
 
-test("nothing is written as long as nothing changes", async () => {
+test("writes no state file if nothing changes", async () => {
   const store = await open();
   expect(await store.close()).toEqual([]);
   expect(existsSync(path)).toBe(false);
 });
 
-test("closing writes the state, keeps what was there as a backup and leaves no journal", async () => {
+test("writes the state, backs up the previous version and deletes the journal on close", async () => {
   await written();
   const before = readFileSync(path, "utf8");
   const store = await open();
@@ -76,7 +76,7 @@ test("closing writes the state, keeps what was there as a backup and leaves no j
   expect(keys(await open())).toEqual(["h1"]);
 });
 
-test("a new state file, its journal and its backup are for their owner only", async () => {
+test("creates the state file, journal and backup with mode 0600", async () => {
   const umask = process.umask(0o022);
   try {
     await written();
@@ -90,13 +90,13 @@ test("a new state file, its journal and its backup are for their owner only", as
   expect([path, `${path}.backup`].map((one) => statSync(one).mode & 0o777)).toEqual([0o600, 0o600]);
 });
 
-test("the mode of the state file is kept", async () => {
+test("preserves the mode of an existing state file", async () => {
   writeFileSync(path, "", { mode: 0o640 });
   await written();
   expect(statSync(path).mode & 0o777).toBe(0o640);
 });
 
-test("a backup is no more readable than the state", async () => {
+test("gives the backup the same permissions as the state file", async () => {
   await written();
   chmodSync(path, 0o600);
   writeFileSync(`${path}.backup`, "", { mode: 0o644 });
@@ -110,7 +110,7 @@ test("a backup is no more readable than the state", async () => {
 });
 
 describe("after a killed process", () => {
-  test("what was completed is taken in on the next start", async () => {
+  test("recovers the completed changes in the next run", async () => {
     await written();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1", '{"n":9007199254740993}'));
@@ -129,7 +129,7 @@ describe("after a killed process", () => {
     expect(JSON.parse(readFileSync(path, "utf8"))).toMatchObject({ serial: 2 });
   });
 
-  test("in its very first run the lineage is the one it had chosen", async () => {
+  test("keeps the lineage that the killed first run generated", async () => {
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1"));
     const { lineage } = JSON.parse(readFileSync(journalPath(path), "utf8").split("\n")[0]!).journal;
@@ -137,7 +137,7 @@ describe("after a killed process", () => {
     expect(JSON.parse(readFileSync(path, "utf8"))).toMatchObject({ lineage, serial: 1 });
   });
 
-  test("half a last line does not count, and nothing runs into it", async () => {
+  test("ignores a partial last line in the journal", async () => {
     await written();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1"));
@@ -145,7 +145,7 @@ describe("after a killed process", () => {
     expect(keys(await open())).toEqual(["old", "h1"]);
   });
 
-  test("after the state was replaced, but before the journal was removed, nothing is taken in twice", async () => {
+  test("does not replay entries that were already written to the state", async () => {
     await written();
     const store = await open();
     store.put("conn3x_file", "a", instance("h1"));
@@ -161,7 +161,7 @@ describe("after a killed process", () => {
     expect(existsSync(journalPath(path))).toBe(false);
   });
 
-  test("a journal that another engine's run made stale is refused, and nothing is touched", async () => {
+  test("rejects the journal and changes no files if another engine has since written the state", async () => {
     await written();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1"));
@@ -175,7 +175,7 @@ describe("after a killed process", () => {
     expect(readFileSync(journalPath(path), "utf8")).toBe(journal);
   });
 
-  test("a damaged line in the middle is refused", async () => {
+  test("rejects a journal with a corrupt line in the middle", async () => {
     await written();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1"));
@@ -185,12 +185,12 @@ describe("after a killed process", () => {
   });
 });
 
-describe("what was begun", () => {
+describe("an unfinished create", () => {
   const begunKeys = (store: StateStore): unknown[] => [
     ...(store.begun.resources.get("conn3x_file.a")?.instances.keys() ?? []),
   ];
 
-  test("and not ended is known to all later runs until one of them ends it", async () => {
+  test("is carried over to later runs until one of them completes it", async () => {
     await written();
     const killed = await open();
     killed.begin("conn3x_file", "a", instance("h1"));
@@ -208,7 +208,7 @@ describe("what was begun", () => {
     expect(existsSync(journalPath(path))).toBe(false);
   });
 
-  test("ends with a word that nothing was made", async () => {
+  test("is discarded when it ends without changing the host", async () => {
     const store = await open();
     store.begin("conn3x_file", "a", instance("h1"));
     store.settle("conn3x_file.a", "h1");
@@ -217,7 +217,7 @@ describe("what was begun", () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  test("outlives the writing of the state file during the run", async () => {
+  test("survives a periodic write of the state file", async () => {
     const killed = await open();
     killed.begin("conn3x_file", "a", instance("h1"));
     killed.begin("conn3x_file", "a", instance("h2"));
@@ -227,7 +227,7 @@ describe("what was begun", () => {
     expect([keys(next), begunKeys(next)]).toEqual([["h2"], ["h1"]]);
   });
 
-  test("holds whoever writes the state meanwhile, unless he has made it", async () => {
+  test("survives a state write by another program, unless that state contains the instance", async () => {
     await written();
     const killed = await open();
     killed.begin("conn3x_file", "a", instance("h1"));
@@ -238,7 +238,7 @@ describe("what was begun", () => {
   });
 });
 
-test("a state that another program wrote during the run is not overwritten", async () => {
+test("does not overwrite a state that another program wrote during the run", async () => {
   await written();
   const store = await open();
   store.put("conn3x_file", "a", instance("h1"));
@@ -250,7 +250,7 @@ test("a state that another program wrote during the run is not overwritten", asy
   expect(existsSync(journalPath(path))).toBe(true);
 });
 
-test("what is durable is in the journal", async () => {
+test("has written each change to the journal when durable() resolves", async () => {
   const store = await open();
   store.put("conn3x_file", "a", instance("h1"));
   await Promise.all([store.durable(), store.durable()]);
@@ -258,7 +258,7 @@ test("what is durable is in the journal", async () => {
   await store.close();
 });
 
-test("while work goes on the state file is brought up to date now and then", async () => {
+test("writes the state file periodically during a run", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   try {
     await written();
@@ -269,14 +269,14 @@ test("while work goes on the state file is brought up to date now and then", asy
     const serial = () => JSON.parse(readFileSync(path, "utf8")).serial;
     while (serial() === 1) await new Promise((resolve) => setImmediate(resolve));
     expect(serial()).toBe(2);
-    // A process killed now has lost neither what is folded in nor what came while that was done.
+    // A process that is killed now loses neither the saved changes nor those made during the write.
     expect(keys(await open())).toEqual(["h1", "h2", "old"]);
   } finally {
     vi.useRealTimers();
   }
 });
 
-test("a state of 5 MB is written again after 10 seconds, not after 2", async () => {
+test("waits 10 seconds instead of 2 between writes of a 5 MB state", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   try {
     const store = await open();
@@ -293,11 +293,11 @@ test("a state of 5 MB is written again after 10 seconds, not after 2", async () 
   }
 });
 
-test("when nothing can be written that is said, and what is on disk stays", async () => {
+test("reports the unrecorded changes and keeps the old state if no file can be written", async () => {
   await written();
   const before = readFileSync(path, "utf8");
   const store = await open();
-  // In the place of what is written first.
+  // Directories at these paths make the backup and journal writes fail.
   mkdirSync(`${path}.backup`);
   mkdirSync(journalPath(path));
   store.put("conn3x_file", "a", instance("h1", '{"ssh":{"address":"10.0.0.1"}}'));
@@ -312,7 +312,7 @@ test("when nothing can be written that is said, and what is on disk stays", asyn
   expect(readFileSync(path, "utf8")).toBe(before);
 });
 
-test("what could not be recorded at once and is in the end is not said to be missing", async () => {
+test("does not report a change as unrecorded if a later journal write succeeds", async () => {
   await written();
   const store = await open();
   mkdirSync(`${path}.backup`);
@@ -327,7 +327,7 @@ test("what could not be recorded at once and is in the end is not said to be mis
 describe("when the state file cannot be written", () => {
   const backup = () => `${path}.backup`;
 
-  /** A store whose state file could not be brought up to date while work went on. */
+  /** Opens a store whose periodic write of the state file has failed. */
   async function unfolded(): Promise<StateStore> {
     await written();
     const store = await open();
@@ -343,7 +343,7 @@ describe("when the state file cannot be written", () => {
     return store;
   }
 
-  test("what was under way is recorded all the same", async () => {
+  test("still records the changes in progress in the journal", async () => {
     const store = await unfolded();
     store.begin("conn3x_file", "a", instance("h3"));
     store.put("conn3x_file", "a", instance("h2"));
@@ -356,7 +356,7 @@ describe("when the state file cannot be written", () => {
     expect(next.begun.has("conn3x_file.a", "h3")).toBe(true);
   });
 
-  test("and then can, nothing is lost, and what was there before is kept", async () => {
+  test("saves all changes and backs up the old state once writing succeeds again", async () => {
     const store = await unfolded();
     const old = readFileSync(path, "utf8");
     rmdirSync(backup());

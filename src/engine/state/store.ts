@@ -1,6 +1,4 @@
-/**
- * @module The interface of a run to the state on disk.
- */
+/** @module The interface through which a run reads and updates the stored state. */
 
 import { basename, dirname, join } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -8,47 +6,50 @@ import type { InstanceKey } from "../../values/address.ts";
 import type { Begun } from "./begun.ts";
 import type { State, StateFile, StateInstance, StateOutput } from "./state.ts";
 
-/** A state file and its journal, in the hands of one run that holds the lock. */
+/** A state and its journal, opened by the run that holds the lock. */
 export interface StateStore {
-  /** The state as it is now. Only the store may change it. */
+  /** The current state. Modify it only through the methods of the store. */
   readonly state: State;
-  /** The state file as it was read. */
+  /** The state file as it was when the store was opened. */
   readonly file: StateFile;
-  /** Which state is on disk now. */
+  /** The lineage, serial and hash of the currently stored state. */
   readonly identity: StateIdentity;
-  /** The error that prevents storing, once there is one: nothing new may start then. */
+  /** The first error that occurred while saving. Once it is set, the run must not start any further changes. */
   readonly problem: Diagnostic | undefined;
-  /** Work that earlier, killed runs had begun, and that of this run. */
+  /** The unfinished creates and updates of this run and of earlier runs that were killed. */
   readonly begun: Begun;
-  /** Says that making an instance begins: before its host hears of it. A process that is killed leaves word of it so. */
+  /**
+   * Records the start of a create. Call it before changing the host, so that the next run can recover if this run is
+   * killed.
+   */
   begin(type: string, name: string, instance: StateInstance, module?: string): void;
-  /** Says that changing what a stored instance stands for begins: likewise. */
+  /** Records the start of an update. Call it before changing the host. */
   beginUpdate(resource: string, key: InstanceKey): void;
-  /** Says that either has ended, and that nothing was made or changed. */
+  /** Records that a create or update ended without changing the host. */
   settle(resource: string, key: InstanceKey): void;
   /**
-   * Stores an instance, or an old object beside it.
+   * Stores an instance or a deposed object.
    *
-   * @param module address of the module's instance; default the root module
+   * @param module the address of the module instance. Defaults to the root module.
    */
   put(type: string, name: string, instance: StateInstance, module?: string): void;
-  /** @param deposed of an old object; else the instance itself goes */
+  /** Removes an instance's current object, or one of its deposed objects if `deposed` is set. */
   remove(resource: string, key: InstanceKey, deposed?: string): void;
   setOutputs(outputs: ReadonlyMap<string, StateOutput>): void;
-  /** Not in the journal: what a killed run does not say the next one finds out. */
+  /** Stores the check results. They are not journalled, because the next run recomputes them. */
   setCheckResults(text: string): void;
-  /** Resolves when everything so far survives a power failure. */
+  /** Resolves when all recorded changes have been flushed to disk. */
   durable(): Promise<void>;
-  /** Brings the state file up to date, and removes the journal unless something that was begun is still open. */
+  /** Saves the state, and deletes the journal unless it still contains unfinished changes. */
   close(): Promise<readonly Diagnostic[]>;
 }
 
-/** Which state file it is, and in which version. */
+/** Identifies one version of a stored state. */
 export interface StateIdentity {
-  /** Empty without a state. */
+  /** The lineage, or an empty string if no state is stored. */
   readonly lineage: string;
   readonly serial: number;
-  /** SHA-256 of the content; `none` without a file. */
+  /** The SHA-256 hash of the content, or `none` if no state is stored. */
   readonly hash: string;
 }
 

@@ -21,6 +21,6 @@ test.each([
     ['module.m[1].module.n["x"].conn3x_file.b'],
   ],
   ["module.m[0].conn3x_file.a", "module.other.conn3x_file.a", ["module.other.conn3x_file.a"]],
-])("%s after %s", (resource, dependency, expected) => {
+])("resolves the dependency of %s on %s", (resource, dependency, expected) => {
   expect(meant(resource, dependency)).toEqual(expected);
 });

@@ -1,12 +1,12 @@
-/**
- * @module The dependencies in a state, which names resources without the keys of modules.
- */
+/** @module Resolves the dependencies in a state, whose addresses omit module instance keys. */
 import { parseAddress, withoutModuleKeys } from "../../values/address.ts";
 
 /**
- * @param addresses of the resources that there are
- * @returns finds those that a dependency of a resource means. Both are in the same instance of every module that both
- *   are in: nothing in one instance of a module can refer to another one of it.
+ * Returns a function that resolves a stored dependency of a resource to full resource addresses. If both resources are
+ * inside the same module, only the same module instance matches, because instances of a module cannot refer to each
+ * other.
+ *
+ * @param addresses the addresses of all existing resources
  */
 export function storedDependencies(
   addresses: Iterable<string>,
@@ -25,7 +25,7 @@ export function storedDependencies(
   };
 }
 
-/** Whether the modules that both are in are the same instances. */
+/** Checks whether two resources are in the same instance of every module that contains both. */
 function mayMeet(a: string, b: string): boolean {
   const [left, right] = [parseAddress(a)?.modules ?? [], parseAddress(b)?.modules ?? []];
   for (const [at, { name, key }] of left.entries()) {

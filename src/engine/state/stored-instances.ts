@@ -1,6 +1,4 @@
-/**
- * @module The instances in a state, and their objects.
- */
+/** @module Lists the instances in a state and decodes their attributes. */
 
 import { providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -16,7 +14,7 @@ import { readSensitivePaths } from "./sensitive-paths.ts";
 import type { StateFile, StateInstance } from "./state.ts";
 import { compareKeys } from "./write-state.ts";
 
-/** An instance, or a deposed object, which has the address of its instance. */
+/** An instance or deposed object with its address. A deposed object has the same address as its instance. */
 export interface StoredInstance {
   readonly address: string;
   readonly resource: string;
@@ -25,7 +23,7 @@ export interface StoredInstance {
   readonly stored: StateInstance;
 }
 
-/** All instances of Conn3x resources in OpenTofu's order, with deposed objects. */
+/** Lists all instances and deposed objects of Conn3x resources, in the same order as OpenTofu. */
 export function storedInstances({ resources }: Pick<StateFile, "resources">): readonly StoredInstance[] {
   return [...resources]
     .sort(
@@ -39,12 +37,15 @@ export function storedInstances({ resources }: Pick<StateFile, "resources">): re
     );
 }
 
-/** The object of an instance with its sensitive paths marked; a problem when another version wrote it. */
+/**
+ * Decodes an instance's attributes and marks the sensitive values. Returns an error if they do not match the current
+ * schema.
+ */
 export function storedValue({ address, type, stored }: StoredInstance): Value | Diagnostic {
   const schema = providerSchema.resources.get(type);
   const read = schema && fromJson(parseJson(stored.attributes), schemaType(schema));
   if (schema === undefined || read === undefined || isConversionError(read)) return notOurs(address);
-  // Paths that are sensitive by the schema are so whatever the state says.
+  // Attributes that the schema declares as sensitive are marked even if the state does not list them.
   const marks = [
     ...readSensitivePaths(stored.sensitivePaths),
     ...findSensitivePaths({ schema, sensitive: schemaMarks(schema) }, read.value),

@@ -1,6 +1,4 @@
-/**
- * @module Converts between values and their form in a state.
- */
+/** @module Converts resource objects and output values to and from their representation in a state. */
 
 import type { InstanceKey } from "../../values/address.ts";
 import { isConversionError } from "../../values/convert.ts";
@@ -18,21 +16,25 @@ export interface ObjectToStore {
   readonly key: InstanceKey;
   readonly tainted: boolean;
   readonly schemaVersion: number;
-  /** Wholly known, without marks. */
+  /** The object to store. It must be fully known and have no marks. */
   readonly object: Value;
-  /** Sensitive paths; those that it does not have are skipped. */
+  /** The paths of sensitive values. Paths that do not exist in the object are skipped. */
   readonly marks: readonly MarkedPath[];
-  /** That all objects of the resource have; dynamic attributes are dynamic in it. */
+  /** The type from the resource's schema, in which dynamic attributes have the dynamic type. */
   readonly type: Type;
   readonly private: Uint8Array;
   readonly dependencies: readonly string[];
   readonly createBeforeDestroy: boolean;
 }
 
-/** Most instances have the marks of their type, and no others. */
+/** Serialises sensitive paths with a cache, because most instances share the marks of their resource type. */
 const pathsText = memoize(sensitivePathsText);
 
-/** @throws RangeError for an object with an unknown or an infinity in it */
+/**
+ * Converts an object to a state instance.
+ *
+ * @throws RangeError if the object contains an unknown value or an infinite number
+ */
 export function storedInstance(from: ObjectToStore): StateInstance {
   const { object, marks } = from;
   const present = marks.filter(({ path }) => getPath(object, path) !== undefined);
@@ -48,13 +50,13 @@ export function storedInstance(from: ObjectToStore): StateInstance {
   };
 }
 
-/** Undefined for what is not stored: nulls, and what is not known. */
+/** Converts a value to a state output. Returns undefined for null and unknown values, which are not stored. */
 export function storedOutput(value: Value, sensitive: boolean): StateOutput | undefined {
   if (isNull(value) || !isWhollyKnown(value)) return undefined;
   return { value: valueText(value, value.type), type: typeText(value.type), sensitive };
 }
 
-/** Undefined when it cannot be understood: it is then found out anew. */
+/** Decodes a stored output. Returns undefined if it is invalid, in which case the output is evaluated again. */
 export function outputValue(output: StateOutput): Value | undefined {
   const type = typeFromJson(parseJson(output.type));
   const read = type === undefined ? undefined : fromJson(parseJson(output.value), type);
@@ -62,7 +64,7 @@ export function outputValue(output: StateOutput): Value | undefined {
   return output.sensitive ? withMark(read.value, "sensitive") : read.value;
 }
 
-/** The outputs whose values are understood. */
+/** Decodes the stored outputs, skipping any that are invalid. */
 export function outputValues(outputs: ReadonlyMap<string, StateOutput>): ReadonlyMap<string, Value> {
   const values = new Map<string, Value>();
   for (const [name, output] of outputs) {

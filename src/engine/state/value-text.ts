@@ -1,6 +1,4 @@
-/**
- * @module Values in the JSON of state files, in the order of members in which OpenTofu writes them.
- */
+/** @module Serialises values as JSON for state files, with object keys in the same order as in OpenTofu. */
 
 import { BigFloat } from "../../values/big-float.ts";
 import { jsonText, typeToJson } from "../../values/json/json.ts";
@@ -11,9 +9,9 @@ import type { Value } from "../../values/value.ts";
 import { isElements, isEntries } from "../../values/walk.ts";
 
 /**
- * JSON text of a value that has the type `type`, or fits it where that is dynamic. Marks are left out.
+ * Serialises a value as JSON, without its marks. Wherever `type` is dynamic, the actual type is stored with the value.
  *
- * @throws RangeError for an unknown or an infinity: neither can be stored
+ * @throws RangeError if the value contains an unknown value or an infinite number
  */
 export function valueText(value: Value, type: Type): string {
   const { data } = value;
@@ -34,7 +32,8 @@ export function valueText(value: Value, type: Type): string {
     const inner = data.get(name)!;
     const wanted = memberType(type, name, inner);
     parts.push(label);
-    // `+` refers to the text of the login, which is half of the whole; `join` would copy it.
+    // The login makes up about half of the text. Concatenating with `+` shares that string in memory, whereas `join`
+    // would copy it.
     if (name === "ssh" && wanted === inner.type) head = parts.splice(0).join("") + loginText(inner);
     else parts.push(valueText(inner, wanted));
   }
@@ -42,7 +41,7 @@ export function valueText(value: Value, type: Type): string {
   return head + parts.join("");
 }
 
-/** Names in order, each with what stands before its value. */
+/** Sorts object keys and pairs each with the JSON text that precedes its value. */
 const labels = (names: readonly string[]) =>
   names
     .toSorted(compareText)
@@ -50,10 +49,10 @@ const labels = (names: readonly string[]) =>
 
 const attributeLabels = memoize((attributes: object) => labels(Object.keys(attributes)));
 
-/** The instances on a host share their login. */
+/** Serialises an `ssh` block with a cache, because all instances on a host share the same login. */
 const loginText = memoize((login: Value): string => valueText(login, login.type));
 
-/** JSON text of a type: `["list","string"]`. */
+/** Serialises a type as JSON, such as `["list","string"]`. */
 export const typeText = (type: Type): string => jsonText(typeToJson(type));
 
 function numberText(number: BigFloat): string {

@@ -1,5 +1,6 @@
 /**
- * @module Writes a state as OpenTofu does: format version 4, its order of members, resources and instances.
+ * @module Serialises a state in format version 4, with fields, resources and instances in the same order as in
+ * OpenTofu.
  */
 
 import type { InstanceKey } from "../../values/address.ts";
@@ -16,11 +17,14 @@ import {
   storedProvider,
 } from "./state.ts";
 
-/** The whole text for people, in OpenTofu's layout. */
+/** Formats a state as fully indented JSON, in the same layout as OpenTofu. */
 export const stateText = (state: StateFile): string =>
   wholeText(stateParts(state, (instance) => layOut(instanceLine(instance), 4)));
 
-/** The text to store, in many parts. Each instance has one line: indented, half of a state is white space. */
+/**
+ * Serialises a state in parts for storage. By default each instance is on one line, because indentation would double
+ * the size.
+ */
 export function* stateParts(state: StateFile, instanceText = instanceLine): Generator<TextPart> {
   yield `{\n  "version": 4,\n  "terraform_version": ${jsonString(state.toolVersion)},\n`;
   yield `  "serial": ${state.serial},\n  "lineage": ${jsonString(state.lineage)},\n`;
@@ -29,7 +33,7 @@ export function* stateParts(state: StateFile, instanceText = instanceLine): Gene
   yield `,\n  "check_results": ${layOut(escapeLikeGo(state.checkResults), 1)}\n}\n`;
 }
 
-/** The `outputs` member, beginning at depth 1. */
+/** Serialises the `outputs` field, indented for nesting level 1. */
 export function outputsText(outputs: ReadonlyMap<string, StateOutput>): string {
   if (outputs.size === 0) return "{}";
   const entries = [...outputs].sort(([a], [b]) => compareText(a, b));
@@ -96,7 +100,7 @@ function* resourceParts(
   yield "\n      ]\n    }";
 }
 
-/** No key before numbers before strings. */
+/** Compares instance keys for sorting: no key comes first, then numbers, then strings. */
 export function compareKeys(a: InstanceKey, b: InstanceKey): number {
   if (typeof a === "string" && typeof b === "string") return compareText(a, b);
   if (typeof a === "number" && typeof b === "number") return a - b;
@@ -105,10 +109,10 @@ export function compareKeys(a: InstanceKey, b: InstanceKey): number {
 
 const keyRank = (key: InstanceKey): number => (key === undefined ? 0 : typeof key === "number" ? 1 : 2);
 
-/** The instances of a resource share the list. */
+/** Serialises a dependency list with a cache, because all instances of a resource share the same list. */
 const dependenciesText = memoize((addresses: readonly string[]) => escapeLikeGo(JSON.stringify(addresses)));
 
-/** One instance without line ends. */
+/** Serialises an instance as a single line of JSON. */
 export function instanceLine(instance: StateInstance): string {
   const { key, dependencies } = instance;
   const parts: string[] = [];
@@ -116,7 +120,8 @@ export function instanceLine(instance: StateInstance): string {
   if (instance.tainted) parts.push('"status":"tainted"');
   if (instance.deposed !== undefined) parts.push(`"deposed":${jsonString(instance.deposed)}`);
   parts.push(`"schema_version":${instance.schemaVersion}`);
-  // Searching the stored text itself would make V8 copy its shared parts into it for good: see `valueText`.
+  // Search a new string. Searching the stored one would make V8 flatten it and permanently copy its shared parts (see
+  // `serializeValue`).
   parts.push(escapeLikeGo(oneLine(`"attributes":${instance.attributes}`)));
   parts.push(`"sensitive_attributes":${oneLine(instance.sensitivePaths)}`);
   if (instance.private.length > 0) {
@@ -127,10 +132,13 @@ export function instanceLine(instance: StateInstance): string {
   return `{${parts.join(",")}}`;
 }
 
-/** JSON text without its line breaks: those never stand inside a string. What was just made has none. */
+/**
+ * Removes line breaks and indentation from JSON text. This is safe because JSON strings cannot contain literal line
+ * breaks.
+ */
 export const oneLine = (json: string): string => (json.includes("\n") ? json.replace(/\r?\n\s*/g, "") : json);
 
-/** An object that begins at `depth`, of members that are laid out for it. */
+/** Formats already indented fields as a JSON object at the given nesting level. */
 function members(depth: number, parts: readonly string[]): string {
   const indent = "  ".repeat(depth + 1);
   return `{\n${indent}${parts.join(`,\n${indent}`)}\n${"  ".repeat(depth)}}`;

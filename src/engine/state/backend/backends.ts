@@ -1,6 +1,4 @@
-/**
- * @module The backends that the embedded engine has: their settings, and where the state is that these lead to.
- */
+/** @module The remote backend types that the embedded engine supports. */
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { StateBackend } from "../state-backend.ts";
 import { httpBackend } from "./http-server.ts";
@@ -9,9 +7,10 @@ import { pgBackend } from "./pg-server.ts";
 import { pgSettings, pgSpec } from "./pg-settings.ts";
 import type { BackendSpec, Settings } from "./settings.ts";
 
+/** A type of remote backend: its settings and a factory for its instances. */
 export interface BackendType {
   readonly spec: BackendSpec;
-  /** @returns undefined when the settings are wrong, which was reported. Nothing is connected yet */
+  /** Creates the backend without connecting to it. Reports invalid settings and returns undefined for them. */
   readonly backend: (
     settings: Settings,
     environment: NodeJS.ProcessEnv,
@@ -35,11 +34,11 @@ const pg: BackendType = {
   },
 };
 
-/** By the type that a `backend` block names. */
+/** The supported remote backends, keyed by the type label of the `backend` block. */
 export const remoteBackends: ReadonlyMap<string, BackendType> = new Map([
   ["http", http],
   ["pg", pg],
 ]);
 
-/** Whether a `backend` block of this type is one for the embedded engine. A `local` one names a file. */
+/** Checks whether the embedded engine supports a backend type. */
 export const isOwnBackend = (type: string): boolean => type === "local" || remoteBackends.has(type);

@@ -1,6 +1,6 @@
 /**
- * @module Where a configuration has its state. What `init` has not seen is refused, as OpenTofu does: looking in a new
- * backend and finding nothing there, a plan would make everything anew.
+ * @module Resolves the backend that a configuration declares. As in OpenTofu, a new or changed backend is rejected
+ * until `init` has run. Otherwise a plan would find an empty state and create every object again.
  */
 
 import { existsSync } from "node:fs";
@@ -20,15 +20,16 @@ export type ConfiguredBackend =
   | { readonly usable: StateBackend; readonly problems?: undefined }
   | { readonly usable?: undefined; readonly problems: readonly Diagnostic[] };
 
-/** What a configuration says of its backend. */
+/** The backend type and the settings that a configuration's `backend` block declares. */
 export interface WrittenBackend {
   readonly type: string;
   readonly block: Settings;
 }
 
-/** OpenTofu's, which knows no other workspaces here. */
+/** The settings of OpenTofu's `local` backend, without those for workspaces. */
 const localSpec: BackendSpec = { path: { type: { kind: "string" } } };
 
+/** Returns the configured backend, or errors if its settings are invalid or differ from those that `init` recorded. */
 export async function configuredBackend(
   configuration: Pick<Configuration, "backend" | "incomplete">,
   environment: NodeJS.ProcessEnv,
@@ -38,7 +39,7 @@ export async function configuredBackend(
   const { record, problem } = await readRecord();
   if (problem !== undefined) return { problems: [problem] };
   const { backend, incomplete } = configuration;
-  // A file that cannot be understood may be the one with the block.
+  // The `backend` block may be in a file that failed to parse, so fall back to the recorded settings.
   const written =
     incomplete && backend === undefined && record !== undefined ? record : writtenBackend(backend, report);
   if (problems.length > 0) return { problems };
@@ -49,14 +50,18 @@ export async function configuredBackend(
   return usable === undefined ? { problems } : { usable: usable };
 }
 
-/** What a configuration without a `backend` block says, too. */
+/** Reads the type and settings of a `backend` block. A missing block means the `local` backend. */
 export function writtenBackend(backend: Backend | undefined, report: Report): WrittenBackend {
   if (backend === undefined) return { type: "local", block: {} };
   const spec = remoteBackends.get(backend.type)?.spec ?? localSpec;
   return { type: backend.type, block: blockSettings(backend, spec, report) };
 }
 
-/** @returns undefined when something is wrong, which was reported */
+/**
+ * Creates a backend from its block, the `-backend-config` overrides and the environment.
+ *
+ * @returns undefined after reporting invalid settings
+ */
 export function backendFor(
   { type, block }: WrittenBackend,
   given: Settings,
@@ -75,7 +80,10 @@ export function backendFor(
   return isRight ? backend.backend(settings, environment, noting) : undefined;
 }
 
-/** Returns the backend for a path that the configuration chose. It can be locked, and so written, only inside the boundary. */
+/**
+ * Returns the backend for a state path from the configuration. Locking, and therefore writing, fails if the path is
+ * outside the directories that the configuration may write to.
+ */
 function localBackend(path: string): StateBackend {
   const backend = fileBackend(path);
   const unreadable = checkStatePath(path, "read");
@@ -113,14 +121,15 @@ const untrustedState = (path: string): Diagnostic =>
     `${path} or its journal may have been committed by the checkout's author. ${trustedCopy}`,
   );
 
+/** Whether a backend has never been initialised (`new`) or its settings have changed since `init` (`other`). */
 export type BackendChange = "new" | "other";
 
-/** @returns undefined when the configuration says what it reported when `init` saw it */
+/** Compares the declared backend with the one that `init` recorded. Returns undefined if they match. */
 export function changeSince(
   record: BackendRecord | undefined,
   { type, block }: WrittenBackend,
 ): BackendChange | undefined {
-  // States in files are found where they are.
+  // A local state file can be used without running `init`.
   if (record === undefined) return remoteBackends.has(type) ? "new" : undefined;
   return record.type === type && sameSettings(record.block, block) ? undefined : "other";
 }
@@ -143,7 +152,7 @@ const notReady = (change: BackendChange, { type }: WrittenBackend): Diagnostic =
         "The backend configuration has changed since conn3x init was last run. Run conn3x init -migrate-state to copy the state to the new backend, or conn3x init -reconfigure to use the new backend without copying.",
       );
 
-/** Stands for a backend that cannot be used: every use of it fails with the reason. */
+/** Returns a placeholder backend on which every operation fails with the given error. */
 export const refusedBackend = (problem: Diagnostic): StateBackend => {
   const refuse = (): never => {
     throw new BackendError(problem.code, problem.summary, problem.detail);

@@ -1,6 +1,4 @@
-/**
- * @module Describes problems with the connection to a backend. Node's own error messages name functions and addresses.
- */
+/** @module Describes backend connection errors for users. Node's own messages expose system calls and IP addresses. */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 
 const words: Readonly<Record<string, string>> = {
@@ -21,9 +19,9 @@ const words: Readonly<Record<string, string>> = {
   EPROTO: "the server does not support TLS on this port, or requires a client certificate",
 };
 
-/** Returns a clause that follows the server's name and a colon, such as `the server refused the connection`. */
+/** Describes a connection error as a clause, such as `the server refused the connection`. */
 export function connectionProblem(error: unknown): string {
-  // Of a name with several addresses, each of which was tried.
+  // Node throws an AggregateError if a host name has several addresses and all of them failed.
   const [first] = error instanceof AggregateError ? (error.errors as readonly unknown[]) : [];
   const { code, message } = (first ?? error) as Partial<NodeJS.ErrnoException>;
   if (/^ERR_SSL_.*CERT/.test(code ?? "")) return "the server requires a valid client certificate";
@@ -31,15 +29,15 @@ export function connectionProblem(error: unknown): string {
   return words[code ?? ""] ?? (message || code || "the connection failed");
 }
 
-/** What leads to no other machine: names and addresses of this one, directories of sockets. */
+/** Checks whether a host is a loopback name or address, or the directory of a Unix socket. */
 const isHere = (host: string): boolean =>
   host.startsWith("/") || /^(?:localhost|127(?:\.\d{1,3}){3}|\[?::1\]?)$/i.test(host);
 
 /**
- * Returns a warning if others could read or change the state on its connection to another machine.
+ * Returns a warning if the connection to a remote backend would let an attacker read or modify the state.
  *
- * @param why a clause with the reason, or undefined if the connection is protected
- * @param advice a sentence with the remedy
+ * @param reason a clause that explains the weakness, or undefined if the connection is secure
+ * @param advice a sentence that explains how to secure the connection
  */
 export const unprotected = (host: string, why: string | undefined, advice: string): Diagnostic | undefined =>
   why === undefined || isHere(host)

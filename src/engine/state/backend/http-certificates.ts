@@ -1,19 +1,19 @@
 /**
- * @module Certificates and keys that the backend `http` is given: an invalid one is reported by the name of its
- * setting, since TLS itself reports numbers, or nothing.
+ * @module Validates the certificates and the private key of the `http` backend. Errors name the invalid setting,
+ * because the TLS library reports only numeric codes or no error at all.
  */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 
-/** PEM texts. */
+/** The PEM-encoded TLS credentials of the `http` backend. */
 export interface HttpCertificates {
-  /** Whose servers are trusted; undefined: those that Node trusts. */
+  /** The certificate authority to trust. If undefined, Node's default authorities are used. */
   readonly ca: string | undefined;
   readonly certificate: string | undefined;
-  /** The key of the certificate. */
+  /** The private key of the client certificate. */
   readonly privateKey: string | undefined;
 }
 
-/** @returns sentences */
+/** Validates the certificates and the private key, and returns one error message for each problem. */
 export function badCertificates({ ca, certificate, privateKey }: HttpCertificates): readonly string[] {
   const certificates = { client_ca_certificate_pem: ca, client_certificate_pem: certificate };
   const bad = Object.entries(certificates)

@@ -1,6 +1,6 @@
 /**
- * @module One request to a state server, repeated after temporary failures, as OpenTofu does
- * (no answer, 429, 5xx but 501; `Retry-After`).
+ * @module Sends an HTTP request to a state server. Like OpenTofu, it retries after connection failures, status 429 and
+ * any 5xx status except 501, and it honours `Retry-After`.
  */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
@@ -9,7 +9,7 @@ import { connectionProblem } from "./connection-problem.ts";
 import { basicLogin, type HttpTransport } from "./http-settings.ts";
 
 export interface HttpRequest {
-  /** Everything but `GET` may carry the state, and goes to no other server than the one of `url`. */
+  /** The HTTP method. Any method except `GET` may carry the state, so it is never redirected to another origin. */
   readonly method: string;
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string>>;
@@ -22,17 +22,21 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** Redirections that are followed. */
+/** The maximum number of redirects to follow for one request. */
 const mostRedirections = 5;
 
-/** Longer answers are refused: no state comes near the first, nor what is reported of a lock near the second. Bytes. */
+/** The size limits in bytes for a state and for any other response. Both are far above realistic sizes. */
 const longestState = 256 * 2 ** 20;
 const longestWord = 2 ** 20;
 
-/** How long a server may ask to be left alone for another try to be worth it. Seconds. */
+/** The longest `Retry-After` delay that is worth waiting for, in seconds. */
 const longestPause = 60;
 
-/** @throws Error whose message is the end of a sentence: `it refuses connections` */
+/**
+ * Sends a request, following redirects and retrying after temporary failures.
+ *
+ * @throws Error if no response arrives. Its message is a clause such as `the server refused the connection`.
+ */
 export async function sendRequest(request: HttpRequest, transport: HttpTransport): Promise<HttpAnswer> {
   const deadline = Date.now() + transport.total;
   for (let failures = 0; ; failures += 1) {
@@ -52,21 +56,24 @@ export async function sendRequest(request: HttpRequest, transport: HttpTransport
 
 const mayPass = (status: number): boolean => status === 429 || (status >= 500 && status !== 501);
 
-/** What another try would not change: certificates, and addresses that lead nowhere. */
+/** Checks whether retrying cannot fix an error, such as an invalid certificate or an unknown host name. */
 const isFinal = (error: unknown): boolean =>
   /CERT|TLS|SSL|EPROTO|UNABLE_TO_|ALTNAME|SELF_SIGNED|ENOTFOUND|TOO_MANY|TOO_LONG|ERR_INVALID/.test(
     String((error as NodeJS.ErrnoException).code),
   );
 
-/** How long the server asks to be left alone, in seconds (RFC 9110, `Retry-After`; as a date it is passed over). */
+/**
+ * Returns the delay in seconds from the `Retry-After` header (RFC 9110), or undefined if the header is missing or a
+ * date.
+ */
 export function pauseIn({ headers }: Pick<HttpAnswer, "headers">): number | undefined {
   const seconds = Number(headers["retry-after"]);
   return Number.isFinite(seconds) && seconds >= 0 ? seconds : undefined;
 }
 
 /**
- * Follows redirections: those that keep the method, and others of what only reads; none from TLS to what is not. What
- * writes stays on its server: the state goes where the configuration says.
+ * Sends a request and follows redirects, except from HTTPS to HTTP. A request other than `GET` follows only 307 and 308
+ * redirects within the same origin, so that the state is sent only to the configured server.
  */
 async function redirected(
   request: HttpRequest,
@@ -93,7 +100,7 @@ async function redirected(
   }
 }
 
-/** Credentials for this server are not sent to another one. */
+/** Removes the configured headers and the client certificate if a redirect leads to another origin. */
 const withoutSecrets = (transport: HttpTransport, from: URL, to: URL): HttpTransport =>
   from.origin === to.origin
     ? transport
@@ -106,11 +113,11 @@ function sendOnce(
 ): Promise<HttpAnswer> {
   const { timeout } = transport;
   return new Promise((resolve, reject) => {
-    // A server that says something now and then is never silent.
+    // The socket's idle timeout never fires if a server keeps sending data slowly, so enforce a deadline as well.
     const timer = setTimeout(() => fail("timed out", "ETIMEDOUT"), Math.max(0, deadline - Date.now()));
     const options = {
       method,
-      // Each by itself: a connection that is kept would keep the process.
+      // Do not reuse connections, because an idle connection would keep the process alive.
       agent: false,
       headers: {
         ...(hasLogin(transport) ? {} : loginIn(url)),
@@ -121,7 +128,7 @@ function sendOnce(
       timeout,
     } as const;
     const target = new URL(url);
-    // Given in a header.
+    // The credentials are sent in the Authorization header instead.
     target.username = "";
     target.password = "";
     const sent: ClientRequest =
@@ -162,6 +169,9 @@ function sendOnce(
 const hasLogin = ({ headers }: HttpTransport): boolean =>
   Object.keys(headers).some((name) => /^authorization$/i.test(name));
 
-/** What stands in an address is for the server that it leads to, and for no other of the same state: as for OpenTofu. */
+/**
+ * Returns the Authorization header for the credentials in a URL. As in OpenTofu, they apply only to that URL and not to
+ * the backend's other addresses.
+ */
 const loginIn = ({ username, password }: URL): Readonly<Record<string, string>> =>
   username === "" ? {} : basicLogin(decodeURIComponent(username), decodeURIComponent(password));

@@ -1,6 +1,6 @@
 /**
- * @module A state on an HTTP server, in the protocol of OpenTofu's backend `http`: GET and POST of the state, LOCK and
- * UNLOCK with the lock's description.
+ * @module Stores a state on an HTTP server, using the protocol of OpenTofu's `http` backend. GET and POST transfer the
+ * state, and LOCK and UNLOCK carry the lock info.
  * Source: https://opentofu.org/docs/language/settings/backends/http/
  */
 import { createHash } from "node:crypto";
@@ -15,7 +15,7 @@ import { remoteBackend, type ServerLock, type StateServer } from "./state-server
 export const httpBackend = (settings: HttpSettings): StateBackend =>
   remoteBackend("http", settings.address.href, httpServer(settings));
 
-/** How an UNLOCK names a lock of which nothing but its id is known. */
+/** Placeholder fields for the UNLOCK request of `force-unlock`, which has only the lock ID. */
 const unknownLock = {
   Operation: "",
   Info: "",
@@ -27,7 +27,7 @@ const unknownLock = {
 
 function httpServer(settings: HttpSettings): StateServer {
   const { address, lock, unlock } = settings;
-  /** The id of the lock that this run holds. */
+  /** The ID of the lock that this run holds. */
   let lockId: string | undefined;
   return {
     name: nameOf(address),
@@ -61,7 +61,7 @@ function httpServer(settings: HttpSettings): StateServer {
         ...bodyOf(Buffer.from(JSON.stringify(info))),
       };
       const answer = await send(settings, request, requestFailures.lock);
-      // A lost answer is followed by one that names our own lock.
+      // If the first response was lost, the retry conflicts with this run's own lock, which counts as success.
       const isHeld = answer.status === 409 || answer.status === 423;
       const holder = isHeld ? lockInfoIn(answer.body.toString("utf8")) : undefined;
       if (isHeld && holder?.ID !== info.ID) return { held: heldBy(holder, lock.address) };
@@ -106,7 +106,7 @@ const noLocks: Diagnostic = errorDiagnostic(
   'The backend does not set "unlock_address", so it does not support state locking.',
 );
 
-/** Without a login and without a query, either of which may be secret. */
+/** Formats a URL for messages. Omits the credentials and the query string, which may contain secrets. */
 const nameOf = ({ origin, pathname }: URL): string => `${origin}${pathname}`;
 
 const bodyOf = (body: Uint8Array): Pick<HttpRequest, "headers" | "body"> => ({
@@ -129,7 +129,11 @@ async function send(
   }
 }
 
-/** @throws BackendError where it is something else than a state */
+/**
+ * Returns the state in a response, or undefined if the body is blank.
+ *
+ * @throws BackendError if the body is a web page or does not match its checksum
+ */
 function stateIn({ headers, body }: HttpAnswer, address: URL): string | undefined {
   const sum = headers["content-md5"];
   if (typeof sum === "string" && sum !== createHash("md5").update(body).digest("base64"))
@@ -153,7 +157,7 @@ const heldBy = (info: Partial<LockInfo> | undefined, address: URL) => ({
   remedy: `If you are sure that the process is no longer running, run conn3x force-unlock ${info?.ID ?? "LOCK_ID"}.`,
 });
 
-/** What a server's refusal means. Its text may hold anything and is not shown. */
+/** Returns the error for an unexpected HTTP status. The response body is omitted because it may contain secrets. */
 function refusal(title: DiagnosticTitle, address: URL, { status, headers }: HttpAnswer): BackendError {
   const why = (): string => {
     if (status === 401)

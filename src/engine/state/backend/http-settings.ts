@@ -1,5 +1,5 @@
 /**
- * @module The settings of the backend `http`, with OpenTofu's names, defaults and environment variables.
+ * @module The settings of the `http` backend, with the same names, defaults and environment variables as in OpenTofu.
  * Source: https://opentofu.org/docs/language/settings/backends/http/
  */
 
@@ -28,18 +28,18 @@ export const httpSpec: BackendSpec = {
   headers: { type: mapOf(stringType) },
 };
 
-/** How requests are made: the same for all of them. */
+/** The connection options that apply to every request of an `http` backend. */
 export interface HttpTransport extends HttpCertificates {
-  /** With basic authentication, where `username` says so. */
+  /** The configured headers, including basic authentication if `username` is set. */
   readonly headers: Readonly<Record<string, string>>;
   readonly skipCertVerification: boolean;
-  /** How often a request that failed is made again. */
+  /** The maximum number of retries for a failed request. */
   readonly retries: number;
-  /** Milliseconds before the first time, doubled for each further one up to the longest. */
+  /** The delay between retries in milliseconds. It starts at `shortest` and doubles up to `longest`. */
   readonly retryWait: { readonly shortest: number; readonly longest: number };
-  /** How long a server may be silent. Milliseconds. */
+  /** The idle timeout of a connection, in milliseconds. */
   readonly timeout: number;
-  /** How long one request may take with all its tries. Milliseconds. */
+  /** The time limit for one request including all retries, in milliseconds. */
   readonly total: number;
 }
 
@@ -51,11 +51,11 @@ export interface HttpSettings {
   readonly transport: HttpTransport;
 }
 
-/** OpenTofu waits for ever. Milliseconds. */
+/** The idle timeout and the overall time limit of a request, in milliseconds. OpenTofu has no such limits. */
 const timeout = 60_000;
 const total = 10 * 60_000;
 
-/** @returns undefined when something is wrong, which was reported */
+/** Validates the settings of the `http` backend and applies defaults. Returns undefined after reporting any errors. */
 export function httpSettings(settings: Settings, report: Report): HttpSettings | undefined {
   const problems: Diagnostic[] = [];
   const wrong = (detail: string): void => {
@@ -96,7 +96,7 @@ function urlOf(name: string, text: string, wrong: (detail: string) => void): URL
   return undefined;
 }
 
-/** Whether what is written with `%` is text in UTF-8. */
+/** Checks whether a string is valid percent-encoded UTF-8. */
 function isDecodable(text: string): boolean {
   try {
     return decodeURIComponent(text) !== undefined;
@@ -151,7 +151,7 @@ function headersOf(settings: Settings, wrong: (detail: string) => void): Readonl
   return { ...Object.fromEntries(given), ...login };
 }
 
-/** The header of basic authentication (RFC 7617). */
+/** Returns the header for HTTP basic authentication (RFC 7617). */
 export const basicLogin = (username: string, password: string): Readonly<Record<string, string>> => ({
   Authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`,
 });

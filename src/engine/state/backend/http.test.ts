@@ -1,4 +1,4 @@
-/** A state on an HTTP server: what the server is asked, and what becomes of what it answers. */
+/** Tests the requests of the `http` backend and its handling of responses. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -32,7 +32,7 @@ afterEach(async () => {
   await server.close();
 });
 
-/** Does not wait between tries. */
+/** Creates a backend for the test server that retries without a delay. */
 function backend(more: Settings = {}, timeout = 5000): StateBackend {
   const { address } = server;
   const locks = { lock_address: address, unlock_address: address };
@@ -46,8 +46,8 @@ const store = (...keys: readonly string[]) => storeInstances(backend(), ...keys)
 
 const asked = () => server.requests.map(({ method, path }) => `${method} ${path.replace(/ID=.*/, "ID=…")}`);
 
-describe("what is asked", () => {
-  test("state and lock, with sums, and the lock's id where it is written", async () => {
+describe("requests", () => {
+  test("locks, reads, writes with the lock ID, and unlocks", async () => {
     expect(await store("x")).toEqual([]);
     expect(asked()).toEqual(["LOCK /state", "GET /state", "GET /state", "POST /state?ID=…", "UNLOCK /state"]);
     const [lock, , , post, unlock] = server.requests;
@@ -62,7 +62,7 @@ describe("what is asked", () => {
     expect(existsSync("errored.tfstate")).toBe(false);
   });
 
-  test("with other methods, headers and a login", async () => {
+  test("uses the configured methods, headers and credentials", async () => {
     server.respond = ({ method }) => (method === "GET" ? { status: 404 } : { status: 200 });
     const at = backend({
       update_method: "PUT",
@@ -83,7 +83,7 @@ describe("what is asked", () => {
       });
   });
 
-  test("each address with the login in it, and with no other address's", async () => {
+  test("sends the credentials in an address only to that address", async () => {
     const withLogin = (login: string) => server.address.replace("//", `//${login}@`);
     const at = backend({ address: withLogin("me:p%3Aw"), unlock_address: withLogin("you") });
     const { lock } = await at.lock(lockOptions);
@@ -97,7 +97,7 @@ describe("what is asked", () => {
     ]);
   });
 
-  test("nothing to lock with where there is no lock_address", async () => {
+  test("skips locking if lock_address is not set", async () => {
     const at = backend({ lock_address: "", unlock_address: "" });
     const { lock } = await at.lock(lockOptions);
     await at.write(at.encode(["{}"]));
@@ -105,7 +105,7 @@ describe("what is asked", () => {
     expect(asked()).toEqual(["POST /state"]);
   });
 
-  test("a login that stands in the address, which is never shown", async () => {
+  test("sends the credentials and query of an address but omits them from the backend's name", async () => {
     const address = server.address.replace("http://", "http://me:secret@");
     const at = backend({ address: `${address}?token=hidden` });
     expect(at.name).toBe(server.address);
@@ -125,18 +125,18 @@ describe("the lock", () => {
     Created: "2026-01-01T00:00:00Z",
   };
 
-  test.each([409, 423])("of somebody else is told (status %d)", async (status) => {
+  test.each([409, 423])("is reported with its holder if the server returns status %d", async (status) => {
     server.respond = ({ method }) =>
       method === "LOCK" ? { status, body: JSON.stringify(other) } : undefined;
     const { problem } = await backend().lock(lockOptions);
     expect(problem?.summary).toBe("Error acquiring the state lock");
     for (const part of ["abc", "plan", "her@there", "conn3x force-unlock abc"])
       expect(problem?.detail).toContain(part);
-    // Of this machine's own runs, too.
+    // The local lock must have been released as well.
     expect(readdirSync(".conn3x")).toEqual([]);
   });
 
-  test("is waited for", async () => {
+  test("is acquired if its holder releases it within the timeout", async () => {
     server.lock = JSON.stringify(other);
     setTimeout(() => {
       server.lock = undefined;
@@ -145,14 +145,14 @@ describe("the lock", () => {
     expect(JSON.parse(server.lock!).ID).toBe(lock!.info.ID);
   });
 
-  test("keeps out another run of this machine, whatever the server has", async () => {
+  test("excludes other local runs even if the server does not support locking", async () => {
     const first = await backend({ lock_address: "" }).lock(lockOptions);
     const { problem } = await backend({ lock_address: "" }).lock(lockOptions);
     expect(problem?.summary).toBe("Error acquiring the state lock");
     await first.lock!.release();
   });
 
-  test("is ours where the answer that said so was lost", async () => {
+  test("is acquired even if the response to the first request is lost", async () => {
     let lost = false;
     server.respond = ({ method, body }) => {
       if (method !== "LOCK" || lost) return undefined;
@@ -164,7 +164,7 @@ describe("the lock", () => {
     expect(lock).toBeDefined();
   });
 
-  test("that cannot be released is told", async () => {
+  test("causes an error that suggests force-unlock if it cannot be released", async () => {
     server.respond = ({ method }) => (method === "UNLOCK" ? { status: 500 } : undefined);
     const { lock } = await backend().lock(lockOptions);
     expect(await lock!.release()).toEqual([
@@ -175,7 +175,7 @@ describe("the lock", () => {
     ]);
   });
 
-  test("is ended by force, and only the one that is meant", async () => {
+  test("is released by force-unlock only if the ID matches", async () => {
     server.lock = JSON.stringify(other);
     expect(await backend().forceUnlock("x")).toMatchObject({ severity: "error" });
     expect(server.lock).toBeDefined();
@@ -184,20 +184,20 @@ describe("the lock", () => {
   });
 });
 
-describe("an answer that is no state", () => {
+describe("unexpected responses", () => {
   test.each([
     ["a login page", { status: 200, body: "<!doctype html><p>Log in" }, /returned a web page/],
-    ["something else", { status: 200, body: "hello" }, /does not contain a JSON object/],
-    ["no login", { status: 401 }, /status 401\. The credentials are missing or invalid/],
-    ["a forbidden one", { status: 403 }, /status 403\. The credentials do not permit/],
+    ["a body that is not JSON", { status: 200, body: "hello" }, /does not contain a JSON object/],
+    ["status 401", { status: 401 }, /status 401\. The credentials are missing or invalid/],
+    ["status 403", { status: 403 }, /status 403\. The credentials do not permit/],
     [
-      "a failure",
+      "status 500",
       { status: 500, body: "secret trace" },
       /status 500\. The server reported an internal error/,
     ],
-    ["another sum", { status: 200, body: "{}", headers: { "content-md5": "AAAA" } }, /Content-MD5/],
-    ["nothing", { status: 200, body: "" }, undefined],
-  ])("%s", async (_, answer, expected) => {
+    ["a checksum mismatch", { status: 200, body: "{}", headers: { "content-md5": "AAAA" } }, /Content-MD5/],
+    ["an empty body", { status: 200, body: "" }, undefined],
+  ])("handles %s", async (_, answer, expected) => {
     server.respond = () => answer;
     const { file, problem } = await peekState(backend({ retry_max: 1 }));
     if (expected === undefined) return expect(file).toMatchObject({ serial: 0 });
@@ -206,7 +206,7 @@ describe("an answer that is no state", () => {
     expect(server.requests.length).toBe(answer.status === 500 ? 2 : 1);
   });
 
-  test("nothing at all", async () => {
+  test("reports a timeout if the server does not respond", async () => {
     server.respond = () => ({ hangs: true });
     const { problem } = await peekState(backend({ retry_max: 0 }, 200));
     expect(problem).toMatchObject({
@@ -215,13 +215,13 @@ describe("an answer that is no state", () => {
     });
   });
 
-  test("nobody there", async () => {
+  test("reports a refused connection", async () => {
     await server.close();
     const { problem } = await peekState(backend({ retry_max: 0 }));
     expect(problem?.detail).toBe(`${server.address}: the server refused the connection.`);
   });
 
-  test("a failure that passes is no failure, after as long as the server wants", async () => {
+  test("retries a temporary failure after the Retry-After delay", async () => {
     server.state = undefined;
     server.respond = () =>
       server.requests.length < 3 ? { status: 503, headers: { "retry-after": "0" } } : undefined;
@@ -229,7 +229,7 @@ describe("an answer that is no state", () => {
     expect(server.requests.length).toBe(3);
   });
 
-  test("redirections are followed with the method, and to another server without the login", async () => {
+  test("preserves the method in redirects and sends no credentials to another server", async () => {
     const login = { username: "me", password: "secret", headers: { "X-Key": "k" } };
     server.respond = ({ path }) =>
       path === "/state" ? { status: 307, headers: { location: "/state?x=1" } } : undefined;
@@ -246,10 +246,10 @@ describe("an answer that is no state", () => {
   });
 });
 
-describe("what cannot be stored", () => {
+describe("a state that cannot be uploaded", () => {
   const failing = { status: 503 };
 
-  test("is kept here, and the next run stores it", async () => {
+  test("is saved locally and uploaded by the next run", async () => {
     await store("x");
     server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     const said = await store("y");
@@ -272,11 +272,11 @@ describe("what cannot be stored", () => {
     expect(listInstanceKeys(server.state)).toEqual(["x", "y"]);
     expect(readdirSync(".conn3x")).toEqual([]);
     expect(readFileSync("errored.tfstate").equals(kept)).toBe(true);
-    // Said once: afterwards there is no journal.
+    // The warning appears only once, because the journal has been deleted.
     expect((await openStore(backend())).warnings).toEqual([]);
   });
 
-  test("is not called needless where it is another state, or none", async () => {
+  test("does not cause a warning to delete errored.tfstate if that file differs or is empty", async () => {
     await store("x");
     server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     await store("y");
@@ -300,12 +300,12 @@ describe("what cannot be stored", () => {
     }
   });
 
-  test("is stored by a push, of whatever engine, and not once more", async () => {
+  test("is not uploaded again after another engine has pushed it", async () => {
     await store("x");
     server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     await store("y");
     server.respond = undefined;
-    // OpenTofu counts the serial up.
+    // OpenTofu increments the serial when it pushes a state.
     const pushed = JSON.parse(readFileSync("errored.tfstate", "utf8"));
     server.state = JSON.stringify({ ...pushed, serial: pushed.serial + 1 }, undefined, 1);
     expect(await store()).toEqual([]);
@@ -313,7 +313,7 @@ describe("what cannot be stored", () => {
     expect(readdirSync(".conn3x")).toEqual([]);
   });
 
-  test("with conn3x state push, too", async () => {
+  test("can be uploaded with conn3x state push", async () => {
     await store("x");
     server.respond = ({ method }) => (method === "POST" ? failing : undefined);
     await store("y");
@@ -326,7 +326,7 @@ describe("what cannot be stored", () => {
     expect(await store()).toEqual([]);
   });
 
-  test("is not put over what another program has written meanwhile", async () => {
+  test("does not overwrite a state that another program wrote in the meantime", async () => {
     await store("x");
     const at = backend();
     const { lock } = await at.lock(lockOptions);
@@ -342,17 +342,17 @@ describe("what cannot be stored", () => {
     ]);
     await lock!.release();
     expect(server.state).toBe(theirs);
-    // Nor by the next run.
+    // The next run must not overwrite the state either.
     expect((await store())[0]?.summary).toBe("State journal does not match the state");
     expect(server.state).toBe(theirs);
   });
 });
 
-test("a server that keeps states in another form is understood", async () => {
+test("works with a server that reformats the state", async () => {
   await store("x");
   server.respond = ({ method, body }) => {
     if (method !== "POST") return undefined;
-    // Members the other way round, laid out otherwise.
+    // Reverse the order of the fields and remove the whitespace.
     server.state = JSON.stringify(Object.fromEntries(Object.entries(JSON.parse(body)).reverse()));
     return { status: 200 };
   };
@@ -361,14 +361,14 @@ test("a server that keeps states in another form is understood", async () => {
   expect(listInstanceKeys(server.state)).toEqual(["x", "y", "z"]);
 });
 
-test("what a killed run did is in the journal, which counts at once and is stored by the next run", async () => {
+test("reads a killed run's changes from the journal and uploads them in the next run", async () => {
   await store("x");
   const at = backend();
   const { lock } = await at.lock(lockOptions);
   const { store: killed } = await openStore(at);
   killed!.put("conn3x_file", "a", storedInstance("y"));
   await killed!.durable();
-  // Killed: nothing is closed. Its lock goes as after its process.
+  // Simulate a killed process: release the lock without closing the store.
   await lock!.release();
   expect(listInstanceKeys(server.state)).toEqual(["x"]);
   const { file } = await peekState(backend());
@@ -377,7 +377,7 @@ test("what a killed run did is in the journal, which counts at once and is store
   expect(listInstanceKeys(server.state)).toEqual(["x", "y"]);
 });
 
-test("what is thrown says it all", async () => {
+test("throws a BackendError if the server rejects a read", async () => {
   server.respond = () => ({ status: 403 });
   await expect(backend().read()).rejects.toBeInstanceOf(BackendError);
 });

@@ -1,6 +1,6 @@
 /**
- * @module `init` for the backend: checks that the state can be read there, copies it from the old backend when
- * that is asked for, and remembers.
+ * @module Initialises the backend for `conn3x init`: checks that the state is readable, migrates it from the previous
+ * backend on request, and records the backend settings.
  */
 
 import type { Configuration } from "../../../compiler/index.ts";
@@ -33,24 +33,25 @@ import { stateRestriction } from "./state-restrictions.ts";
 export interface InitBackendOptions {
   readonly configuration: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">;
   readonly environment: NodeJS.ProcessEnv;
-  /** Values of `-backend-config`: `NAME=VALUE`, or the path of a file with settings. */
+  /** The values of the `-backend-config` options. Each is `NAME=VALUE` or the path of a settings file. */
   readonly given: readonly string[];
-  /** What to do with a state that is elsewhere; `refuse`: it is an error until that is decided. */
+  /** How to handle a state in the previous backend: report an error, copy the state, or ignore it. */
   readonly elsewhere: "refuse" | "migrate" | "leave";
-  /** Milliseconds. */
+  /** How long to wait for the state lock, in milliseconds. */
   readonly lockTimeout: number;
 }
 
 export interface InitialisedBackend {
-  /** Absent: it was not initialised. */
+  /** The backend type. Absent if initialisation failed. */
   readonly type?: string;
-  /** The backend of the state now. */
+  /** The display name of the backend that now stores the state. */
   readonly name?: string;
-  /** How many instances were copied there. Absent: nothing was. */
+  /** The number of instances that were migrated. Absent if no migration took place. */
   readonly copied?: number;
   readonly diagnostics: readonly Diagnostic[];
 }
 
+/** Initialises the configured backend and records its settings for later commands. */
 export async function initBackend(options: InitBackendOptions): Promise<InitialisedBackend> {
   const { configuration, environment, elsewhere } = options;
   const restriction = stateRestriction(configuration, environment);
@@ -82,7 +83,7 @@ export async function initBackend(options: InitBackendOptions): Promise<Initiali
   return { ...moved, type: written.type, name: usable.name, diagnostics };
 }
 
-/** Without `-backend-config` what was reported before holds, for the same backend. */
+/** Parses the `-backend-config` options. Without any, reuses the recorded values if the backend type is unchanged. */
 async function givenSettings(
   given: readonly string[],
   { type }: WrittenBackend,
@@ -131,7 +132,11 @@ async function fileSettings(
   }
 }
 
-/** @param before where the state was, unless that does not matter */
+/**
+ * Checks that the new backend is readable, and copies the state to it if migration was requested.
+ *
+ * @param before the previous backend, or undefined if its state is irrelevant
+ */
 async function moveState(
   before: StateBackend | undefined,
   usable: StateBackend,
@@ -159,11 +164,11 @@ async function moveState(
 const isEmpty = ({ resources, outputs, foreign }: StateFile): boolean =>
   resources.size + outputs.size + foreign.length === 0;
 
-/** Whether it has been copied there before. */
+/** Checks whether the destination already has the same or a newer version of the state. */
 const isIn = (state: StateFile, there: StateFile): boolean =>
   state.lineage === there.lineage && state.serial <= there.serial;
 
-/** Backs up and removes the old state file: otherwise it could be taken for the current state. */
+/** Backs up and removes the old local state file, so that it cannot be mistaken for the current state. */
 async function putAside(before: StateBackend): Promise<readonly Diagnostic[]> {
   if (before.isRemote) return [];
   try {

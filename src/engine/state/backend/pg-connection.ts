@@ -1,8 +1,8 @@
 /**
- * @module How a PostgreSQL database is reached: a connection string as OpenTofu takes it (a URL, or `name=value` words),
- * and the variables of libpq for what it leaves open.
- * Source: PostgreSQL's documentation of libpq, "Connection Strings" and "Environment Variables"; where the two differ
- * (encryption is asked for unless something else is reported), what OpenTofu does.
+ * @module Parses a PostgreSQL connection string, which is a URL or a list of `name=value` pairs. The libpq environment
+ * variables supply missing parameters.
+ * Source: "Connection Strings" and "Environment Variables" in the libpq documentation. Where OpenTofu differs from
+ * libpq (`sslmode` defaults to `require`), this module follows OpenTofu.
  */
 
 import { readFileSync } from "node:fs";
@@ -13,23 +13,23 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 
 export interface PgConnection {
-  /** A name, an address, or the directory of a socket. */
+  /** A host name, an IP address, or the directory of a Unix socket. */
   readonly host: string;
   readonly port: number;
   readonly user: string;
-  /** Undefined: what the password file says, if there is one. */
+  /** The password. If undefined, it is read from the password file, if one exists. */
   readonly password: string | undefined;
   readonly database: string;
-  /** False: without encryption. */
+  /** The TLS options, or false for an unencrypted connection. */
   readonly ssl: false | ConnectionOptions;
-  /** Settings of the session: `-c NAME=VALUE …`. */
+  /** The session settings, in the form `-c NAME=VALUE …`. */
   readonly options: string | undefined;
   readonly applicationName: string;
-  /** Milliseconds. */
+  /** The connection timeout in milliseconds. */
   readonly connectTimeout: number;
 }
 
-/** Variable of the environment by the parameter's name. */
+/** Maps each connection parameter to its libpq environment variable. */
 const variables: Readonly<Record<string, string>> = {
   host: "PGHOST",
   port: "PGPORT",
@@ -45,10 +45,10 @@ const variables: Readonly<Record<string, string>> = {
   connect_timeout: "PGCONNECT_TIMEOUT",
 };
 
-/** Parameters of the connection; every other one is a setting of the session. */
+/** The parameters that configure the connection. Any other parameter is passed on as a session setting. */
 const ofConnection = new Set([...Object.keys(variables), "fallback_application_name", "client_encoding"]);
 
-/** @returns undefined when something is wrong, which was reported */
+/** Parses a connection string and applies defaults from the environment. Returns undefined after reporting an error. */
 export function pgConnection(
   text: string,
   environment: NodeJS.ProcessEnv,
@@ -90,11 +90,11 @@ export function pgConnection(
   };
 }
 
-/** Spaces separate options. */
+/** Escapes backslashes and spaces, because PostgreSQL splits `options` at spaces. */
 const escaped = (value: string): string => value.replace(/[\\ ]/g, "\\$&");
 
 function urlParameters(text: string): ReadonlyMap<string, string> | undefined {
-  // A socket's directory as the host is written in the query: postgres:///db?host=/run/postgresql
+  // A socket directory is passed in the query string: postgres:///db?host=/run/postgresql
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined) return undefined;
   try {
@@ -112,7 +112,10 @@ function urlParameters(text: string): ReadonlyMap<string, string> | undefined {
   }
 }
 
-/** `host=a password='b c'`; a quote or a backslash in a value stands behind a backslash. */
+/**
+ * Parses a connection string such as `host=a password='b c'`, in which a backslash escapes the next character. Returns
+ * undefined if the syntax is invalid.
+ */
 function wordParameters(text: string): ReadonlyMap<string, string> | undefined {
   const word = /\s*([A-Za-z_.]+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s'\\]|\\.)*))(?=\s|$)/sy;
   const found = new Map<string, string>();
@@ -143,7 +146,7 @@ function sslOptions(
       return wrong(`${path}: ${systemErrorSentence(error)}`);
     }
   }
-  // An authority that is given is there to be looked at.
+  // As in libpq, `require` verifies the certificate only if a root certificate is configured.
   if (mode === "require" && texts.ca === undefined) return { ...texts, rejectUnauthorized: false };
   return mode === "verify-full" ? texts : { ...texts, checkServerIdentity: () => undefined };
 }

@@ -1,16 +1,14 @@
-/**
- * @module Who holds an advisory lock in a PostgreSQL database.
- */
+/** @module Finds and describes the session that holds a PostgreSQL advisory lock. */
 import type { QueryResultRow } from "pg";
 import { requestFailures } from "../state-backend.ts";
 import type { PgSession } from "./pg-session.ts";
 import type { HeldElsewhere } from "./state-server.ts";
 
 /**
- * The session that holds the lock; undefined when none does. Columns are strings, and null where the user may not see
- * them.
+ * Returns the session that holds an advisory lock, or undefined if the lock is free. Each column is a string, or null
+ * if the database user lacks permission to read it.
  *
- * @param id of the lock, in decimal
+ * @param id the lock ID as a decimal number
  */
 export async function sessionHolding({ ask }: PgSession, id: string): Promise<QueryResultRow | undefined> {
   const statement = `SELECT a.pid::text, a.usename::text AS user, a.application_name AS application, a.client_addr::text AS address, a.backend_start::text AS since
@@ -23,9 +21,9 @@ export async function sessionHolding({ ask }: PgSession, id: string): Promise<Qu
 }
 
 /**
- * What is reported about a lock that another session holds.
+ * Describes the database session that holds the state lock, for an error message.
  *
- * @param name of the state
+ * @param name the display name of the state
  */
 export function heldBy(session: QueryResultRow | undefined, name: string): HeldElsewhere {
   if (session === undefined)

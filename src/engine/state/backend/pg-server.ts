@@ -1,7 +1,7 @@
 /**
- * @module A state in a PostgreSQL database, in the table of OpenTofu's backend `pg` and with its locks, so that both
- * engines can share it: a row for each workspace, of which this is `default`; an advisory lock on the row's id, and one on
- * the table while there is no row.
+ * @module Stores a state in PostgreSQL. It uses the same table and locks as OpenTofu's `pg` backend, so both engines
+ * can share a state. The table has one row per workspace, and Conn3x uses the row `default`. The state lock is an
+ * advisory lock on the row's ID, or on an ID derived from the table name until the row exists.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -13,7 +13,7 @@ import type { PgSettings } from "./pg-settings.ts";
 import { prepareTable, tableOf } from "./pg-table.ts";
 import { remoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
 
-/** The only workspace that the embedded engine has. */
+/** The only workspace that the embedded engine supports. */
 const workspace = "default";
 
 export function pgBackend(settings: PgSettings): StateBackend {
@@ -69,7 +69,8 @@ function pgServer(settings: PgSettings, name: string): StateServer {
       return made?.own === true ? taken(creation) : held(creation);
     }
     const id = String(row.id);
-    // Only a session that makes the row needs the table's lock. Another one that has it is about to make this row.
+    // The creation lock is needed only to insert the row. If another session holds it, that session may still be
+    // creating the state.
     if (row.creation === true) await unlock(creation, title);
     if (row.own === true && row.creation === true) return taken(id);
     if (row.own === true) await unlock(id, title);
@@ -108,7 +109,9 @@ function pgServer(settings: PgSettings, name: string): StateServer {
   }
 }
 
-/** Whether there is no such table or schema: nothing was stored yet. */
+/**
+ * Checks whether a query failed because the table or schema does not exist, which means that no state is stored yet.
+ */
 const isMissing = (error: unknown): boolean =>
   error instanceof BackendError &&
   /^(?:42P01|3F000)$/.test(String((error.cause as { readonly code?: string } | undefined)?.code));
@@ -122,7 +125,7 @@ const isMissing = (error: unknown): boolean =>
 export const creationLock = (schema: string, table: string): string =>
   String(-fnv1(Buffer.from(`${schema}\0${table}`)));
 
-/** FNV-1 of 32 bits. Source: the IETF's draft-eastlake-fnv. */
+/** Computes the 32-bit FNV-1 hash. Source: IETF draft-eastlake-fnv. */
 export function fnv1(bytes: Uint8Array): number {
   let hash = 0x811c9dc5;
   for (const byte of bytes) hash = (Math.imul(hash, 0x01000193) ^ byte) >>> 0;

@@ -1,6 +1,4 @@
-/**
- * @module A session with a PostgreSQL server: it is opened for the first statement, and lost with its advisory locks.
- */
+/** @module A PostgreSQL session that connects on the first query. Losing the connection releases its advisory locks. */
 
 import type { Socket } from "node:net";
 import type { Client, QueryResultRow } from "pg";
@@ -9,33 +7,42 @@ import { BackendError } from "../state-backend.ts";
 import { connectionProblem } from "./connection-problem.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
-/** How long an answer may take. Milliseconds. */
+/** The time limit for one query, in milliseconds. */
 const queryTimeout = 60_000;
 
-/** Longer answers are refused: no state comes near it. Bytes. */
+/** The size limit for a query result in bytes, far above the size of a realistic state. */
 const longestAnswer = 256 * 2 ** 20;
 
 export interface PgSession {
   /**
-   * @param title of the error if the statement fails
-   * @throws BackendError with the library's error as its `cause`
+   * Runs an SQL statement and returns its rows.
+   *
+   * @param title the code and summary of the error if the statement fails
+   * @throws BackendError with the driver's error as its `cause`
    */
   ask(
     statement: string,
     values: readonly string[],
     title: DiagnosticTitle,
   ): Promise<readonly QueryResultRow[]>;
-  /** While it is set, a lost connection is an error for every later statement: the lock was lost with it. */
+  /**
+   * Whether the session holds the state lock. If so, queries fail instead of reconnecting, because the lock is lost
+   * with the connection.
+   */
   isLocked: boolean;
   close(): Promise<void>;
 }
 
-/** @param name of the state, for messages */
+/**
+ * Creates a session without connecting yet.
+ *
+ * @param name the display name of the state, for error messages
+ */
 export function pgSession(connection: PgSettings["connection"], name: string): PgSession {
   let client: Client | undefined;
   let isLost = false;
   let socket: Socket | undefined;
-  /** Bytes received before the present statement. */
+  /** The number of bytes that were received before the current statement. */
   let before = 0;
 
   const session: PgSession = { ask, isLocked: false, close };
@@ -90,7 +97,10 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
     return opened;
   }
 
-  /** Its bytes are counted below the encryption, and from before the login on. */
+  /**
+   * Destroys the socket if a response exceeds the size limit. Raw bytes are counted, so the limit also covers the TLS
+   * handshake and the login.
+   */
   function limited(opened: Socket): Socket {
     before = 0;
     const timer = setInterval(() => {
@@ -109,12 +119,15 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
   }
 }
 
-/** The end of a sentence. PostgreSQL's own words name no password. */
+/**
+ * Describes a database error as a clause. PostgreSQL's messages are safe to quote because they never contain the
+ * password.
+ */
 function problemText(error: unknown): string {
   const { message, code } = error as { readonly message?: string; readonly code?: string };
   if (message === "The server does not support SSL connections")
     return "the server does not support TLS. To connect without encryption, set sslmode=disable in the connection string";
-  // PostgreSQL's codes have five characters, the system's are longer.
+  // A five-character code is treated as an SQLSTATE code, and any other as a system error code.
   return code?.length === 5 && message !== undefined
     ? `PostgreSQL reported "${message}"`
     : connectionProblem(error);

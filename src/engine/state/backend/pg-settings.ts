@@ -1,5 +1,5 @@
 /**
- * @module The settings of the backend `pg`, with OpenTofu's names, defaults and environment variables.
+ * @module The settings of the `pg` backend, with the same names, defaults and environment variables as in OpenTofu.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
 import type { Report } from "../../../diagnostics/diagnostic.ts";
@@ -22,11 +22,11 @@ export interface PgSettings {
   readonly schema: string;
   readonly table: string;
   readonly index: string;
-  /** What is not created when it is missing. */
+  /** The database objects that must not be created automatically. */
   readonly skips: { readonly schema: boolean; readonly table: boolean; readonly index: boolean };
 }
 
-/** @returns undefined when something is wrong, which was reported */
+/** Validates the settings of the `pg` backend and applies defaults. Returns undefined after reporting an error. */
 export function pgSettings(
   settings: Settings,
   environment: NodeJS.ProcessEnv,

@@ -1,21 +1,23 @@
 /**
- * @module The table of OpenTofu's backend `pg`, which is made where it is missing.
+ * @module Creates the state table of OpenTofu's `pg` backend if it does not exist.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
 import type { DiagnosticTitle } from "../../../diagnostics/diagnostic.ts";
 import type { PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
-/** `"schema"."table"`, as it is written in statements. */
+/** Returns the quoted table name for SQL statements: `"schema"."table"`. */
 export const tableOf = ({ schema, table }: PgSettings): string => `${quoted(schema)}.${quoted(table)}`;
 
-/** One sequence for all schemas: advisory locks belong to the whole database. */
+/**
+ * The sequence for row IDs. All schemas share it, because the IDs are used for advisory locks, which are database-wide.
+ */
 const sequence = "public.global_states_id_seq";
 
 /**
- * Makes the schema, the table and its index, except for what the settings skip.
+ * Creates the schema, the table and the index if they are missing, unless a `skip_*_creation` setting prevents it.
  *
- * @param title of the error where that fails
+ * @param title the code and summary of the error if a statement fails
  * @throws BackendError
  */
 export async function prepareTable(
@@ -26,7 +28,7 @@ export async function prepareTable(
   const { skips, schema, index } = settings;
   const table = tableOf(settings);
   if (!skips.schema) {
-    // Users that may not make a schema may use an existing one.
+    // Check first, because a user without permission to create schemas may still use an existing schema.
     const existing = "SELECT 1 FROM information_schema.schemata WHERE schema_name = $1";
     const found = await ask(existing, [schema], title);
     if (found.length === 0) await ask(`CREATE SCHEMA IF NOT EXISTS ${quoted(schema)}`, [], title);

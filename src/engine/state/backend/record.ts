@@ -1,6 +1,6 @@
 /**
- * @module The backend's settings as `init` got them, for later commands: `.conn3x/backend.json`, readable for its owner
- * only, since a login may be in it.
+ * @module Stores the backend settings from `init` in `.conn3x/backend.json` for later commands. Only the owner can read
+ * the file, because it may contain credentials.
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
@@ -11,11 +11,12 @@ import { textIfThere } from "../state-file-text.ts";
 import type { Settings } from "./settings.ts";
 import { localDirectory } from "./state-server.ts";
 
+/** The backend configuration that `init` last recorded. */
 export interface BackendRecord {
   readonly type: string;
-  /** The settings in the block. */
+  /** The settings from the `backend` block. */
   readonly block: Settings;
-  /** The settings of `-backend-config`. */
+  /** The settings from `-backend-config` options. */
   readonly given: Settings;
 }
 
@@ -27,6 +28,7 @@ export type ReadRecord =
   | { readonly record: BackendRecord | undefined; readonly problem?: undefined }
   | { readonly record?: undefined; readonly problem: Diagnostic };
 
+/** Reads the recorded backend configuration. The record is undefined if the file does not exist. */
 export async function readRecord(): Promise<ReadRecord> {
   try {
     const text = await textIfThere(path);
@@ -41,7 +43,7 @@ export async function readRecord(): Promise<ReadRecord> {
   }
 }
 
-/** @param record undefined: the state is in a file, and nothing is to be remembered */
+/** Saves the backend configuration. Pass undefined for a local state, which deletes any existing record. */
 export async function writeRecord(record: BackendRecord | undefined): Promise<readonly Diagnostic[]> {
   try {
     if (record === undefined) rmSync(path, { force: true });

@@ -1,4 +1,4 @@
-/** What backends are told, and what is wrong with it. */
+/** Tests the parsing and validation of backend settings. */
 import { expect, test } from "vitest";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
@@ -7,7 +7,7 @@ import { pgConnection } from "./pg-connection.ts";
 import { creationLock, fnv1 } from "./pg-server.ts";
 import { blockSettings, type Settings, textSettings, withEnvironment } from "./settings.ts";
 
-/** Settings of a block, and what was said. */
+/** Parses the body of an `http` backend block and returns its settings and error messages. */
 function read(text: string) {
   const said: string[] = [];
   const { body } = parseFile(new SourceFile("main.tf", text));
@@ -22,7 +22,7 @@ function http(settings: Settings) {
   return { made: httpSettings(settings, ({ detail }) => said.push(detail)), said };
 }
 
-test("a block has texts, numbers, maps; null is nothing", () => {
+test("converts block settings to their types and omits null values", () => {
   expect(
     read(
       'address = "http://a"\nretry_max = "4"\nskip_cert_verification = true\nusername = null\nheaders = { a = 1 }\n',
@@ -38,11 +38,11 @@ test.each([
   ["address = var.x", /must be literal values/],
   ["retry_max = []", /The value must be a number/],
   ["headers {\n}", /Unsupported backend setting/],
-])("%s", (text, expected) => {
+])("rejects the block content %s", (text, expected) => {
   expect(read(`${text}\n`).said).toEqual([expect.stringMatching(expected)]);
 });
 
-test("what is given weighs more than the block, and that more than the environment", () => {
+test("prefers -backend-config to the block, and the block to the environment", () => {
   const given = textSettings([["username", "given"]], { type: "http", spec: httpSpec }, () => {});
   const settings = { address: "http://a", username: "block", ...given };
   const environment = { TF_HTTP_ADDRESS: "http://b", TF_HTTP_USERNAME: "c", TF_HTTP_RETRY_MAX: "7" };
@@ -64,13 +64,13 @@ test.each<[Settings, RegExp]>([
   [{ address: "http://a", headers: { "a b": "x" } }, /may contain only letters/],
   [{ address: "http://a", username: "u", headers: { Authorization: "x" } }, /when "username" is set/],
   [{ address: "http://a", headers: { a: " " } }, /empty/],
-])("%j is refused", (settings, expected) => {
+])("rejects the http settings %j", (settings, expected) => {
   const { made, said } = http(settings);
   expect(made).toBeUndefined();
   expect(said).toEqual([expect.stringMatching(expected)]);
 });
 
-test("defaults are OpenTofu's", () => {
+test("uses the same defaults as OpenTofu", () => {
   const { made } = http({ address: "http://a/b", lock_address: "http://a/l", unlock_address: "http://a/u" });
   expect(made).toMatchObject({
     updateMethod: "POST",
@@ -89,7 +89,7 @@ test.each([
   ["postgres://me:p%20w@db.example:5433/state?sslmode=disable"],
   ["host=db.example port=5433 user=me password='p w' dbname=state sslmode=disable"],
   ["  host = db.example port=5433 user=me password=p\\ w dbname=state sslmode = 'disable'"],
-])("%s is a connection", (text) => {
+])("parses the connection string %s", (text) => {
   expect(connection(text)).toMatchObject({
     host: "db.example",
     port: 5433,
@@ -100,7 +100,7 @@ test.each([
   });
 });
 
-test("libpq's variables stand for what is not said; the rest is settings of the session", () => {
+test("fills in parameters from libpq variables and passes unknown parameters as session settings", () => {
   const environment = {
     PGHOST: "h",
     PGPORT: "1",
@@ -124,7 +124,7 @@ test("libpq's variables stand for what is not said; the rest is settings of the 
   });
 });
 
-test("encryption is asked for unless it is refused, and certificates are looked at where that is wanted", () => {
+test("requires TLS by default and verifies certificates according to sslmode", () => {
   expect(connection("host=h user=u")).toMatchObject({ ssl: { rejectUnauthorized: false } });
   expect(connection("host=h user=u sslmode=verify-full")).toMatchObject({ ssl: {} });
   expect(connection("host=h user=u sslmode=verify-full")).not.toMatchObject({
@@ -141,19 +141,19 @@ test.each([
   ["host=a port=x", /port/],
   ["host=a sslmode=prefer", /sslmode parameter must be/],
   ["host=a sslrootcert=/none", /no such file/],
-])("%s is refused", (text, expected) => {
+])("rejects the connection string %s", (text, expected) => {
   expect(connection(text)).toEqual([expect.stringMatching(expected)]);
 });
 
-// Vectors: http://www.isthe.com/chongo/tech/comp/fnv/, FNV-1 of 32 bits.
+// The 32-bit FNV-1 test vectors are from http://www.isthe.com/chongo/tech/comp/fnv/.
 test.each([
   ["", 0x811c9dc5],
   ["a", 0x050c5d7e],
   ["foobar", 0x31f0b262],
-])("FNV-1 of %j", (text, expected) => {
+])("computes the FNV-1 hash of %j", (text, expected) => {
   expect(fnv1(Buffer.from(text))).toBe(expected);
 });
 
-test("the lock of a table is below zero", () => {
+test("uses a negative ID for the creation lock", () => {
   expect(creationLock("terraform_remote_state", "states")).toMatch(/^-\d+$/);
 });

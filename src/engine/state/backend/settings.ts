@@ -1,6 +1,6 @@
 /**
- * @module Settings of a backend: from its block, from `-backend-config` and from the environment, in this order of rising
- * weight: environment, block, `-backend-config`. As OpenTofu has it.
+ * @module Reads and converts backend settings. As in OpenTofu, `-backend-config` overrides the `backend` block, which
+ * overrides environment variables.
  */
 
 import type { Backend } from "../../../compiler/index.ts";
@@ -20,21 +20,21 @@ import { isWhollyKnown } from "../../../values/walk.ts";
 
 export interface SettingSpec {
   readonly type: Type;
-  /** Environment variable that stands for it where nothing else does. */
+  /** The environment variable that supplies the value if the setting is not configured. */
   readonly variable?: string;
 }
 
-/** By name. */
+/** The settings that a backend type accepts, keyed by name. */
 export type BackendSpec = Readonly<Record<string, SettingSpec>>;
 
-/** By name; what is not set is absent. */
+/** The values of a backend's settings, keyed by name. Unset settings are omitted. */
 export type Settings = Readonly<Record<string, Plain>>;
 
-/** A text; undefined where none is set, or an empty one. */
+/** Returns the value of a string setting, or undefined if it is unset or empty. */
 export const textOf = (settings: Settings, name: string): string | undefined =>
   (settings[name] as string | undefined) || undefined;
 
-/** The settings in the block. */
+/** Evaluates the settings in a `backend` block. */
 export function blockSettings({ type, body }: Backend, spec: BackendSpec, report: Report): Settings {
   return bodySettings(body, { type, spec, scope: createScope({}) }, report);
 }
@@ -42,10 +42,11 @@ export function blockSettings({ type, body }: Backend, spec: BackendSpec, report
 interface Reading {
   readonly type: string;
   readonly spec: BackendSpec;
-  /** A scope without names: settings are needed before anything can be evaluated. */
+  /** An empty scope, because backend settings are needed before any variable can be evaluated. */
   readonly scope: Scope;
 }
 
+/** Evaluates the settings in an HCL body. Invalid settings are reported and omitted. */
 export function bodySettings(body: Body, { type, spec, scope }: Reading, report: Report): Settings {
   const settings: Record<string, Plain> = {};
   for (const item of body.items) {
@@ -91,7 +92,7 @@ export function bodySettings(body: Body, { type, spec, scope }: Reading, report:
   return settings;
 }
 
-/** @param texts by name, as given in words: `address=http://…` */
+/** Converts the name and value pairs of `-backend-config=NAME=VALUE` options to typed settings. */
 export function textSettings(
   texts: Iterable<readonly [name: string, text: string]>,
   { type, spec }: Omit<Reading, "scope">,
@@ -111,7 +112,7 @@ export function textSettings(
   return settings;
 }
 
-/** Fills in from the environment what is not set. */
+/** Returns the settings with unset values filled in from environment variables. */
 export function withEnvironment(
   settings: Settings,
   spec: BackendSpec,

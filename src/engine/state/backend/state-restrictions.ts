@@ -1,6 +1,4 @@
-/**
- * @module Settings that forbid the embedded engine to read or write a state, wherever that state is stored.
- */
+/** @module Detects settings that prevent the embedded engine from reading or writing a state in any backend. */
 import { type Configuration, checkRequiredVersion, isOverride } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Block } from "../../../lang/hcl/tree.ts";

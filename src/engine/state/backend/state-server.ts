@@ -1,6 +1,6 @@
 /**
- * @module A state that something else than this machine's files keeps: what a backend has to be able to do. The rest
- * (journal, lock among the runs of this machine, comparing states) is the same for all: {@link remoteBackend}.
+ * @module The interface that each remote backend implements. {@link createRemoteBackend} adds the shared parts: the
+ * journal, the lock between local runs, and state comparison.
  */
 
 import { createHash } from "node:crypto";
@@ -15,20 +15,33 @@ import { type LockInfo, lockedProblem, lockInfo } from "../lock-info.ts";
 import { backendProblem, type StateBackend } from "../state-backend.ts";
 import { journalPath } from "../store.ts";
 
+/** The operations that a remote state store must provide. */
 export interface StateServer {
-  /** See {@link StateBackend}. */
+  /** A warning that `init` shows if the connection is insecure. */
   readonly caution?: Diagnostic | undefined;
-  /** For messages: an address without what is secret in it. */
+  /** The server's address without credentials, for messages. */
   readonly name: string;
-  /** The text of the state; undefined where there is none. @throws BackendError */
+  /**
+   * Returns the state as JSON, or undefined if no state is stored.
+   * @throws BackendError
+   */
   read(): Promise<string | undefined>;
-  /** @throws BackendError */
+  /**
+   * Replaces the stored state.
+   * @throws BackendError
+   */
   write(content: Uint8Array): Promise<void>;
-  /** Takes the lock, or returns who has it. @throws BackendError */
+  /**
+   * Acquires the state lock, or returns a description of its current holder.
+   * @throws BackendError
+   */
   lock(info: LockInfo): Promise<ServerLock>;
-  /** Ends a lock that somebody else has left. @returns what kept it from being ended @throws BackendError */
+  /**
+   * Releases a lock that another process left behind. Returns an error diagnostic if that is not possible.
+   * @throws BackendError
+   */
   forceUnlock(id: string): Promise<Diagnostic | undefined>;
-  /** Ends connections. */
+  /** Closes any open connections. */
   close(): Promise<void>;
 }
 
@@ -36,29 +49,32 @@ export type ServerLock =
   | { readonly release: () => Promise<void>; readonly held?: undefined }
   | { readonly release?: undefined; readonly held: HeldElsewhere };
 
+/** Describes a state lock that another process holds. */
 export interface HeldElsewhere {
   /** The server's description of the lock. */
   readonly lines: readonly string[];
-  /** A sentence: what to do about a lock whose holder has ended. */
+  /** A sentence that explains how to release the lock if its holder has exited. */
   readonly remedy: string;
 }
 
-/** Directory, relative to the configuration, for the journals and locks of remote states. */
+/** The directory for the journals and local locks of remote states, relative to the configuration. */
 export const localDirectory = ".conn3x";
 
-/** As often as OpenTofu stores a state elsewhere while it works. Milliseconds. */
+/** The interval between uploads of the state during a run, in milliseconds. OpenTofu uses the same interval. */
 const foldInterval = 20_000;
 
-/** How often a lock that is held elsewhere is tried again. Milliseconds. */
+/** The delay between attempts to acquire a held lock, in milliseconds. */
 const retryInterval = 1000;
 
 /**
- * @param type of the backend: `http`
- * @param identity identifies its state among those of that type: names the journal
+ * Creates a state backend from a remote server, adding a local journal and a local lock.
+ *
+ * @param type the backend type, such as `http`
+ * @param identity a string that uniquely identifies the state within that type. Its hash names the journal.
  */
 export function remoteBackend(type: string, identity: string, server: StateServer): StateBackend {
   const id = createHash("sha256").update(identity).digest("hex").slice(0, 16);
-  /** No such file is ever made: the journal and the lock of this machine's runs lie beside it. */
+  /** The base path from which the journal and local lock paths are derived. No file is created at this path. */
   const here = `${localDirectory}/${type}-${id}`;
   const { name } = server;
   return {
@@ -90,7 +106,7 @@ export function remoteBackend(type: string, identity: string, server: StateServe
   };
 }
 
-/** First among the runs of this machine, which share a journal; then among all. */
+/** Acquires the local lock, which protects the journal, and then the lock on the server. */
 async function lockBoth(here: string, server: StateServer, terms: LockTerms): Promise<Locked> {
   try {
     makeDirectory(dirname(here));
@@ -145,7 +161,10 @@ function contentHash(text: string | undefined): string {
   return createHash("sha256").update(content(text)).digest("hex");
 }
 
-/** What is no JSON object stands for itself: it is refused elsewhere. */
+/**
+ * Returns the state in a canonical form for hashing. Invalid JSON is returned unchanged, because the parser rejects it
+ * later.
+ */
 function content(text: string): string {
   try {
     const { serial: _, terraform_version: __, ...written } = JSON.parse(text);
@@ -155,7 +174,7 @@ function content(text: string): string {
   }
 }
 
-/** The members of objects sorted by name. */
+/** A `JSON.stringify` replacer that sorts the keys of objects. */
 const inOrder = (_name: string, value: unknown): unknown =>
   isJsonObject(value)
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))

@@ -1,6 +1,4 @@
-/**
- * @module The state of a configuration for the embedded engine: where it is configured to be, unless that is for other engines.
- */
+/** @module Selects the backend that the embedded engine uses for a configuration. */
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";
@@ -12,8 +10,8 @@ import { hasSettingsBlock, stateRestriction } from "./state-restrictions.ts";
 import { otherWorkspace } from "./workspace.ts";
 
 /**
- * The backend in the default workspace of the current directory. One that cannot be used refuses every use with a
- * diagnostic.
+ * Returns the backend for the default workspace of the current directory. If it cannot be used, the result is a
+ * placeholder on which every operation fails with the reason.
  *
  * @param statePath a state file to use instead of the configured backend and workspace
  */
@@ -31,7 +29,10 @@ export async function usableBackend(
   return usable ?? refusedBackend(problems[0]!);
 }
 
-/** The error about a state in a backend that only other engines have: a local state file would be another one. */
+/**
+ * Returns an error if only an external engine supports the backend. Falling back to a local file would use the wrong
+ * state.
+ */
 function backendOfOthers({
   backend,
   foreign,

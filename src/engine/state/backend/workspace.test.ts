@@ -15,13 +15,13 @@ const choose = (name: string, data = ".terraform"): void => {
   writeFileSync(join(directory, data, "environment"), name);
 };
 
-test("without a choice it is the default one", () => {
+test("accepts the default workspace, which is used if none is selected", () => {
   expect(otherWorkspace({}, directory)).toBe(undefined);
   expect(otherWorkspace({ TF_WORKSPACE: "" }, directory)).toBe(undefined);
   expect(otherWorkspace({ TF_WORKSPACE: "default" }, directory)).toBe(undefined);
 });
 
-test("TF_WORKSPACE chooses, before what was chosen in the directory", () => {
+test("prefers TF_WORKSPACE to the workspace selected in the directory", () => {
   choose("staging");
   expect(otherWorkspace({ TF_WORKSPACE: "default" }, directory)).toBe(undefined);
   expect(otherWorkspace({ TF_WORKSPACE: "prod" }, directory)).toMatchObject({
@@ -30,7 +30,7 @@ test("TF_WORKSPACE chooses, before what was chosen in the directory", () => {
   });
 });
 
-test("what was chosen in the directory counts, wherever the engine has its data", () => {
+test("reads the selected workspace from TF_DATA_DIR", () => {
   choose("staging\n", "data");
   expect(otherWorkspace({}, directory)).toBe(undefined);
   expect(otherWorkspace({ TF_DATA_DIR: "data" }, directory)?.summary).toContain('"staging"');

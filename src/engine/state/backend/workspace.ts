@@ -1,7 +1,7 @@
 /**
- * @module The workspace that OpenTofu would use here. The embedded engine has the default one only, and must not take its
- * state for another's: everything of the other would be planned anew.
- * Source: OpenTofu's documentation of workspaces and of `TF_WORKSPACE` and `TF_DATA_DIR`.
+ * @module Detects the selected OpenTofu workspace. The embedded engine supports only the default workspace. Using its
+ * state for another workspace would plan all of that workspace's objects again.
+ * Source: OpenTofu's documentation of workspaces, `TF_WORKSPACE` and `TF_DATA_DIR`.
  */
 
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 
-/** Why the state of this directory is not to be used; undefined where the default workspace is chosen. */
+/** Returns an error if a workspace other than the default is selected in the directory. */
 export function otherWorkspace(environment: NodeJS.ProcessEnv, directory = "."): Diagnostic | undefined {
   const { TF_WORKSPACE: fromEnvironment = "", TF_DATA_DIR: dataDirectory = "" } = environment;
   const file = join(directory, dataDirectory === "" ? ".terraform" : dataDirectory, "environment");

@@ -1,6 +1,4 @@
-/**
- * @module A line of the journal as data.
- */
+/** @module The parsed form of a line in the state journal. */
 
 import type { InstanceKey, ResourceName } from "../../../values/address.ts";
 import type { StateInstance, StateOutput } from "../state.ts";
@@ -11,7 +9,7 @@ export type JournalEntry =
       readonly kind: "remove" | "settle" | "update";
       readonly resource: string;
       readonly key: InstanceKey;
-      /** Of what is removed: which old object of the instance. Absent: the instance itself. */
+      /** The key of the deposed object to remove. Absent if the entry refers to the current object. */
       readonly deposed?: string;
     }
   | { readonly kind: "outputs"; readonly outputs: ReadonlyMap<string, StateOutput> };

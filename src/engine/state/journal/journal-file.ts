@@ -1,6 +1,4 @@
-/**
- * @module The journal as an open file: lines are appended wholly or not at all, and made durable for all who wait.
- */
+/** @module The open journal file. Appends are all-or-nothing, and concurrent callers share one flush to disk. */
 import { closeSync, fdatasync, fstatSync, ftruncateSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
@@ -12,24 +10,26 @@ const syncData = promisify(fdatasync);
 export class JournalFile {
   readonly #path: string;
   readonly #file: number;
-  /** Up to the end of the last whole line. */
+  /** The length of the file in bytes, up to the end of the last complete line. */
   #length: number;
-  /** Whether more than that may be there: half a line that could not be taken back. */
+  /** Whether the file may end with a partial line that could not be truncated. */
   #torn = false;
-  /** Whether the file's name is durable. */
+  /** Whether the file's directory entry has been flushed to disk. */
   #named = false;
   #flushing: Promise<void> = Promise.resolve();
-  /** The flush that begins when that one has ended. */
+  /** The flush that is queued to start after the current flush. */
   #next: Promise<void> | undefined;
 
-  /** Makes the file if there is none. @throws the file system's error */
+  /** Opens the journal for appending, and creates it if necessary. Throws file system errors. */
   constructor(path: string) {
     this.#path = path;
     this.#file = openSync(path, "a", 0o600);
     this.#length = fstatSync(this.#file).size;
   }
 
-  /** @param lines with their line ends @throws the file system's error; nothing of them is then there */
+  /**
+   * Appends newline-terminated lines. If the write fails, removes any partial data and throws the file system error.
+   */
   append(lines: string): void {
     if (this.#torn) ftruncateSync(this.#file, this.#length);
     this.#torn = true;
@@ -44,8 +44,8 @@ export class JournalFile {
   }
 
   /**
-   * Resolves when everything appended so far survives a power failure. All who begin to wait while a flush is under way
-   * share the next one.
+   * Resolves when all appended lines have been flushed to disk. Callers that arrive during a flush share the next
+   * flush.
    */
   durable(): Promise<void> {
     this.#next ??= this.#flushing
@@ -60,7 +60,7 @@ export class JournalFile {
 
   async #flush(): Promise<void> {
     await syncData(this.#file);
-    // Once: a file whose name is lost is lost too.
+    // Sync the directory once, because a power failure could otherwise lose the new file's directory entry.
     if (!this.#named) await syncDirectory(dirname(this.#path));
     this.#named = true;
   }
@@ -71,7 +71,7 @@ export class JournalFile {
   }
 }
 
-/** @returns how many bytes it was */
+/** Writes the whole string, continuing after short writes, and returns the number of bytes written. */
 function writeAll(file: number, text: string): number {
   const bytes = Buffer.from(text);
   let written = 0;

@@ -25,7 +25,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ remove: key }),
 );
 
-/** What is there after some operations: value of each instance. */
+/** Returns the expected value of each instance after the operations. */
 function outcome(operations: readonly Operation[]): Record<string, number> {
   const found: Record<string, number> = {};
   for (const one of operations) {
@@ -42,7 +42,7 @@ async function stored(path: string): Promise<Record<string, number>> {
   return Object.fromEntries([...instances].map(([key, { attributes }]) => [key, JSON.parse(attributes).n]));
 }
 
-test("wherever a journal was cut off, exactly the completed operations before that are there", async () => {
+test("recovers exactly the complete entries of a journal that is truncated at any point", async () => {
   const folder = mkdtempSync(join(tmpdir(), "conn3x-journal-"));
   let run = 0;
   try {
@@ -86,7 +86,7 @@ test("wherever a journal was cut off, exactly the completed operations before th
   }
 });
 
-test("a state file that was cut off is refused", () => {
+test("rejects a truncated state file", () => {
   const text = readFileSync(
     new URL("../../testing/fixtures/opentofu-1.12.tfstate", import.meta.url),
     "utf8",
@@ -98,7 +98,7 @@ test("a state file that was cut off is refused", () => {
   );
 });
 
-test("a file that is no state is left as it is", async () => {
+test("does not modify an invalid state file", async () => {
   const folder = mkdtempSync(join(tmpdir(), "conn3x-journal-"));
   const path = join(folder, "terraform.tfstate");
   writeFileSync(path, "not a state");

@@ -1,27 +1,26 @@
 /**
- * @module The journal beside a state file: what was completed since the file was last written, one line each.
+ * @module Reads and formats the state journal, which records the changes made since the state was last written.
  *
- * A line is a JSON object with one member:
+ * Each line is a JSON object with one field:
  *
- * | line                                       | means                                                        |
- * |--------------------------------------------|--------------------------------------------------------------|
- * | `{"journal":{version,lineage,serial,base}}` | first line: which state file it continues                    |
- * | `{"put":{type,name,instance}}`              | the instance is now so (the form it has in the state file)   |
- * | `{"remove":{resource,key}}`                 | the instance is gone; `key` is absent, a number or text      |
- * | `{"remove":{resource,key,deposed}}`         | that old object of the instance is gone                      |
- * | `{"outputs":{…}}`                           | all outputs, as in the state file                            |
- * | `{"begin":{type,name,instance}}`            | making the instance begins; it is to be so, as far as known  |
- * | `… {module,type,name,instance}`             | likewise in a module: `module.a["x"]`                        |
- * | `{"update":{resource,key}}`                 | changing what the instance stands for on its host begins     |
- * | `{"settle":{resource,key}}`                 | either has ended, and nothing was made or changed            |
- * | `{"folded":"…"}`                            | everything above is in the state file with this hash         |
+ * | Line                                        | Meaning                                                       |
+ * |---------------------------------------------|---------------------------------------------------------------|
+ * | `{"journal":{version,lineage,serial,base}}` | The header, which identifies the state that the journal extends. |
+ * | `{"put":{type,name,instance}}`              | An instance was stored. It has the same format as in a state. |
+ * | `{"remove":{resource,key}}`                 | An instance was removed. `key` is absent, a number or a string. |
+ * | `{"remove":{resource,key,deposed}}`         | A deposed object was removed.                                 |
+ * | `{"outputs":{…}}`                           | All outputs, in the same format as in a state.                |
+ * | `{"begin":{type,name,instance}}`            | A create has started. `instance` holds the known planned values. |
+ * | `… {module,type,name,instance}`             | A `put` or `begin` in a module, such as `module.a["x"]`.      |
+ * | `{"update":{resource,key}}`                 | An update has started.                                        |
+ * | `{"settle":{resource,key}}`                 | A create or update has ended without changing the host.       |
+ * | `{"folded":"…"}`                            | The state with this hash includes all preceding lines.        |
  *
- * What was begun ends with a `put`, a `remove` or a `settle` of the same instance. Where none follows, the process was
- * killed in between: the object may be on its host and is in no state, or it may have changed there and the state does
- * not say so.
+ * A create or update ends with a `put`, `remove` or `settle` line for the same instance. If that line is missing, the
+ * process was killed, and the host may have a new or changed object that the state does not reflect.
  *
- * Hashes are SHA-256 of the file's bytes in hexadecimal, or `none` when there is no file. A last line without its line
- * end is what a killed process left, and does not count.
+ * A hash is the hexadecimal SHA-256 of the state, or `none` if no state exists. A final line without a newline was cut
+ * off when the process was killed, and is ignored.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -38,7 +37,7 @@ import type { JournalEntry } from "./journal-entry.ts";
 
 const journalVersion = 1;
 
-/** Which state file a journal continues. */
+/** Identifies the version of the state that a journal extends. */
 export interface JournalBase {
   readonly lineage: string;
   readonly serial: number;
@@ -77,29 +76,31 @@ export type ReadJournal =
   | {
       readonly kind: "fits";
       readonly base: JournalBase;
-      /** The changes of the state, in order. */
+      /** The entries that change the state, in order. */
       readonly entries: readonly JournalEntry[];
-      /** Instances whose work was begun and never ended. */
+      /** The creates and updates that started but never finished. */
       readonly begun: Begun;
     }
-  /** It continues another state than the one with the hash that was asked about. */
+  /** The journal extends a different state than the one that is stored. */
   | { readonly kind: "misfit"; readonly base: JournalBase }
   | {
       readonly kind: "damaged";
       readonly why: string;
-      /** How many lines before the damaged one can be read, the first one counted. */
+      /** The number of valid lines before the corrupt line, including the header. */
       readonly whole: number;
     };
 
 /**
- * @param text content of the journal
- * @param hash of the state file beside it
+ * Parses a journal and returns the entries that are not yet in the stored state.
+ *
+ * @param text the content of the journal
+ * @param hash the hash of the stored state
  */
 export function readJournal(text: string, hash: string): ReadJournal {
   const lines = text.split("\n").slice(0, -1);
   const [first, ...rest] = lines;
   const begun = new Begun();
-  // Killed before the first line was complete: nothing had been done yet.
+  // The process was killed before it finished writing the header, so it had not changed anything.
   if (first === undefined)
     return { kind: "fits", base: { lineage: "", serial: 0, hash }, entries: [], begun };
   const base = readHeader(first);
@@ -113,7 +114,7 @@ export function readJournal(text: string, hash: string): ReadJournal {
     begun.note(entry);
     if (i >= (start ?? 0) && changesState(entry)) entries.push(entry);
   }
-  // What was only begun says nothing about the state, so that it holds whoever has written the state meanwhile.
+  // Unfinished changes do not modify the state, so they remain valid even if another program has written it since.
   if (start === undefined && entries.length > 0) return { kind: "misfit", base };
   return { kind: "fits", base, entries, begun };
 }
@@ -121,7 +122,7 @@ export function readJournal(text: string, hash: string): ReadJournal {
 const changesState = ({ kind }: JournalEntry): boolean =>
   kind === "put" || kind === "remove" || kind === "outputs";
 
-/** Does what the entries say. */
+/** Replays journal entries on a state. */
 export function applyEntries(state: State, entries: readonly JournalEntry[]): void {
   for (const entry of entries) {
     if (entry.kind === "put") state.put(entry.type, entry.name, entry.instance, entry.module);
@@ -130,7 +131,10 @@ export function applyEntries(state: State, entries: readonly JournalEntry[]): vo
   }
 }
 
-/** Position after the last line that the state file with this hash already has in it. */
+/**
+ * Returns the index of the first line that the state with this hash does not include, or undefined if the journal
+ * extends a different state.
+ */
 function startFor(hash: string, base: JournalBase, lines: readonly string[]): number | undefined {
   const folded = foldedLine(hash).trimEnd();
   const last = lines.lastIndexOf(folded);
@@ -173,7 +177,7 @@ interface Removed {
   readonly deposed?: string;
 }
 
-/** Reads from the text itself, for numbers that JavaScript cannot hold. */
+/** Parses an entry with the JSON scanner, because `JSON.parse` would lose the precision of large numbers. */
 function readLongEntry(scanner: JsonScanner): JournalEntry | undefined {
   let entry: JournalEntry | undefined;
   scanner.object((name) => {

@@ -1,5 +1,6 @@
 /**
- * @module What was done on hosts and could be written nowhere: the next run does not know of it, so that a person has to.
+ * @module Tracks changes that were applied to hosts but could not be saved to the journal or the state. The next run
+ * cannot detect them, so they are reported to the user.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -10,46 +11,50 @@ import type { StateInstance } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 
 export interface Change {
-  /** Address of the instance. */
+  /** The address of the instance. */
   readonly address: string;
-  /** The instance as it is now, or as it was before it was removed. */
+  /** The instance after the change, or its last version if it was removed. */
   readonly instance: StateInstance | undefined;
   readonly what: "made" | "removed";
-  /** The change's line for the journal. */
+  /** Returns the journal line for the change. */
   readonly line: () => string;
 }
 
 export class Unrecorded {
   readonly #changes = new Map<string, Change>();
 
-  /** Notes a change that could not be written to the journal. */
+  /** Adds a change that could not be written to the journal. */
   note(change: Change): void {
     this.#changes.set(change.address, change);
   }
 
-  /** Forgets the change: a later one of the same instance was written. */
+  /** Discards the change to an instance, after a later change to the same instance has been recorded. */
   settle(address: string): void {
     this.#changes.delete(address);
   }
 
-  /** Forgets the changes: the state file has them all now. */
+  /** Discards all changes, after the state has been written successfully. */
   clear(): void {
     this.#changes.clear();
   }
 
-  /** Tries again: what has been removed since may have made room. @param append throws when there is none */
+  /**
+   * Tries again to write each change to the journal, in case disk space has been freed.
+   *
+   * @param append writes one line, and throws if the write fails
+   */
   retry(append: (line: string) => void): void {
     for (const [address, { line }] of this.#changes) {
       try {
         append(line());
         this.#changes.delete(address);
       } catch {
-        // It is named in the end.
+        // The change stays in the list and is reported at the end of the run.
       }
     }
   }
 
-  /** The last that is reported; undefined when nothing is missing. */
+  /** Returns an error that lists the unrecorded changes, or undefined if all changes were recorded. */
   problem({ name, journal }: Pick<StateBackend, "name" | "journal">): Diagnostic | undefined {
     const all = [...this.#changes.values()];
     if (all.length === 0) return undefined;
@@ -65,7 +70,7 @@ export class Unrecorded {
   }
 }
 
-/** ` (10.0.1.5)`; empty where the object does not say. */
+/** Returns the instance's SSH address as a suffix such as ` (10.0.1.5)`, or an empty string if it has no address. */
 function on(instance: StateInstance | undefined): string {
   const { ssh } = JSON.parse(instance?.attributes ?? "{}") as { ssh?: { address?: unknown } };
   return typeof ssh?.address === "string" ? ` (${maskIfSecret(ssh.address)})` : "";
