@@ -38,13 +38,13 @@ import { defaultParallelism } from "./run-options.ts";
 import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
 import { normalizeSelection } from "./select/names.ts";
 import { initBackend } from "./state/backend/init-backend.ts";
-import { usableBackend } from "./state/backend/usable-backend.ts";
+import { resolveBackend } from "./state/backend/usable-backend.ts";
 import { editState, pushState } from "./state/edit.ts";
 import { type InstanceEdit, prepareMove, prepareRemoval } from "./state/instance-edits.ts";
 import { peekState } from "./state/peek.ts";
 import type { StateFile } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
-import { type StoredInstance, storedInstances } from "./state/stored-instances.ts";
+import { listStoredInstances, type StoredInstance } from "./state/stored-instances.ts";
 import { validateConfiguration, withUnreadVariables } from "./validate.ts";
 
 /** The built-in engine. It supports only Conn3x's provider and the default workspace. */
@@ -123,10 +123,10 @@ export const embeddedEngine: Engine = {
 };
 
 const openProjectBackend = ({ configuration, statePath }: Project): Promise<StateBackend> =>
-  usableBackend(configuration, process.env, statePath);
+  resolveBackend(configuration, process.env, statePath);
 
 const openSourceBackend = async ({ loadConfiguration, statePath }: StateSource): Promise<StateBackend> =>
-  usableBackend(await loadConfiguration(), process.env, statePath);
+  resolveBackend(await loadConfiguration(), process.env, statePath);
 
 /** Checks the configuration and prepares the backend. The provider is built in, so nothing is downloaded. */
 async function init(request: InitRequest): Promise<InitResult> {
@@ -234,7 +234,7 @@ async function editInstances(
   const backend = await openSourceBackend(request);
   let edit: InstanceEdit | undefined;
   const check = (state: Pick<StateFile, "resources">): readonly Diagnostic[] => {
-    edit = prepare(storedInstances(state));
+    edit = prepare(listStoredInstances(state));
     return edit.problem === undefined ? [] : [edit.problem];
   };
   let diagnostics: readonly Diagnostic[];

@@ -12,7 +12,7 @@ import type { Plan, PlanPart } from "./plan.ts";
 import type { Run } from "./run.ts";
 import type { SavedInputs } from "./saved/ephemeral-inputs.ts";
 import type { SelectionNames } from "./select/names.ts";
-import type { Peeked } from "./state/peek.ts";
+import type { PeekResult } from "./state/peek.ts";
 
 /**
  * Plans and applies a configuration, and manages its state.
@@ -52,7 +52,7 @@ export interface Engine {
   runConsole(request: ConsoleRequest): Promise<boolean>;
 
   /** Reads the state without locking it. */
-  readState(source: StateSource): Promise<Peeked>;
+  readState(source: StateSource): Promise<PeekResult>;
   /** Removes instances from the state. The address of a resource or module selects all of its instances. */
   removeInstances(request: StateEditRequest, addresses: readonly string[]): Promise<StateEditResult>;
   /** Moves an instance, a resource or a module to another address in the state. */

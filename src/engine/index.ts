@@ -49,6 +49,6 @@ export { validateHosts } from "./validate.ts";
 export { selectedWorkspace } from "./state/backend/workspace.ts";
 export { selectInstances } from "./state/select-instances.ts";
 export type { StateFile, StateOutput } from "./state/state.ts";
-export { type StoredInstance, storedInstances, storedValue } from "./state/stored-instances.ts";
+export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValue, outputValues } from "./state/stored-object.ts";
-export { stateText } from "./state/write-state.ts";
+export { formatState } from "./state/write-state.ts";

@@ -31,8 +31,8 @@ import {
 import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
 import { runOnceWarnings } from "./select/run-once.ts";
 import { createSelection, type Selection } from "./select/selection.ts";
-import { backendAt } from "./state/file-backend.ts";
-import type { Lock, Locked } from "./state/lock.ts";
+import { toBackend } from "./state/file-backend.ts";
+import type { Lock, LockResult } from "./state/lock.ts";
 import { openStore } from "./state/open-store.ts";
 import type { State } from "./state/state.ts";
 import type { StateBackend } from "./state/state-backend.ts";
@@ -79,7 +79,7 @@ export async function startRun(requested: RunOptions): Promise<Run> {
   );
   if (!problems.failed) configureProvider(configuration, loaded.evalContext, provider, problems);
   if (problems.failed) return createFailedRun(problems.all);
-  const backend = backendAt(options.statePath);
+  const backend = toBackend(options.statePath);
   const locked = await lockState(backend, options);
   if (locked.lock === undefined) return createFailedRun([...problems.all, locked.problem]);
   try {
@@ -94,7 +94,7 @@ export async function startRun(requested: RunOptions): Promise<Run> {
 async function lockState(
   backend: StateBackend,
   { operation = "OperationTypeApply", lockTimeout }: RunOptions,
-): Promise<Locked> {
+): Promise<LockResult> {
   const locked = await backend.lock({ operation, timeout: lockTimeout });
   const { lock } = locked;
   if (lock === undefined) {

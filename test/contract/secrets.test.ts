@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readState } from "../../src/engine/state/read-state.ts";
 import { selectInstances } from "../../src/engine/state/select-instances.ts";
-import { storedInstances, storedValue } from "../../src/engine/state/stored-instances.ts";
+import { decodeStoredInstance, listStoredInstances } from "../../src/engine/state/stored-instances.ts";
 import { at } from "../../src/values/path.ts";
 import { isMarked, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";
@@ -91,8 +91,8 @@ test("X11: what a command printed that has something sensitive in it is sensitiv
   await expect(refused).rejects.toThrow("refers to sensitive values");
 
   const { state } = readState(readFileSync(embedded.statePath, "utf8"), embedded.statePath);
-  const [instance] = selectInstances(storedInstances(state!), ["conn3x_command.web__one"]).selected;
-  const object = storedValue(instance!) as Value;
+  const [instance] = selectInstances(listStoredInstances(state!), ["conn3x_command.web__one"]).selected;
+  const object = decodeStoredInstance(instance!) as Value;
   for (const name of ["stdout", "stderr"])
     expect(isMarked(getPath(object, at(name))!, "sensitive")).toBe(true);
   expect(isMarked(getPath(object, at("exit_code"))!, "sensitive")).toBe(false);

@@ -6,10 +6,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { httpBackend } from "../../src/engine/state/backend/http-server.ts";
-import { httpSettings } from "../../src/engine/state/backend/http-settings.ts";
-import { pgBackend } from "../../src/engine/state/backend/pg-server.ts";
-import { pgSettings } from "../../src/engine/state/backend/pg-settings.ts";
+import { createHttpBackend } from "../../src/engine/state/backend/http-server.ts";
+import { parseHttpSettings } from "../../src/engine/state/backend/http-settings.ts";
+import { createPgBackend } from "../../src/engine/state/backend/pg-server.ts";
+import { parsePgSettings } from "../../src/engine/state/backend/pg-settings.ts";
 import { startHttpStateServer } from "../../src/engine/testing/http-state-server.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
@@ -23,7 +23,7 @@ interface Keeper {
   /** What `-backend-config` gives: a secret. */
   readonly secret: string;
   /** For looking and locking from outside of any program. */
-  backend(): ReturnType<typeof httpBackend>;
+  backend(): ReturnType<typeof createHttpBackend>;
   close(): Promise<void>;
 }
 
@@ -39,7 +39,9 @@ async function httpKeeper(): Promise<Keeper> {
     settings: `${server.settings}\nusername = "keeper"`,
     secret: `password=${secret}`,
     backend: () =>
-      httpBackend(httpSettings({ address, ...locks, username: "keeper", password: secret }, () => {})!),
+      createHttpBackend(
+        parseHttpSettings({ address, ...locks, username: "keeper", password: secret }, () => {})!,
+      ),
     close: server.close,
   };
 }
@@ -49,7 +51,7 @@ async function pgKeeper(programs: string): Promise<Keeper> {
   return {
     settings: "",
     secret: `conn_str=${server.connection}`,
-    backend: () => pgBackend(pgSettings({ conn_str: server.connection }, {}, () => {})!),
+    backend: () => createPgBackend(parsePgSettings({ conn_str: server.connection }, {}, () => {})!),
     close: server.close,
   };
 }

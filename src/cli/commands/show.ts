@@ -2,12 +2,12 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
+  decodeStoredInstance,
   getInstanceSubject,
+  listStoredInstances,
   outputValues,
   type StateFile,
   type StoredInstance,
-  storedInstances,
-  storedValue,
 } from "../../engine/index.ts";
 import { planJson, stateJson } from "../../engine/json/index.ts";
 import { stepName } from "../../values/step-name.ts";
@@ -46,7 +46,7 @@ export async function runShow(context: Context<ShowOption>): Promise<ExitCode> {
     terminal.json(`${stateJson(file, createUrnResolver(engine.workspace()))}\n`);
     return 0;
   }
-  return showInstances(terminal, storedInstances(file), file);
+  return showInstances(terminal, listStoredInstances(file), file);
 }
 
 const savedPlanRequiredError = errorDiagnostic(
@@ -108,7 +108,7 @@ export function showInstances(
   const shown: DisplayedInstance[] = [];
   const problems: Diagnostic[] = [];
   for (const instance of instances) {
-    const object = storedValue(instance);
+    const object = decodeStoredInstance(instance);
     const title = stepName(getInstanceSubject(undefined, instance.resource, instance.stored.key));
     if ("severity" in object) problems.push(object);
     else shown.push({ ...instance, ...instance.stored, title, object });

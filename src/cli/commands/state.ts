@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { selectInstances, stateText, storedInstances } from "../../engine/index.ts";
+import { formatState, listStoredInstances, selectInstances } from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { Context, ExitCode } from "../command.ts";
 import type { FlagSpec } from "../command-line/option.ts";
@@ -20,7 +20,7 @@ export async function runStateList(context: Context<StateOption>): Promise<ExitC
     terminal.report([problem]);
     return 1;
   }
-  const all = storedInstances(file);
+  const all = listStoredInstances(file);
   const { selected, problem: missing } =
     args.length === 0 ? { selected: all, problem: undefined } : selectInstances(all, args);
   if (missing !== undefined) {
@@ -40,7 +40,7 @@ export async function runStateShow(context: Context<StateOption>): Promise<ExitC
     terminal.report([problem]);
     return 1;
   }
-  const current = storedInstances(file).filter(({ stored }) => stored.deposed === undefined);
+  const current = listStoredInstances(file).filter(({ stored }) => stored.deposed === undefined);
   const { selected, problem: missing } = selectInstances(current, args);
   if (missing !== undefined) {
     terminal.report([missing]);
@@ -57,7 +57,7 @@ export async function runStatePull(context: Context<StateOption>): Promise<ExitC
     terminal.report([problem]);
     return 1;
   }
-  if (file.lineage !== "") terminal.data(stateText(file));
+  if (file.lineage !== "") terminal.data(formatState(file));
   return 0;
 }
 

@@ -19,7 +19,7 @@ import { withInstanceLocation } from "../plan/instance-reporter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateStore } from "../state/store.ts";
-import { storedInstance } from "../state/stored-object.ts";
+import { encodeInstance } from "../state/stored-object.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
 import type { FinalPlan } from "./final-plan.ts";
 import type { OutcomeCounter } from "./outcome-counter.ts";
@@ -58,7 +58,7 @@ export function storeInstance(
   marks: readonly MarkedPath[],
   tainted: boolean,
 ): void {
-  const instance = storedInstance({
+  const instance = encodeInstance({
     key,
     tainted,
     type: type.objectType,
@@ -81,7 +81,7 @@ export function journalCreate(
 ): void {
   // Handlers create no object on the host, so no recovery is needed.
   if (subject.role === "handler") return;
-  const instance = storedInstance({
+  const instance = encodeInstance({
     key,
     tainted: true,
     type: type.objectType,

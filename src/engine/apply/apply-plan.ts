@@ -30,11 +30,11 @@ import { setUnappliedValue } from "../plan/unapplied-instances.ts";
 import {
   type CheckResult,
   type ConfiguredCheck,
-  checkResultsText,
-  configuredChecks,
+  groupCheckResults,
+  serializeCheckResults,
 } from "../state/check-results.ts";
 import type { StateOutput } from "../state/state.ts";
-import { outputValue, outputValues, storedOutput } from "../state/stored-object.ts";
+import { encodeOutput, outputValue, outputValues } from "../state/stored-object.ts";
 import {
   type ApplyContext,
   type ApplyOptions,
@@ -235,7 +235,7 @@ function storeOutputs(context: ApplyContext): void {
       continue;
     }
     const sensitive = loaded.configuration.outputs.get(name)?.sensitive ?? false;
-    const output = storedOutput(value, sensitive) ?? before.get(name);
+    const output = encodeOutput(value, sensitive) ?? before.get(name);
     if (output !== undefined) after.set(name, output);
   }
   if (!areOutputsEqual(before, after)) store.setOutputs(after);
@@ -256,7 +256,7 @@ function findFailedOutputs({ scopes, loaded }: ApplyContext, problems: Problems)
 function storeChecks(context: ApplyContext): void {
   const { decided, store } = context;
   const checks = decided.plan.mode === "normal" ? evaluateChecks(context) : (decided.plan.checks ?? []);
-  const text = checkResultsText(checks);
+  const text = serializeCheckResults(checks);
   if (!isSameJson(text, store.state.checkResults)) store.setCheckResults(text);
 }
 
@@ -274,7 +274,7 @@ function evaluateChecks(context: ApplyContext): readonly ConfiguredCheck[] {
     ...(isWhole ? evaluateOutputConditions(scopes, loaded) : []),
     ...evaluateInstanceConditions(context),
   ];
-  return configuredChecks(results, listCheckables(loaded), isWhole ? "pass" : "unknown");
+  return groupCheckResults(results, listCheckables(loaded), isWhole ? "pass" : "unknown");
 }
 
 /**

@@ -3,7 +3,7 @@ import type { Configuration } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { isOwnBackend } from "../state/backend/backends.ts";
+import { isSupportedBackend } from "../state/backend/backends.ts";
 
 /** A block that the embedded engine does not support. */
 export interface UnsupportedBlock {
@@ -23,7 +23,7 @@ export function findUnsupportedBlocks(
   isCalled: boolean,
 ): readonly UnsupportedBlock[] {
   const found: UnsupportedBlock[] = foreign.map(({ block, why }) => ({ range: block.header, why }));
-  if (backend !== undefined && !isOwnBackend(backend.type)) {
+  if (backend !== undefined && !isSupportedBackend(backend.type)) {
     const why = `The embedded engine does not support the ${quoted(backend.type)} backend.`;
     found.push({ range: backend.range, why });
   }

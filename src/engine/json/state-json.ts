@@ -6,9 +6,9 @@
 import { compareText } from "../../values/set-order.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { readCheckResults } from "../state/check-results.ts";
-import { escapeLikeGo, jsonString, layOut } from "../state/json-layout.ts";
+import { escapeLikeGo, indentJson, jsonString } from "../state/json-layout.ts";
 import { type StateFile, type StateOutput, stateToolVersion } from "../state/state.ts";
-import { type StoredInstance, storedInstances, storedValue } from "../state/stored-instances.ts";
+import { decodeStoredInstance, listStoredInstances, type StoredInstance } from "../state/stored-instances.ts";
 import { checksData } from "./checks-json.ts";
 import { exactJson, objectJson, plainJson } from "./exact-json.ts";
 import { type InstanceName, instanceFields, modulesJson, urnJson } from "./modules-json.ts";
@@ -32,7 +32,7 @@ const valuesJson = (file: StateFile, urnOf: UrnResolver): string =>
   stateValuesJson({
     outputs: file.outputs.size === 0 ? undefined : compactOutputsJson(file.outputs),
     root_module: modulesJson(
-      storedInstances(file).map((instance) => ({ ...instance, key: instance.stored.key })),
+      listStoredInstances(file).map((instance) => ({ ...instance, key: instance.stored.key })),
       (instance) => resourceJson(instance, urnOf),
     ),
   });
@@ -45,7 +45,7 @@ export const stateValuesJson = (members: {
 
 function resourceJson(instance: StoredInstance & InstanceName, urnOf: UrnResolver): string {
   const { stored } = instance;
-  const value = storedValue(instance);
+  const value = decodeStoredInstance(instance);
   const texts =
     "severity" in value
       ? { values: stored.attributes, sensitive_values: "{}" }
@@ -79,7 +79,7 @@ export const storedInstanceJson = (
 
 /** Formats all outputs as `tofu output -json` does: an indented object from names to `sensitive`, `type` and `value`. */
 export function outputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
-  return layOut(compactOutputsJson(outputs), 0);
+  return indentJson(compactOutputsJson(outputs), 0);
 }
 
 /** Formats all outputs as a single-line JSON object. */

@@ -13,7 +13,7 @@ import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { Problems } from "../evaluate/problems.ts";
 import type { Plan } from "../plan.ts";
 import { registerConfiguredInstances } from "../select/selection.ts";
-import { type CheckResult, configuredChecks } from "../state/check-results.ts";
+import { type CheckResult, groupCheckResults } from "../state/check-results.ts";
 import type { StateResource } from "../state/state.ts";
 import { evaluateCheckBlocks, variableCheckResults } from "./checks/checks.ts";
 import { destroyCheckResults, listCheckables } from "./checks/configured-checks.ts";
@@ -102,7 +102,7 @@ function withChecks(
   { loaded, selection, mode }: PlanningOptions,
 ): Plan {
   const isFullyEvaluated = mode !== "destroy" && !selection.isPartial;
-  const checks = configuredChecks(results, listCheckables(loaded), isFullyEvaluated ? "pass" : "unknown");
+  const checks = groupCheckResults(results, listCheckables(loaded), isFullyEvaluated ? "pass" : "unknown");
   return checks.length === 0 ? plan : { ...plan, checks };
 }
 

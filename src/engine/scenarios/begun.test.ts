@@ -28,12 +28,12 @@ resource "test_file" "second" {
 `;
 
 /** Simulates an apply that is killed after the second step has changed the host but before the result is recorded. */
-async function killInSecond(text = steps): Promise<void> {
+async function killDuringSecondStep(text = steps): Promise<void> {
   const run = await engine.start(text);
   await new Promise<void>((resolve) => {
-    engine.hosts.beforeApply = (what) => {
-      if (!what.endsWith("/second")) return undefined;
-      engine.hosts.files.set(what, "two");
+    engine.hosts.beforeApply = (target) => {
+      if (!target.endsWith("/second")) return undefined;
+      engine.hosts.files.set(target, "two");
       resolve();
       return new Promise(() => undefined);
     };
@@ -44,7 +44,7 @@ async function killInSecond(text = steps): Promise<void> {
 }
 
 test("passes the killed run's private data to every plan until the create completes", async () => {
-  await killInSecond();
+  await killDuringSecondStep();
   for (const _ of [1, 2]) {
     engine.hosts.priorPrivate.clear();
     expect(summarizeActions(await engine.plan(steps))).toEqual({
@@ -62,7 +62,7 @@ test.each([
   ["on destroy", steps, "destroy"],
   ["when its step is removed", "", "normal"],
 ] as const)("deletes the object of an unfinished create %s", async (_, text, mode) => {
-  await killInSecond();
+  await killDuringSecondStep();
   const { deleted } = await engine.apply(text, { mode });
   expect(deleted).toBe(2);
   expect(engine.hosts.files).toEqual(new Map());
@@ -71,7 +71,7 @@ test.each([
 
 test("plans an unfinished update again until it completes, even after a move", async () => {
   await engine.apply(steps);
-  await killInSecond(steps.replace('"two"', '"three"'));
+  await killDuringSecondStep(steps.replace('"two"', '"three"'));
   const renamed = steps.replace('"second"', '"third"');
   const configuration = parseTestConfiguration(renamed);
   const at = (name: string) => ({
@@ -98,7 +98,7 @@ test("plans an unfinished update again until it completes, even after a move", a
 });
 
 test("discards an unfinished create if the object does not exist on the host", async () => {
-  await killInSecond();
+  await killDuringSecondStep();
   engine.hosts.files.delete("here:/second");
   expect(summarizeActions(await engine.plan("", { mode: "destroy" }))).toEqual({
     "test_file.first": "delete destroy",

@@ -13,7 +13,7 @@ const file = 'resource "test_file" "a" {\n path = "/a"\n content = "one"\n}\n';
 const check = (condition: string, message = "Not so.") =>
   `check "c" {\n assert {\n condition = ${condition}\n error_message = "${message}"\n }\n}\n`;
 
-const said = (
+const formatDiagnostics = (
   diagnostics: readonly { readonly severity: string; readonly summary: string; readonly detail: string }[],
 ) => diagnostics.map(({ severity, summary, detail }) => `${severity}: ${summary}: ${detail}`);
 
@@ -29,7 +29,7 @@ test.each([
   ["fails to evaluate", "1 / [path.module] > 1", [expect.stringMatching(/^warning: /)]],
 ])("reports at most a warning for an assertion that %s", async (_, condition, expected) => {
   const { diagnostics } = await engine.plan(file + check(condition));
-  expect(said(diagnostics)).toEqual(expected);
+  expect(formatDiagnostics(diagnostics)).toEqual(expected);
 });
 
 test("evaluates a check again after the apply without failing the run", async () => {
@@ -37,7 +37,7 @@ test("evaluates a check again after the apply without failing the run", async ()
     file + check('test_file.a.revision == ""', "It is ${test_file.a.revision}."),
   );
   expect(outcome).toMatchObject({ created: 1, failed: [] });
-  expect(said(outcome.diagnostics)).toEqual([
+  expect(formatDiagnostics(outcome.diagnostics)).toEqual([
     expect.stringMatching(/^warning: Check block assertion failed: It is r\d+\.$/),
   ]);
 });

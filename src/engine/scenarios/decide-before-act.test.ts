@@ -15,20 +15,21 @@ afterEach(() => engine.remove());
 
 const file = (name: string, path: string, after?: string): string =>
   `resource "test_file" "${name}" {\n  path = "${path}"\n  content = "x"\n${after === undefined ? "" : `  depends_on = [test_file.${after}]\n`}}\n`;
-const three = `${file("a", "/a")}${file("b", "/b", "a")}${file("c", "/c", "b")}`;
-const edited = three.replaceAll('"x"', '"y"');
+const threeFiles = `${file("a", "/a")}${file("b", "/b", "a")}${file("c", "/c", "b")}`;
+const edited = threeFiles.replaceAll('"x"', '"y"');
 
-const pathOf = (object: Value): unknown => (object.data as ReadonlyMap<string, Value>).get("path")!.data;
-const no = [errorDiagnostic("test-problem", "No", "It failed.")];
+const getObjectPath = (object: Value): unknown =>
+  (object.data as ReadonlyMap<string, Value>).get("path")!.data;
+const failureDiagnostics = [errorDiagnostic("test-problem", "No", "It failed.")];
 
 /** Provider overrides that each fail for one instance and succeed for the others. */
-const failing: readonly (readonly [string, (provider: Provider) => Partial<Provider>])[] = [
+const failureCases: readonly (readonly [string, (provider: Provider) => Partial<Provider>])[] = [
   [
     "a refresh",
     (provider) => ({
       readResource: async (request) =>
-        pathOf(request.current) === "/c"
-          ? { state: request.current, private: request.private, diagnostics: no }
+        getObjectPath(request.current) === "/c"
+          ? { state: request.current, private: request.private, diagnostics: failureDiagnostics }
           : provider.readResource(request),
     }),
   ],
@@ -36,24 +37,24 @@ const failing: readonly (readonly [string, (provider: Provider) => Partial<Provi
     "a resource plan",
     (provider) => ({
       async planResource(request) {
-        const answer = await provider.planResource(request);
-        return isNull(request.config) || pathOf(request.config) !== "/c"
-          ? answer
-          : { ...answer, diagnostics: no };
+        const response = await provider.planResource(request);
+        return isNull(request.config) || getObjectPath(request.config) !== "/c"
+          ? response
+          : { ...response, diagnostics: failureDiagnostics };
       },
     }),
   ],
 ];
 
-for (const [what, breaking] of failing) {
-  test(`X6: leaves the hosts and the state file unchanged if ${what} fails`, async () => {
-    await engine.apply(three);
+for (const [label, injectFailure] of failureCases) {
+  test(`X6: leaves the hosts and the state file unchanged if ${label} fails`, async () => {
+    await engine.apply(threeFiles);
     const before = readFileSync(engine.statePath, "utf8");
     engine.hosts.log.length = 0;
     // Introduce drift, which a successful run would write to the state.
     engine.hosts.files.set("here:/a", "by hand");
     const good = fakeProvider(engine.hosts);
-    const run = await engine.start(edited, { provider: { ...good, ...breaking(good) } });
+    const run = await engine.start(edited, { provider: { ...good, ...injectFailure(good) } });
     expect(run.plan).toBe(undefined);
     await expect(run.apply()).rejects.toThrow("planning did not produce a plan");
     await run.close();
@@ -68,8 +69,8 @@ for (const [what, breaking] of failing) {
 }
 
 test("X7: deletes objects first, in reverse dependency order, and then creates objects in dependency order", async () => {
-  await engine.apply(`${three}${file("d", "/d", "c")}`);
-  const moved = three.replace('"/a"', '"/z"').replace('"/b"', '"/y"').replace('"x"', '"y"');
+  await engine.apply(`${threeFiles}${file("d", "/d", "c")}`);
+  const moved = threeFiles.replace('"/a"', '"/z"').replace('"/b"', '"/y"').replace('"x"', '"y"');
   const { replaced, deleted } = await engine.apply(moved);
   expect([replaced, deleted]).toEqual([2, 1]);
   expect(engine.hosts.log).toEqual([
@@ -82,7 +83,7 @@ test("X7: deletes objects first, in reverse dependency order, and then creates o
 });
 
 test("X7: refreshes all instances before applying the first change", async () => {
-  await engine.apply(three);
+  await engine.apply(threeFiles);
   const run = await engine.start(edited);
   await run.apply();
   await run.close();
@@ -92,7 +93,7 @@ test("X7: refreshes all instances before applying the first change", async () =>
 });
 
 test("X7: retries a failed deletion automatically in the next apply", async () => {
-  await engine.apply(three);
+  await engine.apply(threeFiles);
   engine.hosts.failing.set("here:/c", "wholly");
   const { failed, notDone } = await engine.apply("");
   expect(failed.map(({ address }) => address)).toEqual(["test_file.c"]);
@@ -102,9 +103,9 @@ test("X7: retries a failed deletion automatically in the next apply", async () =
 });
 
 test("U4: reports a kind's validation errors before connecting to any host", async () => {
-  await engine.apply(three);
+  await engine.apply(threeFiles);
   engine.hosts.logins.length = 0;
-  expect(await engine.problems(three.replace('"/c"', '"c"'))).toEqual([
+  expect(await engine.problems(threeFiles.replace('"/c"', '"c"'))).toEqual([
     "Path is not absolute: It must start with a slash.",
   ]);
   expect(engine.hosts.logins).toEqual([]);

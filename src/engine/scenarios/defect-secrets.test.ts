@@ -25,7 +25,7 @@ const phases = ["check", "plan", "changed", "observe", "operate", "outcome", "re
 type Phase = (typeof phases)[number];
 
 /** Creates a kind that throws in the selected phase, with its input in the error message. */
-function breaking(phase: () => Phase | undefined): Kind {
+function createThrowingKind(phase: () => Phase | undefined): Kind {
   const breakIn = (one: Phase, { content }: PlainObject): void => {
     if (phase() === one) throw new TypeError(`no such thing as ${content}`);
   };
@@ -44,9 +44,9 @@ function breaking(phase: () => Phase | undefined): Kind {
       return [];
     },
     plan: (diff) => breakIn("plan", { content: diff.get("content") }),
-    changed: (question) => {
-      breakIn("changed", question.new);
-      return question.changes.length > 0 ? "update" : "none";
+    changed: (context) => {
+      breakIn("changed", context.new);
+      return context.changes.length > 0 ? "update" : "none";
     },
     observe: (_, object) => {
       breakIn("observe", object);
@@ -83,12 +83,12 @@ resource "test_breaking" "it" {
 
 test.each(phases)("X11: hides sensitive values when a kind throws in the %s phase", async (phase) => {
   const folder = mkdtempSync(join(tmpdir(), "conn3x-defect-"));
-  let now: Phase | undefined;
-  const kinds = new Map([["test_breaking", breaking(() => now)]]);
+  let failingPhase: Phase | undefined;
+  const kinds = new Map([["test_breaking", createThrowingKind(() => failingPhase)]]);
   const run = async (source: string, value: string): Promise<string> => {
     const events: Event[] = [];
     const session = scriptedSession();
-    const made = await startRun({
+    const startedRun = await startRun({
       configuration: parseTestConfiguration(source),
       provider: createProvider({ kinds, sessions: { session: () => session, close: async () => undefined } }),
       variables: source === "" ? [] : [{ name: "secret", text: value, source: "-var" }],
@@ -99,14 +99,14 @@ test.each(phases)("X11: hides sensitive values when a kind throws in the %s phas
       events: (event) => events.push(event),
       parallelism: 1,
     });
-    const outcome = made.plan && (await made.apply());
-    await made.close();
-    const said = [...made.diagnostics, ...(outcome?.diagnostics ?? [])];
-    return JSON.stringify([events, said, said.map(getStackTrace)]);
+    const outcome = startedRun.plan && (await startedRun.apply());
+    await startedRun.close();
+    const diagnostics = [...startedRun.diagnostics, ...(outcome?.diagnostics ?? [])];
+    return JSON.stringify([events, diagnostics, diagnostics.map(getStackTrace)]);
   };
   try {
     await run(configured, `${secret}-old`);
-    now = phase;
+    failingPhase = phase;
     const shown = await run(phase === "remove" ? "" : configured, `${secret}-new`);
     expect(shown).toContain("TypeError at breakIn");
     expect(shown).not.toContain("no such thing");

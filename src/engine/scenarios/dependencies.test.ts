@@ -29,7 +29,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const describe = { description: "" };
 
-const lists = ({ changes, dependencies }: ChangeContext): string =>
+const formatChangeContext = ({ changes, dependencies }: ChangeContext): string =>
   [
     ...changes.map(
       ({ path, before, after, unknown }) =>
@@ -39,7 +39,7 @@ const lists = ({ changes, dependencies }: ChangeContext): string =>
   ].join("; ");
 
 /** Creates a test kind that plans the given action when one of its dependencies is replaced. */
-const kindNamed = (name: string, answer: ChangeAction): StepKind<null, null> => ({
+const createKind = (name: string, onReplaced: ChangeAction): StepKind<null, null> => ({
   role: "step",
   name,
   type: `test_${name}`,
@@ -55,13 +55,13 @@ const kindNamed = (name: string, answer: ChangeAction): StepKind<null, null> => 
     if (diff.hasChange("of")) diff.setNewComputed("out");
   },
   changed: ({ old, new: now, changes, dependencies }) => {
-    reported.push(`decide ${name} ${now.name}: ${lists({ changes, dependencies })}`);
-    if (dependencies.some(({ action }) => action === "replace")) return answer;
+    reported.push(`decide ${name} ${now.name}: ${formatChangeContext({ changes, dependencies })}`);
+    if (dependencies.some(({ action }) => action === "replace")) return onReplaced;
     return changes.length > 0 || old.name !== now.name ? "update" : "none";
   },
   operate: (want, _, prior, changing) => {
     if (prior !== undefined && changing !== undefined)
-      reported.push(`update ${name} ${want.name}: ${lists(changing)}`);
+      reported.push(`update ${name} ${want.name}: ${formatChangeContext(changing)}`);
     return [];
   },
   outcome: (want) => ({ attributes: { out: `out of ${want.of ?? "nothing"}` }, changed: true }),
@@ -69,7 +69,7 @@ const kindNamed = (name: string, answer: ChangeAction): StepKind<null, null> => 
 });
 
 const kinds = new Map<string, Kind>(
-  [kindNamed("follows", "update"), kindNamed("rebuilds", "replace")].map((kind) => [
+  [createKind("follows", "update"), createKind("rebuilds", "replace")].map((kind) => [
     kind.type,
     kind as unknown as Kind,
   ]),
@@ -82,7 +82,7 @@ async function run(text: string, modules: Readonly<Record<string, string>> = {},
     kinds,
     sessions: { session: () => session, close: async () => undefined },
   });
-  const made = await startRun({
+  const startedRun = await startRun({
     configuration: parseTestConfiguration(text, modules),
     provider,
     variables: [],
@@ -93,27 +93,27 @@ async function run(text: string, modules: Readonly<Record<string, string>> = {},
     events: () => undefined,
     parallelism: 1,
   });
-  expect(made.diagnostics).toEqual([]);
-  if (applies) expect((await made.apply()).diagnostics).toEqual([]);
-  await made.close();
-  return Object.fromEntries(made.plan!.changes.map(({ address, decision }) => [address, decision]));
+  expect(startedRun.diagnostics).toEqual([]);
+  if (applies) expect((await startedRun.apply()).diagnostics).toEqual([]);
+  await startedRun.close();
+  return Object.fromEntries(startedRun.plan!.changes.map(({ address, decision }) => [address, decision]));
 }
 
 const ssh = 'ssh {\n address = "192.0.2.1"\n }';
-const one = (type: string, id: string, body: string): string =>
+const resourceBlock = (type: string, id: string, body: string): string =>
   `resource "test_${type}" "${id}" {\n ${body}\n ${ssh}\n}\n`;
 
-const story = (name: string, value = "x"): string => `
+const buildConfiguration = (name: string, value = "x"): string => `
 variable "prefix" { default = "p" }
 locals {
   direct = test_follows.base.name
   looked = "\${var.prefix}-\${local.direct}"
 }
-${one("follows", "base", `name = "${name}"\n of = "${value}"`)}
-${one("follows", "through", 'name = "through"\n of = module.inner.looked == "" ? "" : "same"')}
-${one("rebuilds", "built", 'name = "built"\n of = local.looked == "" ? "" : "same"')}
-${one("follows", "far", 'name = "far"\n of = test_rebuilds.built.name')}
-${one("follows", "apart", 'name = "apart"\n depends_on = [test_follows.base]')}
+${resourceBlock("follows", "base", `name = "${name}"\n of = "${value}"`)}
+${resourceBlock("follows", "through", 'name = "through"\n of = module.inner.looked == "" ? "" : "same"')}
+${resourceBlock("rebuilds", "built", 'name = "built"\n of = local.looked == "" ? "" : "same"')}
+${resourceBlock("follows", "far", 'name = "far"\n of = test_rebuilds.built.name')}
+${resourceBlock("follows", "apart", 'name = "apart"\n depends_on = [test_follows.base]')}
 module "inner" {
   source = "./inner"
   given  = local.looked
@@ -124,13 +124,13 @@ const inner = {
 variable "given" {}
 locals { again = var.given }
 output "looked" { value = local.again }
-${one("follows", "inside", 'name = "inside"\n of = var.given == "" ? "" : "same"')}
+${resourceBlock("follows", "inside", 'name = "inside"\n of = var.given == "" ? "" : "same"')}
 `,
 };
 
 test("X2, X4: a replaced dependency is an update for one kind and a replacement for another", async () => {
-  await run(story("one"), inner);
-  const decisions = await run(story("two"), inner);
+  await run(buildConfiguration("one"), inner);
+  const decisions = await run(buildConfiguration("two"), inner);
   const base = { address: "test_follows.base", action: "replace" };
   const because = [{ kind: "dependency_replaced", dependencies: ["test_follows.base"] }];
   expect(decisions).toMatchObject({
@@ -154,7 +154,7 @@ test("X2, X4: a replaced dependency is an update for one kind and a replacement 
   expect(reported).toContain("update follows through: test_follows.base replace");
   expect(reported.filter((line) => line.includes("apart"))).toEqual(["decide follows apart: "]);
   // The next plan has no changes.
-  expect(await run(story("two"), inner)).toMatchObject({
+  expect(await run(buildConfiguration("two"), inner)).toMatchObject({
     "test_follows.through": { action: "none" },
     "test_rebuilds.built": { action: "none" },
   });
@@ -162,7 +162,7 @@ test("X2, X4: a replaced dependency is an update for one kind and a replacement 
 
 test("X4: sorts dependencies by address and removes duplicates", async () => {
   const text = (version: string) =>
-    `${["c", "a", "b"].map((id) => one("follows", id, `name = "${id}${version}"`)).join("")}${one(
+    `${["c", "a", "b"].map((id) => resourceBlock("follows", id, `name = "${id}${version}"`)).join("")}${resourceBlock(
       "follows",
       "user",
       `name = "user"\n of = join("", [for n in [test_follows.b.name, test_follows.c.name, test_follows.a.name, test_follows.b.id] : ""])`,
@@ -177,8 +177,8 @@ test("X4: sorts dependencies by address and removes duplicates", async () => {
 });
 
 const values = (value: string, more: string): string =>
-  `${one("follows", "base", `name = "base"\n of = "${value}"`)}
-${one("follows", "user", `name = "user"\n of = substr(test_follows.base.out, 0, ${more})`)}`;
+  `${resourceBlock("follows", "base", `name = "base"\n of = "${value}"`)}
+${resourceBlock("follows", "user", `name = "user"\n of = substr(test_follows.base.out, 0, ${more})`)}`;
 
 test("X5: passes the final value of an unknown setting to the apply, even if it is unchanged", async () => {
   await run(values("one", "100"));

@@ -18,32 +18,32 @@ const root = (more: string) =>
 const inner = (variable: string, output: string) =>
   `variable "v" {\n  ${variable}\n}\noutput "o" {\n  value = "<\${var.v}>"\n  ${output}\n}\n`;
 
-async function said(more: string, module: string): Promise<readonly Diagnostic[]> {
+async function planDiagnostics(more: string, module: string): Promise<readonly Diagnostic[]> {
   const run = await engine.start("", {
     configuration: parseTestConfiguration(root(more), { "./m": module }),
   });
   await run.close();
   return run.diagnostics;
 }
-const underlined = ({ summary, range }: Diagnostic) => [
+const summarizeWithSource = ({ summary, range }: Diagnostic) => [
   summary,
   range?.file.text.slice(range.start, range.end),
 ];
 
 test("passes an ephemeral value through an ephemeral variable and output", async () => {
   const module = inner("ephemeral = true", "ephemeral = true");
-  expect(await said("locals {\n  x = module.m.o\n}\n", module)).toEqual([]);
-  const [stored] = await said('output "x" {\n  value = module.m.o\n}\n', module);
-  expect(underlined(stored!)).toEqual(["Ephemeral value not allowed", "module.m.o"]);
+  expect(await planDiagnostics("locals {\n  x = module.m.o\n}\n", module)).toEqual([]);
+  const [stored] = await planDiagnostics('output "x" {\n  value = module.m.o\n}\n', module);
+  expect(summarizeWithSource(stored!)).toEqual(["Ephemeral value not allowed", "module.m.o"]);
 });
 
 test("rejects an ephemeral value for a non-ephemeral variable at the module call", async () => {
-  const found = await said("", inner("type = string", "ephemeral = true"));
-  expect(found.map(underlined)).toEqual([["Ephemeral value not allowed", "var.e"]]);
+  const found = await planDiagnostics("", inner("type = string", "ephemeral = true"));
+  expect(found.map(summarizeWithSource)).toEqual([["Ephemeral value not allowed", "var.e"]]);
   expect(found[0]!.detail).toContain('Variable "v" of module "m"');
 });
 
 test("rejects an ephemeral value in a non-ephemeral module output", async () => {
-  const found = await said("", inner("ephemeral = true", "sensitive = true"));
-  expect(found.map(underlined)).toEqual([["Ephemeral value not allowed", '"<${var.v}>"']]);
+  const found = await planDiagnostics("", inner("ephemeral = true", "sensitive = true"));
+  expect(found.map(summarizeWithSource)).toEqual([["Ephemeral value not allowed", '"<${var.v}>"']]);
 });

@@ -48,13 +48,16 @@ resource "test_action" "web__run" {
   }
 }`;
 
-interface Fleet extends Partial<Pick<Circuit, "order" | "onFailure" | "onHostGone">> {
+interface FleetSettings extends Partial<Pick<Circuit, "order" | "onFailure" | "onHostGone">> {
   readonly batch?: string;
   readonly maxFailures?: string;
   readonly pause?: string;
 }
 
-function fleet({ batch, maxFailures, pause, ...settings }: Fleet, text: string): Partial<RunOptions> {
+function fleetOptions(
+  { batch, maxFailures, pause, ...settings }: FleetSettings,
+  text: string,
+): Partial<RunOptions> {
   const configuration = parseTestConfiguration(text);
   const rollout =
     batch === undefined
@@ -83,10 +86,11 @@ function fleet({ batch, maxFailures, pause, ...settings }: Fleet, text: string):
   return { configuration: { ...configuration, circuits: [circuit] } };
 }
 
-const apply = (settings: Fleet, content = "one") => engine.apply("", fleet(settings, steps(content)));
+const apply = (settings: FleetSettings, content = "one") =>
+  engine.apply("", fleetOptions(settings, steps(content)));
 
 /** Returns the log positions of the first and last operation on each host. */
-function spans(): Record<string, readonly [number, number]> {
+function getLogSpans(): Record<string, readonly [number, number]> {
   const places = (host: string) =>
     engine.hosts.log.flatMap((line, i) =>
       line.startsWith("forget") || !line.includes(` ${host}:`) ? [] : [i],
@@ -116,7 +120,7 @@ describe("a rollout", () => {
     async (batch, expected) => {
       expect((await apply({ batch })).failed).toEqual([]);
       expect(engine.hosts.log).toHaveLength(12);
-      const found = spans();
+      const found = getLogSpans();
       for (const [i, hosts] of expected.slice(1).entries()) {
         const before = Math.max(...expected[i]!.map((host) => found[host]![1]));
         for (const host of hosts) expect(found[host]![0]).toBeGreaterThan(before);
@@ -129,7 +133,7 @@ describe("a rollout", () => {
     engine.hosts.failing.set("h2:/a", "wholly");
     const outcome = await apply({ batch: "1" }, "two");
     expect(outcome.failed).toMatchObject([{ host: "h2" }]);
-    expect(Object.keys(spans())).toEqual(["h1"]);
+    expect(Object.keys(getLogSpans())).toEqual(["h1"]);
     expect(outcome.notDone).toContain('test_file.web__a["h3"]');
     const skipped = engine.events.find(
       (event) => event.kind === "apply_skipped" && event.subject.host === "h3",
@@ -137,7 +141,7 @@ describe("a rollout", () => {
     expect(skipped).toMatchObject({ because: "the rollout stopped before batch 3 because 1 host failed" });
     engine.hosts.failing.clear();
     await apply({ batch: "1" }, "two");
-    expect(Object.keys(spans())).toEqual(["h2", "h3", "h4"]);
+    expect(Object.keys(getLogSpans())).toEqual(["h2", "h3", "h4"]);
   });
 
   test.each(["too many hosts failed", "it is interrupted"])(
@@ -146,7 +150,7 @@ describe("a rollout", () => {
       await apply({});
       const interrupted = new AbortController();
       const run = await engine.start("", {
-        ...fleet({ batch: "1" }, steps("two")),
+        ...fleetOptions({ batch: "1" }, steps("two")),
         signal: interrupted.signal,
       });
       engine.hosts.logins.length = 0;
@@ -165,11 +169,11 @@ describe("a rollout", () => {
     engine.hosts.failing.set("h1:/a", "wholly");
     const outcome = await apply({ batch: "1", maxFailures: '"25%"' });
     expect(outcome.failed).toHaveLength(1);
-    expect(Object.keys(spans())).toEqual(["h2", "h3", "h4"]);
+    expect(Object.keys(getLogSpans())).toEqual(["h2", "h3", "h4"]);
   });
 
   test.each(["0", '"150%"', '"many"', "[]"])("rejects batch = %s during the plan", async (batch) => {
-    expect(await engine.problems("", fleet({ batch }, steps("one")))).toEqual([
+    expect(await engine.problems("", fleetOptions({ batch }, steps("one")))).toEqual([
       expect.stringContaining("The value must be a number of hosts"),
     ]);
   });
@@ -178,9 +182,9 @@ describe("a rollout", () => {
 describe('order = "host"', () => {
   test("lets other hosts proceed while one host is busy", async () => {
     let release: (() => void) | undefined;
-    engine.hosts.beforeApply = (what) =>
-      what === "h1:/a" ? new Promise<void>((resolve) => (release = resolve)) : undefined;
-    const run = await engine.start("", fleet({ order: "host" }, steps("one")));
+    engine.hosts.beforeApply = (target) =>
+      target === "h1:/a" ? new Promise<void>((resolve) => (release = resolve)) : undefined;
+    const run = await engine.start("", fleetOptions({ order: "host" }, steps("one")));
     const applied = run.apply();
     while (engine.hosts.log.filter((line) => line.startsWith("run")).length < 3)
       await new Promise((resolve) => setImmediate(resolve));
@@ -192,7 +196,7 @@ describe('order = "host"', () => {
 
   test("is rejected if a step refers to another host", async () => {
     const text = steps("one").replace('content    = "one"', 'content    = test_file.web__a["h1"].sha');
-    expect(await engine.problems("", fleet({ order: "host" }, text))).toEqual([
+    expect(await engine.problems("", fleetOptions({ order: "host" }, text))).toEqual([
       expect.stringContaining("Invalid reference to another host"),
     ]);
   });
@@ -203,11 +207,11 @@ describe('order = "host"', () => {
       content    = "x"
       depends_on = [test_file.web__a]
     }`;
-    expect(await engine.problems("", fleet({ batch: "1" }, steps("one", between)))).toEqual([
+    expect(await engine.problems("", fleetOptions({ batch: "1" }, steps("one", between)))).toEqual([
       expect.stringMatching(/^Dependency cycle between hosts: web uses a rollout.*test_file.between/),
     ]);
     expect(
-      summarizeActions(await engine.plan("", fleet({ order: "host" }, steps("one", between)))),
+      summarizeActions(await engine.plan("", fleetOptions({ order: "host" }, steps("one", between)))),
     ).toBeDefined();
   });
 });
@@ -222,7 +226,7 @@ test('stops all hosts after a step fails on one host with on_failure = "stop"', 
 
 describe("a step", () => {
   const withOrigin = (change: object): Partial<RunOptions> => {
-    const options = fleet({}, steps("one"));
+    const options = fleetOptions({}, steps("one"));
     const configuration: Configuration = {
       ...options.configuration!,
       resources: options.configuration!.resources.map((resource) =>
@@ -236,8 +240,8 @@ describe("a step", () => {
     const retries = { attempts: expression("3"), interval: expression('"1.5ms"') };
     engine.hosts.failing.set("h1:/a", "partly");
     let tries = 0;
-    engine.hosts.beforeApply = (what) => {
-      if (what === "h1:/a" && ++tries === 3) engine.hosts.failing.clear();
+    engine.hosts.beforeApply = (target) => {
+      if (target === "h1:/a" && ++tries === 3) engine.hosts.failing.clear();
     };
     expect(await engine.apply("", withOrigin({ retries }))).toMatchObject({ created: 12, failed: [] });
     expect(tries).toBe(3);
@@ -262,7 +266,7 @@ describe("a step", () => {
 describe("a host that was removed from the circuit", () => {
   const without = (onHostGone: Circuit["onHostGone"]) => {
     const left = steps("one").replaceAll('["h1","h2","h3","h4"]', '["h1","h2","h3"]');
-    return fleet({ onHostGone }, left);
+    return fleetOptions({ onHostGone }, left);
   };
 
   test("causes a plan warning and an apply error with recovery options if it is unreachable", async () => {
@@ -274,8 +278,8 @@ describe("a host that was removed from the circuit", () => {
     );
     const outcome = await engine.apply("", without("fail"));
     expect(outcome.failed.length).toBeGreaterThan(0);
-    const said = outcome.diagnostics.map(({ detail }) => detail).join("\n");
-    expect(said).toMatch(
+    const details = outcome.diagnostics.map(({ detail }) => detail).join("\n");
+    expect(details).toMatch(
       /Make h4 reachable.*state rm.*removed block.*on_host_gone = "forget" in circuit web/,
     );
     engine.hosts.down.clear();

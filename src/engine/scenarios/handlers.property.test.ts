@@ -42,14 +42,14 @@ interface Settings {
 
 const handlers = [0, 1];
 
-const instancesOf = ({ keys }: Step, at: number): readonly string[] =>
+const listInstanceNames = ({ keys }: Step, at: number): readonly string[] =>
   keys.length === 0 ? [`t${at}`] : keys.map((key) => `t${at}${key}`);
 
 /** Lists the objects that the circuit manages on each host. */
-const thingsOf = ({ steps }: Circuit) =>
-  steps.flatMap((step, at) => instancesOf(step, at).map((name) => ({ step: at, name })));
+const listThings = ({ steps }: Circuit) =>
+  steps.flatMap((step, at) => listInstanceNames(step, at).map((name) => ({ step: at, name })));
 
-function textOf({ hosts, steps, triggeredBy }: Circuit, settings: Settings): string {
+function renderCircuit({ hosts, steps, triggeredBy }: Circuit, settings: Settings): string {
   const thing = ({ keys, notify }: Step, at: number): string => `
   step "s${at}" {
     ${keys.length === 0 ? "" : `for_each = toset(${JSON.stringify(keys)})`}
@@ -104,7 +104,7 @@ const circuits: fc.Arbitrary<Circuit> = fc
   })
   .map(({ at, ...drawn }) => ({ ...drawn, triggeredBy: at % drawn.steps.length }));
 
-type Happening =
+type Edit =
   | { readonly what: "content"; readonly step: number; readonly to: string }
   | { readonly what: "onRemove"; readonly step: number; readonly to: string }
   | { readonly what: "when"; readonly step: number }
@@ -112,7 +112,7 @@ type Happening =
   /** An object is changed directly on a host. */
   | { readonly what: "drift"; readonly host: number; readonly thing: number; readonly to: string };
 
-const happening: fc.Arbitrary<Happening> = fc.oneof(
+const editArbitrary: fc.Arbitrary<Edit> = fc.oneof(
   fc.record({ what: fc.constant("content" as const), step: fc.nat(2), to: word }),
   fc.record({
     what: fc.constant("onRemove" as const),
@@ -124,7 +124,7 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
   fc.record({ what: fc.constant("drift" as const), host: fc.nat(2), thing: fc.nat(9), to: word }),
 );
 /** Generates rounds of edits. Each round is followed by an apply. */
-const stories = fc.array(fc.array(happening, { maxLength: 3 }), { minLength: 1, maxLength: 4 });
+const editRounds = fc.array(fc.array(editArbitrary, { maxLength: 3 }), { minLength: 1, maxLength: 4 });
 
 /** A circuit with its in-memory hosts and its state file. */
 interface Fleet extends MemoryHosts {
@@ -154,7 +154,7 @@ async function withFleet(circuit: Circuit, work: (fleet: Fleet) => Promise<void>
   }
 }
 
-function happen(fleet: Fleet, one: Happening): void {
+function applyEdit(fleet: Fleet, one: Edit): void {
   const { circuit, settings } = fleet;
   const { hosts, steps } = circuit;
   switch (one.what) {
@@ -177,7 +177,7 @@ function happen(fleet: Fleet, one: Happening): void {
       fleet.settings = { ...settings, user: settings.user === "one" ? "two" : "one" };
       return;
     case "drift": {
-      const things = thingsOf(circuit);
+      const things = listThings(circuit);
       const { things: there } = fleet.hosts.get(hosts[one.host % hosts.length]!)!;
       there.set(things[one.thing % things.length]!.name, one.to);
     }
@@ -187,7 +187,7 @@ function happen(fleet: Fleet, one: Happening): void {
 function start(fleet: Fleet, refresh = true): Promise<Run> {
   fleet.done.length = 0;
   fleet.reads.length = 0;
-  const file = new SourceFile("main.circuit.hcl", textOf(fleet.circuit, fleet.settings));
+  const file = new SourceFile("main.circuit.hcl", renderCircuit(fleet.circuit, fleet.settings));
   return startRun({
     configuration: compileFiles([file], { directory: ".", kinds: memoryKinds }),
     provider: fleet.provider(),
@@ -211,7 +211,7 @@ async function apply(fleet: Fleet): Promise<Readonly<Record<string, string>>> {
 }
 
 /** Reads the revision of each instance from the state, keyed by address. */
-function revisionsOf({ statePath }: Fleet): ReadonlyMap<string, string> {
+function readRevisions({ statePath }: Fleet): ReadonlyMap<string, string> {
   const state = JSON.parse(readFileSync(statePath, "utf8")) as StoredState;
   return new Map(
     state.resources.flatMap(({ type, name, instances }) =>
@@ -224,10 +224,10 @@ function revisionsOf({ statePath }: Fleet): ReadonlyMap<string, string> {
 }
 
 /** Predicts the operations and new revisions on a host, given the settings of the previous apply. */
-function expectedOn(host: string, { things }: MemoryHost, fleet: Fleet, last: Settings) {
+function predictHostChanges(host: string, { things }: MemoryHost, fleet: Fleet, last: Settings) {
   const { circuit, settings } = fleet;
   const wanted = (step: number) => settings.content[step]!;
-  const changed = thingsOf(circuit).filter(({ name, step }) =>
+  const changed = listThings(circuit).filter(({ name, step }) =>
     settings.on[step] && last.on[step]
       ? things.get(name) !== wanted(step) || last.content[step] !== wanted(step)
       : settings.on[step] !== last.on[step],
@@ -247,27 +247,27 @@ function expectedOn(host: string, { things }: MemoryHost, fleet: Fleet, last: Se
       ...units.map((unit) => `${host} service unit${unit}`),
     ],
     renewed: [
-      ...changed.map(({ name, step }) => addressOf(circuit, host, name, step)),
+      ...changed.map(({ name, step }) => formatThingAddress(circuit, host, name, step)),
       ...(runs ? [`conn3x_runner.c__last["${host}"]`] : []),
       ...units.map((unit) => `conn3x_service_action.c__n${unit}["${host}"]`),
     ],
   };
 }
 
-function addressOf({ steps }: Circuit, host: string, name: string, at: number): string {
+function formatThingAddress({ steps }: Circuit, host: string, name: string, at: number): string {
   const key = steps[at]!.keys.length === 0 ? host : `${host}/${name.slice(2)}`;
   return `conn3x_thing.c__s${at}["${key}"]`;
 }
 
 /** Returns a sort key for a log line: steps in declaration order, followed by handlers in declaration order. */
-function placeOf(line: string): number {
+function getExecutionOrder(line: string): number {
   const [, verb, name] = line.split(" ");
   if (verb === "put" || verb === "drop") return Number(name!.slice(1, 2));
   return verb === "run" ? 10 : 20 + Number(name!.at(-1));
 }
 
-const everywhere = (fleet: Fleet, last: Settings) => {
-  const each = [...fleet.hosts].map(([host, found]) => expectedOn(host, found, fleet, last));
+const predictFleetChanges = (fleet: Fleet, last: Settings) => {
+  const each = [...fleet.hosts].map(([host, found]) => predictHostChanges(host, found, fleet, last));
   return {
     done: each.flatMap(({ done }) => done).sort(),
     renewed: each.flatMap(({ renewed }) => renewed).sort(),
@@ -276,7 +276,7 @@ const everywhere = (fleet: Fleet, last: Settings) => {
 
 test("C1, C5, C6, C7, C8, C9, C10, C11, C13: runs a handler exactly once, and only on hosts where a notifying step changed", async () => {
   await fc.assert(
-    fc.asyncProperty(circuits, stories, (circuit, story) =>
+    fc.asyncProperty(circuits, editRounds, (circuit, rounds) =>
       withFleet(circuit, async (fleet) => {
         await apply(fleet);
         for (const host of circuit.hosts) {
@@ -286,16 +286,16 @@ test("C1, C5, C6, C7, C8, C9, C10, C11, C13: runs a handler exactly once, and on
             expect(fleet.done.includes(`${host} service unit${unit}`)).toBe(isNotified);
           }
         }
-        for (const round of story) {
-          const before = revisionsOf(fleet);
+        for (const round of rounds) {
+          const before = readRevisions(fleet);
           const last = fleet.settings;
-          for (const one of round) happen(fleet, one);
-          const expected = everywhere(fleet, last);
+          for (const one of round) applyEdit(fleet, one);
+          const expected = predictFleetChanges(fleet, last);
           await apply(fleet);
           expect([...fleet.done].sort()).toEqual(expected.done);
-          const places = fleet.done.map(placeOf);
+          const places = fleet.done.map(getExecutionOrder);
           expect(places).toEqual(places.toSorted((a, b) => a - b));
-          const after = revisionsOf(fleet);
+          const after = readRevisions(fleet);
           expect(
             [...after]
               .filter(([address, one]) => before.get(address) !== one)
@@ -314,27 +314,27 @@ test("C1, C5, C6, C7, C8, C9, C10, C11, C13: runs a handler exactly once, and on
 
 test("C12: reads no host without a refresh, and keeps the stored state of an unreachable host with a warning", async () => {
   await fc.assert(
-    fc.asyncProperty(circuits, fc.array(happening, { maxLength: 4 }), (circuit, drawn) =>
+    fc.asyncProperty(circuits, fc.array(editArbitrary, { maxLength: 4 }), (circuit, drawn) =>
       withFleet(circuit, async (fleet) => {
         await apply(fleet);
-        for (const one of drawn) if (one.what === "drift") happen(fleet, one);
-        const blind = await start(fleet, false);
-        expect([blind.diagnostics, fleet.reads]).toEqual([[], []]);
-        expect(new Set(Object.values(summarizeActions(blind.plan!)))).toEqual(new Set(["none"]));
-        await blind.close();
+        for (const one of drawn) if (one.what === "drift") applyEdit(fleet, one);
+        const unrefreshed = await start(fleet, false);
+        expect([unrefreshed.diagnostics, fleet.reads]).toEqual([[], []]);
+        expect(new Set(Object.values(summarizeActions(unrefreshed.plan!)))).toEqual(new Set(["none"]));
+        await unrefreshed.close();
 
         fleet.hosts.get("h0")!.isDown = true;
-        const seen = await start(fleet);
-        const warnings = seen.plan!.diagnostics.map(({ severity, host }) => `${severity} ${host}`);
-        expect([seen.plan !== undefined, new Set(warnings)]).toEqual([true, new Set(["warning h0"])]);
+        const refreshed = await start(fleet);
+        const warnings = refreshed.plan!.diagnostics.map(({ severity, host }) => `${severity} ${host}`);
+        expect([refreshed.plan !== undefined, new Set(warnings)]).toEqual([true, new Set(["warning h0"])]);
         const expected = [...fleet.hosts].flatMap(([host, found]) =>
-          host === "h0" ? [] : expectedOn(host, found, fleet, fleet.settings).renewed,
+          host === "h0" ? [] : predictHostChanges(host, found, fleet, fleet.settings).renewed,
         );
-        const changing = Object.entries(summarizeActions(seen.plan!)).filter(
+        const changing = Object.entries(summarizeActions(refreshed.plan!)).filter(
           ([, action]) => action !== "none",
         );
         expect(changing.map(([address]) => address).sort()).toEqual(expected.sort());
-        await seen.close();
+        await refreshed.close();
       }),
     ),
     { numRuns: 10 },

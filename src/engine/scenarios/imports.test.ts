@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => engine.remove());
 
-const using = (text: string, modules: Readonly<Record<string, string>> = {}) => ({
+const withConfiguration = (text: string, modules: Readonly<Record<string, string>> = {}) => ({
   configuration: parseTestConfiguration(text, modules),
 });
 
@@ -30,16 +30,20 @@ resource "test_file" "web__x" {
 }
 `;
 const block = (to: string, id: string, more = "") => `import {\n  to = ${to}\n  id = "${id}"\n  ${more}\n}\n`;
-const both = block("test_file.web__x[each.value]", "${each.value}:/x", 'for_each = toset(["h1", "h2"])');
+const importBothHosts = block(
+  "test_file.web__x[each.value]",
+  "${each.value}:/x",
+  'for_each = toset(["h1", "h2"])',
+);
 
 describe("an import block", () => {
   test("adds a matching object to the state without changing it", async () => {
-    const plan = await engine.plan("", using(files() + both));
+    const plan = await engine.plan("", withConfiguration(files() + importBothHosts));
     expect(plan.changes.map(({ decision, importing }) => [decision.action, importing])).toEqual([
       ["none", "h1:/x"],
       ["none", "h2:/x"],
     ]);
-    expect(await engine.apply("", using(files() + both))).toMatchObject({
+    expect(await engine.apply("", withConfiguration(files() + importBothHosts))).toMatchObject({
       imported: 2,
       created: 0,
       updated: 0,
@@ -51,40 +55,46 @@ describe("an import block", () => {
       ["h1", "/x"],
       ["h2", "/x"],
     ]);
-    const again = await engine.plan("", using(files() + both));
+    const again = await engine.plan("", withConfiguration(files() + importBothHosts));
     expect(again.changes.map(({ importing }) => importing)).toEqual([undefined, undefined]);
     expect(again.stateChanged).toBe(false);
   });
 
   test("updates an imported object that differs from the configuration", async () => {
     const text = files("new") + block('test_file.web__x["h1"]', "h1:/x");
-    expect(summarizeActions(await engine.plan("", using(text)))).toEqual({
+    expect(summarizeActions(await engine.plan("", withConfiguration(text)))).toEqual({
       'test_file.web__x["h1"]': "update config",
       'test_file.web__x["h2"]': "create create",
     });
-    expect(await engine.apply("", using(text))).toMatchObject({ imported: 1, updated: 1, created: 1 });
+    expect(await engine.apply("", withConfiguration(text))).toMatchObject({
+      imported: 1,
+      updated: 1,
+      created: 1,
+    });
     expect(engine.hosts.files.get("h1:/x")).toBe("new");
   });
 
   test("imports an object into a module", async () => {
     const text = `module "m" {\n source = "./files"\n count = 1\n}\n${block('module.m[0].test_file.web__x["h2"]', "h2:/x")}`;
-    await engine.apply("", { ...using(text, { "./files": files() }), limit: ["h2"] });
+    await engine.apply("", { ...withConfiguration(text, { "./files": files() }), limit: ["h2"] });
     expect(engine.state().resources).toMatchObject([{ module: "module.m[0]", name: "web__x" }]);
   });
 
   test("is applied from a saved plan", async () => {
     const path = join(engine.statePath, "..", "plan");
-    const run = await engine.start("", { ...using(files() + both), saves: true });
+    const run = await engine.start("", { ...withConfiguration(files() + importBothHosts), saves: true });
     expect(await run.save!(path)).toEqual([]);
     await run.close();
     const { plan: saved } = await readSavedPlan(path);
-    expect(await engine.apply("", { ...using(files() + both), saved: saved! })).toMatchObject({
+    expect(
+      await engine.apply("", { ...withConfiguration(files() + importBothHosts), saved: saved! }),
+    ).toMatchObject({
       imported: 2,
     });
   });
 
   test("is ignored by a destroy", async () => {
-    const options = { ...using(files() + both), mode: "destroy" as const };
+    const options = { ...withConfiguration(files() + importBothHosts), mode: "destroy" as const };
     expect((await engine.plan("", options)).changes).toEqual([]);
   });
 });
@@ -122,21 +132,21 @@ describe("an invalid import block", () => {
       expect.stringMatching(/^Invalid resource address/),
     ],
   ])("is rejected for %s", async (_, text, problem) => {
-    expect(await engine.problems("", using(text))).toEqual([problem]);
+    expect(await engine.problems("", withConfiguration(text))).toEqual([problem]);
   });
 
   test("is rejected in a child module", async () => {
     const inner = files() + block('test_file.web__x["h1"]', "h1:/x");
-    expect(await engine.problems("", using('module "m" {\n source = "./m"\n}', { "./m": inner }))).toEqual([
-      expect.stringMatching(/^Import block not allowed in a child module/),
-    ]);
+    expect(
+      await engine.problems("", withConfiguration('module "m" {\n source = "./m"\n}', { "./m": inner })),
+    ).toEqual([expect.stringMatching(/^Import block not allowed in a child module/)]);
   });
 });
 
 describe("the import command", () => {
   const importing = (text: string, address: string, id: string) =>
     importInstance({
-      ...using(text),
+      ...withConfiguration(text),
       provider: fakeProvider(engine.hosts),
       variables: [],
       statePath: engine.statePath,
@@ -152,7 +162,7 @@ describe("the import command", () => {
       { index_key: "h1", attributes: { content: "as it was" } },
     ]);
     expect(engine.hosts.log).toEqual([]);
-    expect(summarizeActions(await engine.plan("", using(files("new"))))).toEqual({
+    expect(summarizeActions(await engine.plan("", withConfiguration(files("new"))))).toEqual({
       'test_file.web__x["h1"]': "update config",
       'test_file.web__x["h2"]': "create create",
     });

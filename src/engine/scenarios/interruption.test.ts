@@ -30,7 +30,7 @@ async function withEngine(work: (engine: TestEngine) => Promise<void>): Promise<
   }
 }
 
-async function expectNothingLeft(engine: TestEngine, text: string): Promise<void> {
+async function expectEmptyPlan(engine: TestEngine, text: string): Promise<void> {
   expect(new Set(Object.values(summarizeActions(await engine.plan(text))))).toEqual(new Set(["none"]));
 }
 
@@ -74,7 +74,7 @@ test("skips the later steps and the handler only on the host where a step failed
         engine.hosts.failing.clear();
         expect((await engine.apply(text)).failed).toEqual([]);
         expect(hostsWithoutHandler([...before, ...engine.hosts.log], of)).toEqual([]);
-        await expectNothingLeft(engine, text);
+        await expectEmptyPlan(engine, text);
       }),
     ),
     { numRuns: 40 },
@@ -111,7 +111,7 @@ test("runs pending handlers in the next apply after the process is killed at any
         const before = [...engine.hosts.log];
         expect((await engine.apply(text)).failed).toEqual([]);
         expect(hostsWithoutHandler([...before, ...engine.hosts.log], of)).toEqual([]);
-        await expectNothingLeft(engine, text);
+        await expectEmptyPlan(engine, text);
       }),
     ),
     { numRuns: 25 },

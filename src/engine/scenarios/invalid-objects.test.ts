@@ -19,7 +19,7 @@ const resource = (name: string, count: number): string =>
   `resource "test_file" "${name}" {\n count = ${count}\n path = "/${name}/\${count.index}"\n content = "x"\n}\n`;
 
 /** Wraps the provider to reject one path and to record which paths are validated before planning starts. */
-function watching(refused: string): {
+function spyOnValidation(refused: string): {
   readonly provider: Provider;
   readonly first: string[];
   asked: boolean;
@@ -46,7 +46,7 @@ function watching(refused: string): {
 }
 
 test("divides a budget of 100 early validations among the resources", async () => {
-  const watch = watching("/b/60");
+  const watch = spyOnValidation("/b/60");
   const text = resource("a", 3) + resource("b", 80);
   expect(await engine.problems(text, { provider: watch.provider })).toEqual(["Bad path: /b/60"]);
   expect(watch.first.slice(0, 53)).toEqual([
@@ -59,7 +59,7 @@ test("divides a budget of 100 early validations among the resources", async () =
 test("validates at least two instances of each resource early, and plans nothing if one is invalid", async () => {
   const names = Array.from({ length: 90 }, (_, i) => `r${i}`);
   const text = names.map((name) => resource(name, 4)).join("");
-  const watch = watching("/r89/1");
+  const watch = spyOnValidation("/r89/1");
   expect(await engine.problems(text, { provider: watch.provider })).toEqual(["Bad path: /r89/1"]);
   // After the first error, all instances are validated so that the error can list every affected host.
   expect(watch.first.slice(0, names.length * 2)).toEqual(

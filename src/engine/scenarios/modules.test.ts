@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 afterEach(() => engine.remove());
 
-const using = (text: string, modules: Readonly<Record<string, string>>) => ({
+const withConfiguration = (text: string, modules: Readonly<Record<string, string>>) => ({
   configuration: parseTestConfiguration(text, modules),
 });
 
@@ -53,7 +53,7 @@ output "path" {
 `;
 
 const plan = async (text: string, modules: Readonly<Record<string, string>>) =>
-  summarizeActions(await engine.plan("", using(text, modules)));
+  summarizeActions(await engine.plan("", withConfiguration(text, modules)));
 
 describe("module instances", () => {
   test.each([
@@ -97,7 +97,7 @@ describe("module instances", () => {
 
   test("rejects a for_each that depends on a resource", async () => {
     const text = `${file("r")}\nmodule "m" {\n source = "./files"\n for_each = toset([test_file.r.revision])\n path = "/x"\n}`;
-    expect(await engine.problems("", using(text, { "./files": files }))).toEqual([
+    expect(await engine.problems("", withConfiguration(text, { "./files": files }))).toEqual([
       'Instances of module "m" depend on a resource: The embedded engine must evaluate a module\'s count or for_each before it plans any resource. Compute the value from variables and local values only, or use -engine=tofu.',
     ]);
   });
@@ -121,7 +121,7 @@ module "second" {
 }
 output "all" { value = module.second }
 `;
-    await engine.apply("", using(text, { "./files": files }));
+    await engine.apply("", withConfiguration(text, { "./files": files }));
     expect(engine.hosts.files.get("h1:/first")).toBe("usual");
     expect(engine.hosts.files.get("h1:/second")).toMatch(/^of \/first: \w+$/);
     expect(Object.keys(engine.state().outputs.all!.value as object)).toEqual(["path", "revisions"]);
@@ -147,7 +147,7 @@ output "all" { value = module.second }
   ])("rejects %s", async (_, setting, problem) => {
     const text = `module "m" {\n source = "./files"\n ${setting}\n path = "/x"\n}`;
     const strict = files.replace('  default  = "usual"\n', "");
-    expect(await engine.problems("", using(text, { "./files": strict }))).toEqual([problem]);
+    expect(await engine.problems("", withConfiguration(text, { "./files": strict }))).toEqual([problem]);
   });
 
   test("validates a variable in each module instance, even if it is unused", async () => {
@@ -158,7 +158,7 @@ output "all" { value = module.second }
   }
 }`;
     const text = 'module "m" {\n source = "./checked"\n for_each = { a = 1, b = 2 }\n n = each.value\n}';
-    expect(await engine.problems("", using(text, { "./checked": checked }))).toEqual([
+    expect(await engine.problems("", withConfiguration(text, { "./checked": checked }))).toEqual([
       'Validation failed for variable "n": Not 2.\nIn module.m["b"].',
     ]);
   });
@@ -188,7 +188,7 @@ output "all" { value = module.second }
     output "out" {
       value = test_file.one.revision
     }`;
-    const planned = await engine.plan("", using(text, { "./m": module }));
+    const planned = await engine.plan("", withConfiguration(text, { "./m": module }));
     expect(summarizeActions(planned)).toEqual({
       "module.first.test_file.one": "create create",
       "module.second.test_file.one": "create create",
@@ -201,11 +201,11 @@ output "out" { value = "<\${var.s}>" }
 output "length" { value = nonsensitive(length(var.s)) }`;
     const text = `module "m" {\n source = "./inner"\n s = "t0ps3cret"\n}
 output "shown" { value = module.m.out }`;
-    expect(await engine.problems("", using(text, { "./inner": inner }))).toEqual([
+    expect(await engine.problems("", withConfiguration(text, { "./inner": inner }))).toEqual([
       expect.stringMatching(/^Output "shown" refers to sensitive values/),
     ]);
     const fine = text.replace('"shown" { value = module.m.out }', '"shown" {\n value = module.m.length\n}');
-    expect((await engine.plan("", using(fine, { "./inner": inner }))).outputs).toMatchObject([
+    expect((await engine.plan("", withConfiguration(fine, { "./inner": inner }))).outputs).toMatchObject([
       { name: "shown", sensitive: false },
     ]);
   });
@@ -215,7 +215,7 @@ output "shown" { value = module.m.out }`;
     const outer =
       'module "in" {\n source = "../b"\n}\noutput "both" { value = [path.module, module.in.where] }';
     const text = 'module "a" {\n source = "./a"\n}\noutput "o" { value = module.a.both }';
-    await engine.apply("", using(text, { "./a": outer, "../b": where }));
+    await engine.apply("", withConfiguration(text, { "./a": outer, "../b": where }));
     expect(engine.state().outputs.o!.value).toEqual(["a", "b ."]);
   });
 
@@ -226,7 +226,7 @@ output "shown" { value = module.m.out }`;
     const text = `module "m" {\n source = "./files"\n path = "/m"\n}
 module "k" {\n source = "./files"\n for_each = toset(["y"])\n path = "/k"\n}
 output "o" { value = ${expression} }`;
-    const problems = await engine.problems("", using(text, { "./files": files }));
+    const problems = await engine.problems("", withConfiguration(text, { "./files": files }));
     expect(problems).toEqual([expect.stringContaining(problem)]);
   });
 });
@@ -247,7 +247,7 @@ module "b" {
 `;
 
   test("are stored without module keys and followed through outputs and module calls", async () => {
-    await engine.apply("", using(chain, { "./files": files }));
+    await engine.apply("", withConfiguration(chain, { "./files": files }));
     const stored = engine
       .state()
       .resources.map(({ module = "", name, instances }) => [
@@ -266,11 +266,11 @@ module "b" {
   });
 
   test("determine the order of creates and deletions", async () => {
-    await engine.apply("", using(chain, { "./files": files }));
-    const place = (what: string) => engine.hosts.log.indexOf(what);
+    await engine.apply("", withConfiguration(chain, { "./files": files }));
+    const place = (entry: string) => engine.hosts.log.indexOf(entry);
     expect(place("write h1:/a1")).toBeLessThan(place("write h1:/r"));
     expect(place("write h1:/r")).toBeLessThan(place("write h1:/b"));
-    await engine.apply("", { ...using("", {}) });
+    await engine.apply("", { ...withConfiguration("", {}) });
     expect(place("remove h1:/b.b")).toBeLessThan(place("remove h1:/b"));
     expect(place("remove h1:/b")).toBeLessThan(place("remove h1:/r"));
     expect(place("remove h1:/r")).toBeLessThan(place("remove h1:/a1"));
@@ -292,8 +292,11 @@ resource "test_action" "run" {
     address = "h1"
   }
 }`;
-    await engine.apply("", using(text, { "./files": files }));
-    const { changes } = await engine.plan("", using(text.replace("TEXT", "other"), { "./files": files }));
+    await engine.apply("", withConfiguration(text, { "./files": files }));
+    const { changes } = await engine.plan(
+      "",
+      withConfiguration(text.replace("TEXT", "other"), { "./files": files }),
+    );
     const action = changes.find(({ address }) => address === "test_action.run");
     expect(action?.decision.reasons).toMatchObject([
       { kind: "triggers", dependencies: ['module.a.test_file.web__a["h1"]'] },
@@ -304,12 +307,12 @@ resource "test_action" "run" {
     const pass = 'variable "in" {}\noutput "out" { value = var.in }';
     const text = `module "a" {\n source = "./pass"\n in = module.b.out\n}
 module "b" {\n source = "./pass"\n in = module.a.out\n}`;
-    expect(await engine.problems("", using(text, { "./pass": pass }))).toEqual([
+    expect(await engine.problems("", withConfiguration(text, { "./pass": pass }))).toEqual([
       expect.stringContaining("Dependency cycle between values: "),
     ]);
     const each = `module "a" {\n source = "./pass"\n in = 1\n for_each = module.b.out\n}
 module "b" {\n source = "./pass"\n in = 1\n for_each = module.a.out\n}`;
-    expect(await engine.problems("", using(each, { "./pass": pass }))).toContainEqual(
+    expect(await engine.problems("", withConfiguration(each, { "./pass": pass }))).toContainEqual(
       expect.stringContaining("Dependency cycle between modules"),
     );
   });
@@ -319,7 +322,7 @@ describe("a failure", () => {
   test("blocks later steps only in the same module instance and on the same host", async () => {
     const text = `module "m" {\n source = "./files"\n for_each = toset(["x", "y"])\n hosts = ["h1", "h2"]\n path = "/\${each.key}"\n}`;
     engine.hosts.failing.set("h1:/x", "wholly");
-    const { failed, notDone } = await engine.apply("", using(text, { "./files": files }));
+    const { failed, notDone } = await engine.apply("", withConfiguration(text, { "./files": files }));
     expect(failed.map(({ address }) => address)).toEqual(['module.m["x"].test_file.web__a["h1"]']);
     expect(notDone).toEqual(['module.m["x"].test_file.web__b["h1"]']);
   });
@@ -340,13 +343,16 @@ describe("targeting in modules", () => {
     [{ circuit: ['module.m["y"].web'] }, [ya, yb]],
     [{ step: ["a"] }, [xa, ya]],
   ])("plans only the instances that %o selects", async (selection, expected) => {
-    const { changes } = await engine.plan("", { ...using(text, { "./files": files }), ...selection });
+    const { changes } = await engine.plan("", {
+      ...withConfiguration(text, { "./files": files }),
+      ...selection,
+    });
     expect(changes.map(({ address }) => address).sort()).toEqual([...expected].sort());
   });
 
   test("destroys the targeted instances and their dependents", async () => {
-    await engine.apply("", using(text, { "./files": files }));
-    const options = { ...using(text, { "./files": files }), mode: "destroy" as const };
+    await engine.apply("", withConfiguration(text, { "./files": files }));
+    const options = { ...withConfiguration(text, { "./files": files }), mode: "destroy" as const };
     const addresses = async (target: string) => {
       const { changes } = await engine.plan("", { ...options, target: [target] });
       return changes.map(({ address }) => address);
@@ -356,9 +362,9 @@ describe("targeting in modules", () => {
   });
 
   test("replaces a requested instance inside a module", async () => {
-    await engine.apply("", using(text, { "./files": files }));
+    await engine.apply("", withConfiguration(text, { "./files": files }));
     const actions = summarizeActions(
-      await engine.plan("", { ...using(text, { "./files": files }), replace: [ya!] }),
+      await engine.plan("", { ...withConfiguration(text, { "./files": files }), replace: [ya!] }),
     );
     expect(actions[ya!]).toBe("replace requested");
   });
@@ -381,17 +387,17 @@ describe("moved and removed blocks with modules", () => {
       call("c") + move("module.b", "module.c") + move("module.a", "module.b"),
     ],
   ])("moves %s without changing the hosts", async (_, before, after) => {
-    await engine.apply("", using(before, { "./files": files }));
-    const moved = await engine.plan("", using(after, { "./files": files }));
+    await engine.apply("", withConfiguration(before, { "./files": files }));
+    const moved = await engine.plan("", withConfiguration(after, { "./files": files }));
     expect(moved.changes.map(({ decision, movedFrom }) => [decision.action, movedFrom?.slice(0, 8)])).toEqual(
       [
         ["none", "module.a"],
         ["none", "module.a"],
       ],
     );
-    await engine.apply("", using(after, { "./files": files }));
+    await engine.apply("", withConfiguration(after, { "./files": files }));
     expect(engine.hosts.log).toEqual([]);
-    const again = await engine.plan("", using(after, { "./files": files }));
+    const again = await engine.plan("", withConfiguration(after, { "./files": files }));
     expect(again.changes.map(({ decision, movedFrom }) => [decision.action, movedFrom])).toEqual([
       ["none", undefined],
       ["none", undefined],
@@ -399,15 +405,15 @@ describe("moved and removed blocks with modules", () => {
   });
 
   test("moves a resource into, within and out of a module", async () => {
-    await engine.apply("", using(file("in"), {}));
+    await engine.apply("", withConfiguration(file("in"), {}));
     const inside = { "./one": file("in") };
     const text = `module "m" {\n source = "./one"\n}\n${move("test_file.in", "module.m.test_file.in")}`;
     expect(await plan(text, inside)).toEqual({ "module.m.test_file.in": "none" });
-    await engine.apply("", using(text, inside));
+    await engine.apply("", withConfiguration(text, inside));
     const renamed = { "./one": file("in").replace('"in"', '"new"') + move("test_file.in", "test_file.new") };
     const same = 'module "m" {\n source = "./one"\n}\n';
     expect(await plan(same, renamed)).toEqual({ "module.m.test_file.new": "none" });
-    await engine.apply("", using(same, renamed));
+    await engine.apply("", withConfiguration(same, renamed));
     expect(
       await plan(file("in").replace('"in"', '"out"') + move("module.m.test_file.new", "test_file.out"), {}),
     ).toEqual({
@@ -421,27 +427,30 @@ describe("moved and removed blocks with modules", () => {
     ["count is added to a resource", file("r"), file("r", "count = 1")],
     ["count is removed from a resource", file("r", "count = 1"), file("r")],
   ])("moves instances automatically when %s", async (_, before, after) => {
-    await engine.apply("", using(before, { "./files": files }));
-    const { changes } = await engine.plan("", using(after, { "./files": files }));
+    await engine.apply("", withConfiguration(before, { "./files": files }));
+    const { changes } = await engine.plan("", withConfiguration(after, { "./files": files }));
     const staying = changes.filter(({ decision }) => decision.action !== "delete");
     expect(staying.map(({ decision, movedFrom }) => [decision.action, movedFrom !== undefined])).toEqual(
       staying.map(() => ["none", true]),
     );
     expect(staying.length).toBeGreaterThan(0);
-    await engine.apply("", using(after, { "./files": files }));
-    expect(engine.hosts.log.filter((what) => what.startsWith("write"))).toEqual([]);
+    await engine.apply("", withConfiguration(after, { "./files": files }));
+    expect(engine.hosts.log.filter((entry) => entry.startsWith("write"))).toEqual([]);
   });
 
   test("does not move instances if count stays in place", async () => {
-    await engine.apply("", using(file("r", "count = 2").replace('"/r"', '"/r${count.index}"'), {}));
+    await engine.apply(
+      "",
+      withConfiguration(file("r", "count = 2").replace('"/r"', '"/r${count.index}"'), {}),
+    );
     const actions = await plan(file("r", "count = 2").replace('"/r"', '"/r${count.index}"'), {});
     expect(actions).toEqual({ "test_file.r[0]": "none", "test_file.r[1]": "none" });
   });
 
   test("rejects a move from a module to a resource", async () => {
-    await engine.apply("", using(call("a"), { "./files": files }));
+    await engine.apply("", withConfiguration(call("a"), { "./files": files }));
     const text = move("module.a", "test_file.x");
-    expect(await engine.problems("", using(text, {}))).toEqual([
+    expect(await engine.problems("", withConfiguration(text, {}))).toEqual([
       expect.stringContaining("Cannot move between a module and a resource"),
     ]);
   });
@@ -449,9 +458,9 @@ describe("moved and removed blocks with modules", () => {
   test.each(["module.a", "module.a.test_file.web__a", 'module.a["k"].test_file.web__a["h1"]'])(
     "keeps the objects on the host when a removed block names %s",
     async (from) => {
-      await engine.apply("", using(call("a", each), { "./files": files }));
+      await engine.apply("", withConfiguration(call("a", each), { "./files": files }));
       const text = `removed {\n from = ${from}\n lifecycle {\n destroy = false\n }\n}`;
-      await engine.apply("", using(text, {}));
+      await engine.apply("", withConfiguration(text, {}));
       expect(engine.hosts.files.has("h1:/x")).toBe(true);
       expect(engine.hosts.files.has("h1:/x.b")).toBe(from === "module.a");
       expect(engine.state().resources).toEqual([]);
@@ -461,7 +470,7 @@ describe("moved and removed blocks with modules", () => {
 
 test("records the module of each resource in the state", async () => {
   const text = 'module "m" {\n source = "./files"\n for_each = toset(["x"])\n path = "/x"\n}';
-  await engine.apply("", using(text, { "./files": files }));
+  await engine.apply("", withConfiguration(text, { "./files": files }));
   expect(engine.state().resources.map(({ module, name }) => [module, name])).toEqual([
     ['module.m["x"]', "web__a"],
     ['module.m["x"]', "web__b"],

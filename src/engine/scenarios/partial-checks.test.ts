@@ -40,20 +40,22 @@ output "bad" {
 }`;
 
 /** Formats each check result as `ADDRESS STATUS: INSTANCE STATUS MESSAGES …`. */
-const checksOf = ({ checks = [] }: Plan): readonly string[] =>
+const formatChecks = ({ checks = [] }: Plan): readonly string[] =>
   checks.map(
     ({ address, status, instances }) =>
       `${address} ${status}:${instances.map((one) => ` ${one.address} ${[one.status, ...one.messages].join(", ")}`).join("")}`,
   );
-const said = ({ diagnostics }: Plan) =>
+const formatDiagnostics = ({ diagnostics }: Plan) =>
   diagnostics.map(({ severity, detail }) => `${severity}: ${detail}`).sort();
 
 describe("refresh-only", () => {
   test("reports failed conditions as warnings and includes them in the plan", async () => {
     await engine.apply(site(0));
     const plan = await engine.plan(site(10), { mode: "refresh-only" });
-    expect(said(plan)).toEqual(["check c", "out bad", "post a", "pre a"].map((text) => `warning: ${text}`));
-    expect(checksOf(plan)).toEqual([
+    expect(formatDiagnostics(plan)).toEqual(
+      ["check c", "out bad", "post a", "pre a"].map((text) => `warning: ${text}`),
+    );
+    expect(formatChecks(plan)).toEqual([
       "check.c fail: check.c fail, check c",
       "output.bad fail: output.bad fail, out bad",
       "output.o pass: output.o pass",
@@ -67,7 +69,7 @@ describe("refresh-only", () => {
     await engine.apply(site(0));
     engine.hosts.files.set([...engine.hosts.files.keys()].find((path) => path.endsWith("/b"))!, "2");
     const run = await engine.start(site(0), { mode: "refresh-only" });
-    expect(said(run.plan!)).toEqual(["warning: out o", "warning: post b"]);
+    expect(formatDiagnostics(run.plan!)).toEqual(["warning: out o", "warning: post b"]);
     await run.apply();
     await run.close();
     expect(engine.state().check_results).toContainEqual({
@@ -80,12 +82,12 @@ describe("refresh-only", () => {
 
   test("evaluates only the conditions that do not depend on objects that have yet to be created", async () => {
     const plan = await engine.plan(site(10), { mode: "refresh-only" });
-    expect(said(plan)).toEqual([
+    expect(formatDiagnostics(plan)).toEqual([
       "warning: The condition depends on values that are not known yet. It will be checked when this plan is applied.",
       "warning: out bad",
       "warning: pre a",
     ]);
-    expect(checksOf(plan)).toContain("check.c unknown: check.c unknown");
+    expect(formatChecks(plan)).toContain("check.c unknown: check.c unknown");
   });
 });
 
@@ -93,11 +95,11 @@ test("evaluates only the targeted conditions and marks the others as unknown", a
   await engine.apply(site(0));
   const more = { target: ["test_file.b"] };
   const plan = await engine.plan(site(10), more);
-  expect(said(plan)).toEqual([]);
+  expect(formatDiagnostics(plan)).toEqual([]);
   const known = ["test_file.b pass: test_file.b pass", "var.v pass: var.v pass"];
   const unknown = ["check.c unknown:", "output.bad unknown:", "output.o unknown:", "test_file.a unknown:"];
-  expect(checksOf(plan)).toEqual([...unknown, ...known]);
-  expect(checksOf(await engine.plan(site(10), { ...more, mode: "refresh-only" }))).toEqual([
+  expect(formatChecks(plan)).toEqual([...unknown, ...known]);
+  expect(formatChecks(await engine.plan(site(10), { ...more, mode: "refresh-only" }))).toEqual([
     ...unknown,
     ...known,
   ]);
@@ -113,8 +115,8 @@ test("evaluates only the targeted conditions and marks the others as unknown", a
 test("evaluates no conditions during a destroy", async () => {
   await engine.apply(site(0));
   const plan = await engine.plan(site(10), { mode: "destroy" });
-  expect(said(plan)).toEqual([]);
-  expect(checksOf(plan)).toEqual([
+  expect(formatDiagnostics(plan)).toEqual([]);
+  expect(formatChecks(plan)).toEqual([
     "check.c unknown:",
     "output.bad unknown: output.bad unknown",
     "output.o unknown: output.o unknown",
@@ -129,11 +131,11 @@ test("passes a resource without instances, and groups the results of all module 
   const text = `module "m" {\n source = "./m"\n for_each = { a = 1, b = 1 }\n n = each.value\n}
 resource "test_file" "none" {\n count = 0\n path = "/n"\n lifecycle {\n${condition("precondition", "path.module == path.root", "x")}}\n}\n`;
   const more = { configuration: parseTestConfiguration(text, { "./m": inner }) };
-  expect(checksOf(await engine.plan("", more))).toEqual([
+  expect(formatChecks(await engine.plan("", more))).toEqual([
     'module.m.test_file.a pass: module.m["a"].test_file.a pass module.m["b"].test_file.a pass',
     "test_file.none pass:",
   ]);
-  expect(checksOf(await engine.plan("", { ...more, mode: "destroy" }))).toEqual([
+  expect(formatChecks(await engine.plan("", { ...more, mode: "destroy" }))).toEqual([
     "module.m.test_file.a unknown:",
     "test_file.none unknown:",
   ]);

@@ -17,17 +17,17 @@ afterEach(() => engine.remove());
 const file = (name: string, path: string, more = ""): string =>
   `resource "test_file" "${name}" {\n  path = "${path}"\n  content = "x"\n${more}\n  ssh {\n    address = "h"\n  }\n}\n`;
 const lifecycle = (text: string): string => `  lifecycle {\n    ${text}\n  }`;
-const first = lifecycle("create_before_destroy = true");
+const createBeforeDestroy = lifecycle("create_before_destroy = true");
 
 /**
  * Returns a configuration in which `b` depends on `a`, which depends on `base`. Changing `version` replaces `base` and
  * `a`.
  */
-const chain = (version: string, more = first): string =>
+const chain = (version: string, more = createBeforeDestroy): string =>
   `${file("base", `/base${version}`)}${file("a", `/a${version}`, `  depends_on = [test_file.base]\n${more}`)}` +
   `resource "test_file" "b" {\n  path = "/b"\n  content = test_file.a.path\n  ssh {\n    address = "h"\n  }\n}\n`;
 
-const stored = (engine: TestEngine): readonly string[] =>
+const listStoredObjects = (engine: TestEngine): readonly string[] =>
   engine
     .state()
     .resources.flatMap(({ name, instances }) =>
@@ -62,7 +62,7 @@ describe("create_before_destroy", () => {
       "remove h:/a1",
       "remove h:/base1",
     ]);
-    expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
+    expect(listStoredObjects(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
     const kept = engine
       .state()
       .resources.map(({ name, instances }) => [name, instances[0]!.create_before_destroy]);
@@ -124,7 +124,7 @@ describe("create_before_destroy", () => {
   });
 
   test("warns and skips the deletion if the old and new objects are the same on the host", async () => {
-    const text = file("a", "/a", first);
+    const text = file("a", "/a", createBeforeDestroy);
     await engine.apply(text);
     const plan = await engine.plan(text, { replace: ["test_file.a"] });
     expect(plan.changes[0]!.decision).toMatchObject({
@@ -138,7 +138,7 @@ describe("create_before_destroy", () => {
     expect(await engine.apply(text, { replace: ["test_file.a"] })).toMatchObject({ replaced: 1, failed: [] });
     expect(engine.hosts.log).toEqual(["write h:/a"]);
     expect(engine.hosts.files.has("h:/a")).toBe(true);
-    expect(stored(engine)).toEqual(["a /a"]);
+    expect(listStoredObjects(engine)).toEqual(["a /a"]);
   });
 
   test("keeps the old object as the current one if the create fails without changes", async () => {
@@ -147,21 +147,21 @@ describe("create_before_destroy", () => {
     const { failed } = await engine.apply(chain("2"));
     expect(failed.map(({ address }) => address)).toEqual(["test_file.a"]);
     // The dependent was not applied, so the deposed object that it depended on is kept.
-    expect(stored(engine)).toEqual(["a /a1", "b /b", "base /base2", "base /base1 deposed"]);
+    expect(listStoredObjects(engine)).toEqual(["a /a1", "b /b", "base /base2", "base /base1 deposed"]);
     engine.hosts.failing.clear();
     expect(summarizeActions(await engine.plan(chain("2")))).toMatchObject({
       "test_file.a": "replace identity",
     });
     await engine.apply(chain("2"));
     expect(engine.hosts.log).toEqual(["write h:/a2", "write h:/b", "remove h:/a1", "remove h:/base1"]);
-    expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
+    expect(listStoredObjects(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
   });
 
   test("keeps both objects if the create fails partway, and only the new object after the next run", async () => {
     await engine.apply(chain("1"));
     engine.hosts.failing.set("h:/a2", "partly");
     await engine.apply(chain("2"));
-    expect(stored(engine)).toEqual([
+    expect(listStoredObjects(engine)).toEqual([
       "a /a2 tainted",
       "a /a1 deposed",
       "b /b",
@@ -182,7 +182,7 @@ describe("create_before_destroy", () => {
     expect([deleted, replaced]).toEqual([2, 1]);
     // The tainted object is not deleted, because it has the same path as its replacement.
     expect(engine.hosts.log).toEqual(["write h:/a2", "write h:/b", "remove h:/a1", "remove h:/base1"]);
-    expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
+    expect(listStoredObjects(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
   });
 
   test("deletes deposed objects on destroy and when their resource is removed", async () => {
@@ -207,7 +207,7 @@ describe("create_before_destroy", () => {
     engine.hosts.failing.set(failure === "wholly" ? "h:/b" : "h:/a2", failure);
     await engine.apply(chain("2"));
     engine.hosts.failing.clear();
-    expect(stored(engine)).toContain("a /a1 deposed");
+    expect(listStoredObjects(engine)).toContain("a /a1 deposed");
     const renamed = chain("2").replaceAll("test_file.a.path", "test_file.c.path").replace('"a"', '"c"');
     const text = `${renamed}moved {\n  from = test_file.a\n  to = test_file.c\n}\n`;
     const plan = await engine.plan(text);
@@ -218,7 +218,7 @@ describe("create_before_destroy", () => {
       "remove h:/a1",
       "remove h:/base1",
     ]);
-    expect(stored(engine).toSorted()).toEqual(expected);
+    expect(listStoredObjects(engine).toSorted()).toEqual(expected);
   });
 
   test("drops a deposed object from the state if it no longer exists on the host", async () => {
@@ -231,7 +231,7 @@ describe("create_before_destroy", () => {
       (await engine.plan(chain("2"))).changes.filter(({ deposed }) => deposed).map(({ address }) => address),
     ).toEqual(["test_file.base"]);
     await engine.apply(chain("2"));
-    expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
+    expect(listStoredObjects(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
   });
 
   test("leaves only the new objects in the next run after the process is killed at any point", async () => {
@@ -243,10 +243,10 @@ describe("create_before_destroy", () => {
           const run = await engine.start(chain("2"));
           let calls = 0;
           await new Promise<void>((resolve) => {
-            engine.hosts.beforeApply = (what) => {
+            engine.hosts.beforeApply = (target) => {
               if (calls++ < survives) return undefined;
               // Simulate a change that reached the host but was never recorded.
-              if (isDone && what !== "h:/a1" && what !== "h:/base1") engine.hosts.files.set(what, "x");
+              if (isDone && target !== "h:/a1" && target !== "h:/base1") engine.hosts.files.set(target, "x");
               resolve();
               return new Promise(() => undefined);
             };
@@ -257,7 +257,7 @@ describe("create_before_destroy", () => {
           engine.hosts.beforeApply = () => undefined;
           expect((await engine.apply(chain("2"))).failed).toEqual([]);
           expect([...engine.hosts.files.keys()].sort()).toEqual(["h:/a2", "h:/b", "h:/base2"]);
-          expect(stored(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
+          expect(listStoredObjects(engine)).toEqual(["a /a2", "b /b", "base /base2"]);
           expect(new Set(Object.values(summarizeActions(await engine.plan(chain("2")))))).toEqual(
             new Set(["none"]),
           );
@@ -271,7 +271,7 @@ describe("create_before_destroy", () => {
 
   test("runs the handler of a replaced step before deleting the old object", async () => {
     const text = (version: string) =>
-      `${file("web__a", `/a${version}`, first)}resource "test_action" "web__run" {\n  name = "run"\n  triggers = [test_file.web__a.revision]\n  depends_on = [test_file.web__a]\n  ssh {\n    address = "h"\n  }\n}\n`;
+      `${file("web__a", `/a${version}`, createBeforeDestroy)}resource "test_action" "web__run" {\n  name = "run"\n  triggers = [test_file.web__a.revision]\n  depends_on = [test_file.web__a]\n  ssh {\n    address = "h"\n  }\n}\n`;
     await engine.apply(text("1"));
     await engine.apply(text("2"));
     expect(engine.hosts.log).toEqual(["forget h:run", "write h:/a2", "run h:run", "remove h:/a1"]);
@@ -329,7 +329,7 @@ describe("replace_triggered_by", () => {
     expect(engine.state().resources[0]!.instances[0]!.dependencies).toEqual(["test_file.t"]);
   });
 
-  for (const [trigger, said] of [
+  for (const [trigger, message] of [
     ["var.x", 'Invalid "replace_triggered_by" argument: Each element must refer to a resource'],
     ["test_file.none", "The resource test_file.none is not declared"],
     ['"test_file.t"', 'Invalid "replace_triggered_by" argument: Each element must refer to a resource'],
@@ -339,7 +339,7 @@ describe("replace_triggered_by", () => {
     test(`rejects ${trigger}`, async () => {
       const problems = await engine.problems(text("one", trigger));
       expect(problems.length).toBeGreaterThan(0);
-      for (const problem of problems) expect(problem).toContain(said);
+      for (const problem of problems) expect(problem).toContain(message);
     });
   }
 });
@@ -364,7 +364,7 @@ describe("ignore_changes", () => {
     expect(engine.hosts.files.get("h:/a")).toBe("two");
   });
 
-  for (const [names, said] of [
+  for (const [names, message] of [
     ["[conten]", 'The argument "conten" does not exist. Did you mean content?'],
     ['["content"]', "Write argument names without quotes"],
     ["content", "must be a list of arguments"],
@@ -372,7 +372,7 @@ describe("ignore_changes", () => {
   ] as const) {
     test(`rejects ${names}`, async () => {
       const [problem] = await engine.problems(text("one", names));
-      expect(problem).toContain(said);
+      expect(problem).toContain(message);
     });
   }
 });

@@ -47,13 +47,13 @@ output "b" {
 `;
 
 /** Lists the addresses that the plan changes, without the resource type and circuit prefix. */
-const changing = (plan: Plan): readonly string[] =>
+const listChangedAddresses = (plan: Plan): readonly string[] =>
   Object.entries(summarizeActions(plan))
     .filter(([, action]) => action !== "none")
     .map(([address]) => address.replace(/^test_\w+\.(web__)?/, ""))
     .sort();
 
-const two = { h1: ['a["h1"]', 'b["h1"]', 'c["h1"]', 'reload["h1"]'] };
+const addressesByHost = { h1: ['a["h1"]', 'b["h1"]', 'c["h1"]', 'reload["h1"]'] };
 
 test.each([
   ["a step and its handler", { step: ["b"] }, ['b["h1"]', 'b["h2"]', 'reload["h1"]', 'reload["h2"]']],
@@ -63,13 +63,13 @@ test.each([
     ['a["h1"]', 'b["h1"]'],
   ],
   ["a resource", { target: ["test_file.alone"] }, ["alone"]],
-  ["a host", { limit: ["h1"] }, two.h1],
-  ["the hosts that match a pattern", { limit: ["?1"] }, two.h1],
-  ["a circuit on a host", { circuit: ["web"], limit: ["h1"] }, two.h1],
+  ["a host", { limit: ["h1"] }, addressesByHost.h1],
+  ["the hosts that match a pattern", { limit: ["?1"] }, addressesByHost.h1],
+  ["a circuit on a host", { circuit: ["web"], limit: ["h1"] }, addressesByHost.h1],
   ["a step on a host", { step: ["a"], limit: ["h*1"] }, ['a["h1"]']],
 ] as const)("selects %s", async (_, names, expected) => {
   await engine.apply(circuit());
-  expect(changing(await engine.plan(circuit("two"), names))).toEqual(expected);
+  expect(listChangedAddresses(await engine.plan(circuit("two"), names))).toEqual(expected);
 });
 
 test("skips unselected instances and plans them in the next full run", async () => {
@@ -80,7 +80,7 @@ test("skips unselected instances and plans them in the next full run", async () 
   expect(planned).toMatchObject({ isPartial: true, outputs: [{ name: "b" }] });
   expect(await engine.apply(circuit("two"), { limit: ["h1"] })).toMatchObject({ updated: 3, replaced: 1 });
   engine.hosts.down.clear();
-  expect(changing(await engine.plan(circuit("two")))).toEqual([
+  expect(listChangedAddresses(await engine.plan(circuit("two")))).toEqual([
     'a["h2"]',
     "alone",
     'b["h2"]',
@@ -101,7 +101,7 @@ describe("a targeted destroy", () => {
   test("also destroys dependents, and keeps the outputs", async () => {
     await engine.apply(circuit());
     const plan = await engine.plan(circuit(), { mode: "destroy", target: ['test_file.web__b["h1"]'] });
-    expect(changing(plan)).toEqual(['b["h1"]', 'c["h1"]', 'reload["h1"]']);
+    expect(listChangedAddresses(plan)).toEqual(['b["h1"]', 'c["h1"]', 'reload["h1"]']);
     await engine.apply(circuit(), { mode: "destroy", target: ['test_file.web__b["h1"]'] });
     expect(engine.state().outputs).toHaveProperty("b");
     expect(engine.hosts.files.has("h2:/b")).toBe(true);

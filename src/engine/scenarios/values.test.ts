@@ -44,8 +44,8 @@ describe("a value that is computed during the apply", () => {
     expect(await engine.apply(changed)).toMatchObject({ updated: 1, failed: [] });
     expect(engine.hosts.log).toEqual(["write here:/a"]);
     // The events must agree with the number of updates in the outcome.
-    const said = engine.events.filter((event) => event.kind === "apply_complete" && !event.unchanged);
-    expect(said).toMatchObject([{ action: "update", subject: { address: "test_file.a" } }]);
+    const reported = engine.events.filter((event) => event.kind === "apply_complete" && !event.unchanged);
+    expect(reported).toMatchObject([{ action: "update", subject: { address: "test_file.a" } }]);
     expect(engine.state().resources[1]!.instances[0]!.attributes.revision).toBe(revision);
   });
 
@@ -139,14 +139,14 @@ describe("sensitive values", () => {
 
   test("are rejected as for_each keys", async () => {
     const each = text.replace('path = "/a"', "for_each = toset([var.token])\npath = each.key");
-    const said = await engine.problems(each);
-    expect(said).toEqual([expect.stringContaining('Sensitive value in "for_each"')]);
-    expect(said.join()).not.toContain("t0ps3cret");
+    const reported = await engine.problems(each);
+    expect(reported).toEqual([expect.stringContaining('Sensitive value in "for_each"')]);
+    expect(reported.join()).not.toContain("t0ps3cret");
   });
 });
 
 describe("reports a configuration error exactly once", () => {
-  for (const [what, text, said] of [
+  for (const [label, text, reported] of [
     [
       "for a dependency cycle",
       `${file("a", "path = test_file.b.path")}${file("b", "path = test_file.c.path")}${file("c", "path = test_file.a.path")}`,
@@ -198,10 +198,10 @@ describe("reports a configuration error exactly once", () => {
     ],
     ["for a data source", 'output "x" {\n value = data.x.y\n}', ["data.x.y"]],
   ] as const) {
-    test(what, async () => {
+    test(label, async () => {
       const found = await engine.problems(text);
-      expect(found).toHaveLength(said.length);
-      for (const [i, part] of said.entries()) expect(found[i]).toContain(part);
+      expect(found).toHaveLength(reported.length);
+      for (const [i, part] of reported.entries()) expect(found[i]).toContain(part);
     });
   }
 });
@@ -344,7 +344,7 @@ describe("variables", () => {
     );
     return plan.outputs[0]!.after!.data;
   };
-  const wrong = (declaration: string, ...variables: VariableInput[]) =>
+  const variableProblems = (declaration: string, ...variables: VariableInput[]) =>
     engine.problems(`variable "x" {\n${declaration}\n}`, { variables });
 
   test("use the last supplied value, or otherwise the default", async () => {
@@ -362,21 +362,21 @@ describe("variables", () => {
   });
 
   test("report missing, invalid and undeclared values", async () => {
-    expect(await wrong("")).toEqual([expect.stringContaining('No value for variable "x"')]);
-    expect(await wrong("type = number", input("x", "abc"))).toEqual([
+    expect(await variableProblems("")).toEqual([expect.stringContaining('No value for variable "x"')]);
+    expect(await variableProblems("type = number", input("x", "abc"))).toEqual([
       expect.stringContaining('Invalid value for variable "x"'),
     ]);
-    expect(await wrong("type = number\nsensitive = true", input("x", "abc"))).toEqual([
+    expect(await variableProblems("type = number\nsensitive = true", input("x", "abc"))).toEqual([
       expect.not.stringContaining("abc"),
     ]);
-    expect(await wrong('default = "d"', input("y", "1"))).toEqual([
+    expect(await variableProblems('default = "d"', input("y", "1"))).toEqual([
       expect.stringContaining('Value for undeclared variable "y"'),
     ]);
-    expect(await wrong("default = null\nnullable = false")).toEqual([
+    expect(await variableProblems("default = null\nnullable = false")).toEqual([
       expect.stringContaining("must not be null"),
     ]);
     expect(
-      await wrong(
+      await variableProblems(
         'default = 3\nvalidation {\n condition = var.x > 5\n error_message = "Give more than ${var.x}."\n}',
       ),
     ).toEqual([expect.stringContaining("Give more than 3.")]);

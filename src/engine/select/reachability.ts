@@ -1,5 +1,5 @@
 /** @module Defines the relations between resources, and computes the resources that are reachable through them. */
-import { storedDependencies } from "../state/stored-dependencies.ts";
+import { createDependencyResolver } from "../state/stored-dependencies.ts";
 import type { Candidate, StoredResources } from "./candidates.ts";
 
 export type HostScope = "all" | readonly string[];
@@ -28,7 +28,7 @@ export function buildRelations(
   candidates: ReadonlyMap<string, Candidate>,
   state: StoredResources,
 ): Relations {
-  const resolveDependency = storedDependencies(new Set(candidates.keys()));
+  const resolveDependency = createDependencyResolver(new Set(candidates.keys()));
   const all = (addresses: Iterable<string> = []) =>
     [...addresses].flatMap((one) => candidates.get(one) ?? []);
   const earlier: Relation = ({ address, configured }) => {

@@ -9,7 +9,7 @@ import type { JournalEntry } from "./journal/journal-entry.ts";
 import type { StateInstance, StateResource } from "./state.ts";
 
 /** The set of instances whose create or update has started but not finished. */
-export class Begun {
+export class UnfinishedChanges {
   readonly #resources = new Map<
     string,
     ResourceName & { readonly instances: Map<InstanceKey, StateInstance> }

@@ -43,7 +43,7 @@ export interface ConfiguredCheck extends Checkable, Pick<CheckResult, "status"> 
  * @param others objects to include even if they have no results
  * @param status the status for objects without results
  */
-export function configuredChecks(
+export function groupCheckResults(
   results: readonly CheckResult[],
   others: readonly Checkable[] = [],
   status: CheckResult["status"] = "unknown",
@@ -54,24 +54,24 @@ export function configuredChecks(
     const instances = grouped.get(address);
     return instances === undefined
       ? { kind: rest.get(address)!, address, status, instances: [] }
-      : { kind: instances[0]!.kind, address, status: worst(instances), instances };
+      : { kind: instances[0]!.kind, address, status: combineStatuses(instances), instances };
   });
 }
 
 /** Serialises check results as JSON for the state. An empty list becomes `null`. */
-export function checkResultsText(checks: readonly ConfiguredCheck[]): string {
+export function serializeCheckResults(checks: readonly ConfiguredCheck[]): string {
   if (checks.length === 0) return "null";
   return JSON.stringify(
     checks.map(({ kind, address, status, instances }) => ({
       object_kind: kind,
       config_addr: address,
       status,
-      objects: instances.length === 0 ? null : instances.map(objectOf),
+      objects: instances.length === 0 ? null : instances.map(toStoredCheckObject),
     })),
   );
 }
 
-const objectOf = ({ address, status, messages }: CheckResult): object => ({
+const toStoredCheckObject = ({ address, status, messages }: CheckResult): object => ({
   object_addr: address,
   status,
   ...(messages.length === 0 ? {} : { failure_messages: messages }),
@@ -95,14 +95,14 @@ export function readCheckResults(text: string): readonly ConfiguredCheck[] {
       .map((object) => ({
         kind,
         address: String(object.object_addr),
-        status: knownStatus(object.status),
+        status: parseStatus(object.status),
         messages: asArray(object.failure_messages).map(String),
       }));
-    return [{ kind, address: String(config_addr), status: knownStatus(status), instances }];
+    return [{ kind, address: String(config_addr), status: parseStatus(status), instances }];
   });
 }
 
-const knownStatus = (text: unknown): CheckResult["status"] =>
+const parseStatus = (text: unknown): CheckResult["status"] =>
   checkStatuses.find((status) => status === text) ?? "unknown";
 
 /** The kinds of configuration object that can have check results. */
@@ -111,6 +111,6 @@ export const checkKinds = ["check", "var", "output_value", "resource"] as const;
 export const checkStatuses = ["pass", "fail", "error", "unknown"] as const;
 
 /** Returns the most severe status among the results, or `pass` if the list is empty. */
-export const worst = (results: readonly Pick<CheckResult, "status">[]): CheckResult["status"] =>
+export const combineStatuses = (results: readonly Pick<CheckResult, "status">[]): CheckResult["status"] =>
   (["error", "fail", "unknown"] as const).find((status) => results.some((one) => one.status === status)) ??
   "pass";

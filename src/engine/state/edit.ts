@@ -1,12 +1,12 @@
 /** @module Modifies a state without contacting any host, for `state rm`, `state mv` and `state push`. */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { backendAt } from "./file-backend.ts";
+import { toBackend } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
 import { readState } from "./read-state.ts";
 import type { StateFile } from "./state.ts";
-import { backendProblem, type StateBackend, type StateLocation } from "./state-backend.ts";
+import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
 import type { StateStore } from "./store.ts";
-import { stateParts } from "./write-state.ts";
+import { serializeState } from "./write-state.ts";
 
 export interface EditOptions {
   readonly path: StateLocation;
@@ -24,7 +24,7 @@ export function editState(
   options: EditOptions,
   edit: (store: StateStore) => readonly Diagnostic[] | Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {
-  return locked(options, async (backend) => {
+  return withStateLock(options, async (backend) => {
     const { store, problem, warnings } = await openStore(backend);
     if (store === undefined) return [problem];
     const reported = await edit(store);
@@ -42,21 +42,21 @@ export function pushState(
   text: string,
   force: boolean,
 ): Promise<readonly Diagnostic[]> {
-  return locked(options, async (backend) => {
+  return withStateLock(options, async (backend) => {
     const pushed = readState(text, "The pushed state");
     if (pushed.problem !== undefined) return [pushed.problem];
     const { store, problem } = await openStore(backend);
     if (store === undefined) return [problem];
-    const obstacle = force ? undefined : whyNot(store.file, pushed.state);
+    const conflict = force ? undefined : checkPushAllowed(store.file, pushed.state);
     const closed = await store.close();
-    if (obstacle !== undefined || hasErrors(closed)) return [...closed, ...(obstacle ? [obstacle] : [])];
+    if (conflict !== undefined || hasErrors(closed)) return [...closed, ...(conflict ? [conflict] : [])];
     await backend.backUp();
-    await backend.write(backend.encode(stateParts(pushed.state)));
+    await backend.write(backend.encode(serializeState(pushed.state)));
     return [];
   });
 }
 
-function whyNot(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
+function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
   if (stored.lineage !== "" && stored.lineage !== pushed.lineage) {
     return errorDiagnostic(
       "state-lineage-mismatch",
@@ -72,15 +72,15 @@ function whyNot(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
   );
 }
 
-async function locked(
+async function withStateLock(
   { path, operation, lockTimeout }: EditOptions,
   work: (backend: StateBackend) => Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {
-  const backend = backendAt(path);
+  const backend = toBackend(path);
   try {
     const { lock, problem } = await backend.lock({ operation, timeout: lockTimeout });
     if (lock === undefined) return [problem];
-    const reported = await inPlace(backend, work).catch(async (error: unknown) => {
+    const reported = await catchBackendErrors(backend, work).catch(async (error: unknown) => {
       await lock.release();
       throw error;
     });
@@ -90,13 +90,13 @@ async function locked(
   }
 }
 
-async function inPlace(
+async function catchBackendErrors(
   backend: StateBackend,
   work: (backend: StateBackend) => Promise<readonly Diagnostic[]>,
 ): Promise<readonly Diagnostic[]> {
   try {
     return await work(backend);
   } catch (error) {
-    return [backendProblem(error, "state-write-failed", "Failed to save state", backend.name)];
+    return [diagnosticFromBackendError(error, "state-write-failed", "Failed to save state", backend.name)];
   }
 }

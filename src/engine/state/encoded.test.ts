@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { encoded } from "./encoded.ts";
+import { encodeText } from "./encoded.ts";
 
 describe("encodeText", () => {
   it.each([
@@ -9,7 +9,7 @@ describe("encodeText", () => {
     ["parts of all sizes", ["x".repeat(300_000), "é".repeat(200_000), "y", "z".repeat(600_000)]],
   ])("returns the bytes and hash of the joined text for %s", (_, parts) => {
     const whole = Buffer.from(parts.join(""));
-    const { bytes, hash } = encoded(parts.values());
+    const { bytes, hash } = encodeText(parts.values());
     expect(Buffer.concat([...bytes]).equals(whole)).toBe(true);
     expect(hash).toBe(createHash("sha256").update(whole).digest("hex"));
   });

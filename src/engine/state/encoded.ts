@@ -6,9 +6,9 @@ import { createHash } from "node:crypto";
 /** A string, or a function that returns the same string on every call. */
 export type TextPart = string | (() => string);
 
-const textOf = (part: TextPart): string => (typeof part === "string" ? part : part());
+const resolvePart = (part: TextPart): string => (typeof part === "string" ? part : part());
 
-export const wholeText = (parts: Iterable<TextPart>): string => Array.from(parts, textOf).join("");
+export const joinTextParts = (parts: Iterable<TextPart>): string => Array.from(parts, resolvePart).join("");
 
 export interface EncodedText {
   /** The UTF-8 chunks, which can be iterated more than once. */
@@ -20,15 +20,15 @@ export interface EncodedText {
 }
 
 /** The number of characters to collect before a chunk is encoded. */
-const batch = 1 << 18;
+const chunkLength = 1 << 18;
 
 /**
  * Encodes text parts as UTF-8 and computes their SHA-256 hash. The parts are collected immediately, but the bytes are
  * regenerated on each iteration to save memory.
  */
-export function encoded(parts: Iterable<TextPart>): EncodedText {
+export function encodeText(parts: Iterable<TextPart>): EncodedText {
   const taken = [...parts];
-  const bytes = { [Symbol.iterator]: () => batches(taken) };
+  const bytes = { [Symbol.iterator]: () => encodeChunks(taken) };
   const hash = createHash("sha256");
   let size = 0;
   for (const next of bytes) {
@@ -38,11 +38,11 @@ export function encoded(parts: Iterable<TextPart>): EncodedText {
   return { bytes, size, hash: hash.digest("hex") };
 }
 
-function* batches(parts: readonly TextPart[]): Generator<Uint8Array> {
+function* encodeChunks(parts: readonly TextPart[]): Generator<Uint8Array> {
   let waiting = "";
   for (const part of parts) {
-    waiting += textOf(part);
-    if (waiting.length < batch) continue;
+    waiting += resolvePart(part);
+    if (waiting.length < chunkLength) continue;
     yield Buffer.from(waiting);
     waiting = "";
   }

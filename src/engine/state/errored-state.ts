@@ -12,7 +12,7 @@ import type { StateIdentity } from "./store.ts";
 const path = "errored.tfstate";
 
 /** Writes `errored.tfstate`. Returns a message that explains how to upload the file, or why it could not be written. */
-export async function keepErroredState(bytes: Parameters<typeof replaceFile>[1]): Promise<string> {
+export async function writeErroredState(bytes: Parameters<typeof replaceFile>[1]): Promise<string> {
   try {
     await replaceFile(path, bytes, { mode: 0o600 });
     return `The complete state was also written to ${path}. You can upload it with conn3x state push ${path}, or with tofu state push.`;
@@ -25,7 +25,10 @@ export async function keepErroredState(bytes: Parameters<typeof replaceFile>[1])
  * Returns a warning that `errored.tfstate` can be deleted if its lineage and serial match the stored state. Call this
  * function after the journal of the failed run has been recovered.
  */
-export async function neededNoMore({ lineage, serial }: StateIdentity): Promise<readonly Diagnostic[]> {
+export async function checkObsoleteErroredState({
+  lineage,
+  serial,
+}: StateIdentity): Promise<readonly Diagnostic[]> {
   const text = await readRegular(path).then(String, () => undefined);
   const { state } = text === undefined ? { state: undefined } : readState(text, path);
   if (state === undefined || state.lineage !== lineage || state.serial !== serial) return [];

@@ -5,10 +5,10 @@
 
 import { createHash } from "node:crypto";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import { encoded } from "./encoded.ts";
+import { encodeText } from "./encoded.ts";
 import { forceUnlockFile, lockState } from "./lock.ts";
 import type { StateBackend, StateLocation } from "./state-backend.ts";
-import { hashIfThere, stateFileText, textIfThere } from "./state-file-text.ts";
+import { hashFileIfExists, readStateFileText, readTextIfExists } from "./state-file-text.ts";
 import { journalPath } from "./store.ts";
 
 /** The delay before journalled changes are written to the state file, in milliseconds. */
@@ -21,20 +21,20 @@ export const fileBackend = (path: string): StateBackend => ({
   isRemote: false,
   lock: (terms) => lockState({ ...terms, statePath: path }),
   forceUnlock: (id) => forceUnlockFile(path, id),
-  read: () => stateFileText(path),
-  hashOf: (text) =>
+  read: () => readStateFileText(path),
+  computeHash: (text) =>
     text === undefined || text === "" ? "none" : createHash("sha256").update(text).digest("hex"),
-  encode: encoded,
-  presentHash: async () => (await hashIfThere(path)) ?? "none",
+  encode: encodeText,
+  readCurrentHash: async () => (await hashFileIfExists(path)) ?? "none",
   async backUp() {
-    const old = await textIfThere(path);
+    const old = await readTextIfExists(path);
     if (old !== undefined && old !== "") await backUp(path, old);
   },
   write: ({ bytes }) => replaceFile(path, bytes, { newFileMode: 0o600 }),
   close: async () => undefined,
 });
 
-export const backendAt = (location: StateLocation): StateBackend =>
+export const toBackend = (location: StateLocation): StateBackend =>
   typeof location === "string" ? fileBackend(location) : location;
 
 /** Writes the `.backup` file with the same permissions as the state file. */

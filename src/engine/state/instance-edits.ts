@@ -93,26 +93,26 @@ export function planMoves(
   const taken = planned.moves.find(({ to }) => staying.has(to));
   return taken === undefined
     ? planned
-    : refused(
+    : rejectMove(
         "address-in-use",
         "Address already in use",
         `${taken.to} is already in the state. Choose another destination, or remove that instance first with conn3x state rm.`,
       );
 }
 
-type Planned = ReturnType<typeof planMoves>;
+type MovePlan = ReturnType<typeof planMoves>;
 
-function moveResource(selected: readonly StoredInstance[], source: string, destination: string): Planned {
+function moveResource(selected: readonly StoredInstance[], source: string, destination: string): MovePlan {
   const target = parseAddress(destination);
   const { type } = selected[0]!;
   if (target === undefined)
-    return refused(
+    return rejectMove(
       "invalid-resource-address",
       "Invalid resource address",
       `${destination} is not of the form TYPE.NAME or TYPE.NAME["KEY"].`,
     );
   if (target.type !== type) {
-    return refused(
+    return rejectMove(
       "resource-type-change",
       "Resource type mismatch",
       `${source} cannot be moved to ${destination} because the destination must also be of type ${type}.`,
@@ -121,7 +121,7 @@ function moveResource(selected: readonly StoredInstance[], source: string, desti
   const whole = selected.some(({ resource }) => resource === source);
   const count = uniqueAddresses(selected).length;
   if (whole && target.key !== undefined && count > 1) {
-    return refused(
+    return rejectMove(
       "multiple-instances-matched",
       "Source address matches multiple instances",
       `${source} has ${count} instances. Specify one instance as the source, or use a destination without a key to move all of them.`,
@@ -139,10 +139,10 @@ function moveModule(
   selected: readonly StoredInstance[],
   source: readonly ModuleStep[],
   destination: string,
-): Planned {
+): MovePlan {
   const target = parseModule(destination);
   if (target === undefined)
-    return refused(
+    return rejectMove(
       "invalid-module-address",
       "Invalid module address",
       `${destination} is not of the form module.NAME or module.NAME["KEY"].`,
@@ -153,7 +153,7 @@ function moveModule(
   );
   const whole = last.key === undefined && now.key === undefined;
   if (!whole && last.key === undefined && !(keys.size === 1 && keys.has(undefined))) {
-    return refused(
+    return rejectMove(
       "multiple-instances-matched",
       "Source address matches multiple instances",
       `module.${last.name} has the keys ${[...keys].map((key) => JSON.stringify(key)).join(", ")}. Specify one instance as the source, or use a destination without a key to move all of them.`,
@@ -174,7 +174,7 @@ function move(from: StoredInstance, to: InstanceAddress): Move {
   return { from, resource: { module: formatModulePath(to), type, name }, key, to: formatAddress(to) };
 }
 
-const refused = (code: string, summary: string, detail: string) => ({
+const rejectMove = (code: string, summary: string, detail: string) => ({
   moves: [],
   problem: errorDiagnostic(code, summary, detail),
 });

@@ -5,14 +5,17 @@
  * states.
  */
 
-const escaped = /[<>&\u2028\u2029]/g;
+const htmlUnsafeCharacters = /[<>&\u2028\u2029]/g;
 
 /**
  * Applies Go's HTML escaping to JSON text. A global replacement is safe because these characters occur only inside
  * strings.
  */
 export function escapeLikeGo(json: string): string {
-  return json.replace(escaped, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  return json.replace(
+    htmlUnsafeCharacters,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
 }
 
 /** Encodes a string as JSON with the escaping that state files use. */
@@ -24,7 +27,7 @@ export const jsonString = (text: string): string => escapeLikeGo(JSON.stringify(
  * @param json one JSON value, with any whitespace
  * @param depth the indentation level of the line on which the value starts
  */
-export function layOut(json: string, depth: number): string {
+export function indentJson(json: string, depth: number): string {
   const out: string[] = [];
   let level = depth;
   let copied = 0;

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readProcessIdentity } from "../../platform/files/process-identity.ts";
-import { removeLeftBehind } from "./left-behind.ts";
+import { removeStaleTempFiles } from "./left-behind.ts";
 import { lockState } from "./lock.ts";
 
 let folder: string;
@@ -51,7 +51,7 @@ test("keeps unrelated files and temporary files that may still be in use", async
   make(".other.tfstate.0b0ee9ea-12f6-4ac9-9f4b-0f1a6a0f2c11.tmp", "", 999);
   make(".terraform.tfstate.journal", "", 999);
   const before = readdirSync(folder);
-  await removeLeftBehind(statePath);
+  await removeStaleTempFiles(statePath);
   expect(readdirSync(folder)).toEqual(before);
 });
 

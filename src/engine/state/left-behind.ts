@@ -7,13 +7,13 @@ import { temporaryNamePattern } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
 
 /** The age in milliseconds after which an incomplete lock file is considered abandoned. */
-const longEnough = 60_000;
+const abandonedAfterMs = 60_000;
 
 /**
  * Removes abandoned temporary files next to a state file. The caller must hold the state lock. Errors are ignored,
  * because leftover files are harmless.
  */
-export async function removeLeftBehind(statePath: string): Promise<void> {
+export async function removeStaleTempFiles(statePath: string): Promise<void> {
   const directory = dirname(statePath);
   const name = basename(statePath).replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
   // Only the lock holder replaces the state, backup and journal, so these temporary files are always stale.
@@ -31,15 +31,15 @@ export async function removeLeftBehind(statePath: string): Promise<void> {
 
 async function isAbandoned(path: string): Promise<boolean> {
   try {
-    const owner = ownerOf(String(await readRegular(path)));
+    const owner = parseLockOwner(String(await readRegular(path)));
     if (owner !== undefined) return await hasProcessExited(owner);
-    return Date.now() - (await stat(path)).mtimeMs > longEnough;
+    return Date.now() - (await stat(path)).mtimeMs > abandonedAfterMs;
   } catch {
     return false;
   }
 }
 
-function ownerOf(text: string): ProcessIdentity | undefined {
+function parseLockOwner(text: string): ProcessIdentity | undefined {
   try {
     return (JSON.parse(text) as { readonly Process?: ProcessIdentity }).Process;
   } catch {

@@ -22,7 +22,7 @@ export interface LockInfo {
 }
 
 /** Creates the description of a new lock for the current user, with a random ID. */
-export const lockInfo = (operation: string, path: string): LockInfo => ({
+export const createLockInfo = (operation: string, path: string): LockInfo => ({
   ID: randomUUID(),
   Operation: operation,
   Info: "",
@@ -44,7 +44,7 @@ function userName(): string {
  * Parses lock info, or returns undefined if the text is not a JSON object. Locks from other programs may lack some
  * fields.
  */
-export function lockInfoIn(text: string): LockInfo | undefined {
+export function parseLockInfo(text: string): LockInfo | undefined {
   try {
     const info: unknown = JSON.parse(text);
     return typeof info === "object" && info !== null ? (info as LockInfo) : undefined;
@@ -54,7 +54,7 @@ export function lockInfoIn(text: string): LockInfo | undefined {
 }
 
 /** Converts an OpenTofu operation name such as `OperationTypeApply` to its display form, `apply`. */
-const operationText = (operation: unknown): string =>
+const formatOperation = (operation: unknown): string =>
   String(operation)
     .replace(/^OperationType(?=.)/, "")
     .toLowerCase();
@@ -64,7 +64,7 @@ const operationText = (operation: unknown): string =>
  *
  * @param remedy a sentence that explains how to release the lock if its holder has exited
  */
-export const lockedProblem = (lines: readonly string[], remedy: string): Diagnostic =>
+export const stateLockedError = (lines: readonly string[], remedy: string): Diagnostic =>
   errorDiagnostic(
     "state-locked",
     "Error acquiring the state lock",
@@ -74,11 +74,11 @@ export const lockedProblem = (lines: readonly string[], remedy: string): Diagnos
 /**
  * Formats the available fields of a lock as lines for an error message. Returns `fallback` if all fields are missing.
  */
-export function lockLines(info: Partial<LockInfo> | undefined, nameless: string): readonly string[] {
+export function formatLockInfo(info: Partial<LockInfo> | undefined, fallback: string): readonly string[] {
   const { ID, Path, Operation, Who, Version, Created } = info ?? {};
-  const members = { ID, Path, Operation: Operation && operationText(Operation), Who, Version, Created };
+  const members = { ID, Path, Operation: Operation && formatOperation(Operation), Who, Version, Created };
   const reported = Object.entries(members)
     .filter(([, value]) => typeof value === "string")
     .map(([name, value]) => `  ${`${name}:`.padEnd(10)} ${value}`);
-  return reported.length === 0 ? [nameless] : ["The state is locked by another process:", ...reported];
+  return reported.length === 0 ? [fallback] : ["The state is locked by another process:", ...reported];
 }

@@ -80,24 +80,24 @@ test("respects an OpenTofu lock and reports its holder", async () => {
 });
 
 /** Checks whether a lock that is held by the given process can be taken over. */
-async function takenOver(identity: ProcessIdentity): Promise<boolean> {
+async function canTakeOverLock(identity: ProcessIdentity): Promise<boolean> {
   writeFileSync(lockPath(statePath), JSON.stringify({ ...tofuLock, Process: identity }));
   return (await lockState(request())).lock !== undefined;
 }
 
 test("takes over the lock of a process that has exited", async () => {
   const { pid } = spawnSync("true");
-  expect(await takenOver({ ...(await readProcessIdentity(process.pid)), pid })).toBe(true);
+  expect(await canTakeOverLock({ ...(await readProcessIdentity(process.pid)), pid })).toBe(true);
 });
 
 test("takes over the lock of a process whose PID has been reused", async () => {
-  expect(await takenOver({ ...(await readProcessIdentity(process.pid)), started: "1" })).toBe(true);
+  expect(await canTakeOverLock({ ...(await readProcessIdentity(process.pid)), started: "1" })).toBe(true);
 });
 
 test("takes over a lock from before the last reboot", async () => {
   const machineId = (await readProcessIdentity(process.pid)).machineId;
   const before = { ...(await readProcessIdentity(process.pid)), boot: "another" };
-  expect(await takenOver(before)).toBe(machineId !== "");
+  expect(await canTakeOverLock(before)).toBe(machineId !== "");
 });
 
 test("does not take over the lock of a running process or of one that cannot be checked", async () => {
@@ -110,7 +110,7 @@ test("does not take over the lock of a running process or of one that cannot be 
     { ...gone, boot: "another", machineId: "" },
     { ...gone, namespace: "pid:[1]" },
   ]) {
-    expect(await takenOver(identity)).toBe(false);
+    expect(await canTakeOverLock(identity)).toBe(false);
   }
 });
 

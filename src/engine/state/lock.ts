@@ -20,8 +20,14 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { hasProcessExited, readProcessIdentity } from "../../platform/files/process-identity.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { link, open, rename, rm } from "../../platform/files/write.ts";
-import { removeLeftBehind } from "./left-behind.ts";
-import { type LockInfo, lockedProblem, lockInfo, lockInfoIn, lockLines } from "./lock-info.ts";
+import { removeStaleTempFiles } from "./left-behind.ts";
+import {
+  createLockInfo,
+  formatLockInfo,
+  type LockInfo,
+  parseLockInfo,
+  stateLockedError,
+} from "./lock-info.ts";
 
 /** The delay between attempts to acquire a held lock, in milliseconds. */
 const retryInterval = 250;
@@ -36,18 +42,18 @@ export interface Lock {
   release(): Promise<readonly Diagnostic[]>;
 }
 
-export interface LockTerms {
+export interface LockParameters {
   /** The operation name to record in the lock, as OpenTofu spells it, such as `OperationTypeApply` or `state rm`. */
   readonly operation: string;
   /** How long to wait if another process holds the lock, in milliseconds. */
   readonly timeout: number;
 }
 
-export interface LockRequest extends LockTerms {
+export interface LockRequest extends LockParameters {
   readonly statePath: string;
 }
 
-export type Locked =
+export type LockResult =
   | { readonly lock: Lock; readonly problem?: undefined }
   | { readonly lock?: undefined; readonly problem: Diagnostic };
 
@@ -55,23 +61,23 @@ export const lockPath = (statePath: string): string =>
   join(dirname(statePath), `.${basename(statePath)}.lock.info`);
 
 /** Acquires the lock on a state file, retrying until the timeout expires. */
-export async function lockState(request: LockRequest): Promise<Locked> {
+export async function lockState(request: LockRequest): Promise<LockResult> {
   const path = lockPath(request.statePath);
-  const info = await newInfo(request);
+  const info = await createProcessLockInfo(request);
   const text = JSON.stringify(info);
   const until = Date.now() + request.timeout;
   for (;;) {
     let held: HeldLock | undefined;
     try {
-      held = await take(path, text);
+      held = await tryAcquire(path, text);
     } catch (error) {
-      return { problem: cannotLock(path, error as Error) };
+      return { problem: lockFailedError(path, error as Error) };
     }
     if (held === undefined) {
-      await removeLeftBehind(request.statePath);
+      await removeStaleTempFiles(request.statePath);
       return { lock: { info, release: () => release(path, info.ID) } };
     }
-    if (Date.now() >= until) return { problem: heldLock(held.path, held.info) };
+    if (Date.now() >= until) return { problem: lockHeldError(held.path, held.info) };
     await delay(Math.min(retryInterval, Math.max(1, until - Date.now())));
   }
 }
@@ -85,9 +91,9 @@ interface HeldLock {
 }
 
 /** Tries to acquire a lock file. Returns undefined on success, or the existing lock if another process holds it. */
-async function take(path: string, text: string): Promise<HeldLock | undefined> {
+async function tryAcquire(path: string, text: string): Promise<HeldLock | undefined> {
   for (;;) {
-    if (await createWhole(path, text)) return undefined;
+    if (await createAtomically(path, text)) return undefined;
     const held = await readLock(path);
     // The holder released the lock in the meantime, so try again.
     if (held === undefined) continue;
@@ -101,26 +107,26 @@ async function take(path: string, text: string): Promise<HeldLock | undefined> {
  */
 async function takeOver({ path, text: stale }: HeldLock, text: string): Promise<HeldLock | undefined> {
   const guard = `${path}.takeover`;
-  const busy = await take(guard, text);
+  const busy = await tryAcquire(guard, text);
   if (busy !== undefined) return busy;
   try {
     const now = await readLock(path);
-    if (now === undefined) return take(path, text);
+    if (now === undefined) return tryAcquire(path, text);
     if (now.text !== stale) return now;
-    await replaceWhole(path, text);
+    await replaceAtomically(path, text);
     return undefined;
   } finally {
     await rm(guard, { force: true });
   }
 }
 
-async function newInfo({ statePath, operation }: LockRequest): Promise<LockInfo> {
-  return { ...lockInfo(operation, statePath), Process: await readProcessIdentity(process.pid) };
+async function createProcessLockInfo({ statePath, operation }: LockRequest): Promise<LockInfo> {
+  return { ...createLockInfo(operation, statePath), Process: await readProcessIdentity(process.pid) };
 }
 
 /** Creates a file and its content in one atomic step. Returns false if the file already exists. */
-async function createWhole(path: string, text: string): Promise<boolean> {
-  const temporary = await writeBeside(path, text);
+async function createAtomically(path: string, text: string): Promise<boolean> {
+  const temporary = await writeTempFile(path, text);
   try {
     await link(temporary, path);
     return true;
@@ -128,14 +134,14 @@ async function createWhole(path: string, text: string): Promise<boolean> {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "EEXIST") return false;
     if (code !== "EPERM" && code !== "ENOTSUP" && code !== "ENOSYS") throw error;
-    return await createPlainly(path, text);
+    return await createWithoutLink(path, text);
   } finally {
     await rm(temporary, { force: true });
   }
 }
 
 /** Creates a file exclusively on file systems without hard links. Returns false if the file already exists. */
-async function createPlainly(path: string, text: string): Promise<boolean> {
+async function createWithoutLink(path: string, text: string): Promise<boolean> {
   try {
     await writeNew(path, text);
     return true;
@@ -145,8 +151,8 @@ async function createPlainly(path: string, text: string): Promise<boolean> {
   }
 }
 
-async function replaceWhole(path: string, text: string): Promise<void> {
-  const temporary = await writeBeside(path, text);
+async function replaceAtomically(path: string, text: string): Promise<void> {
+  const temporary = await writeTempFile(path, text);
   try {
     await rename(temporary, path);
   } catch (error) {
@@ -156,7 +162,7 @@ async function replaceWhole(path: string, text: string): Promise<void> {
 }
 
 /** Writes a uniquely named temporary file next to `path`, and returns its path. */
-async function writeBeside(path: string, text: string): Promise<string> {
+async function writeTempFile(path: string, text: string): Promise<string> {
   const temporary = `${path}.${randomUUID()}`;
   await writeNew(temporary, text);
   return temporary;
@@ -182,7 +188,7 @@ async function writeNew(path: string, text: string): Promise<void> {
 async function readLock(path: string): Promise<HeldLock | undefined> {
   try {
     const text = (await readRegular(path)).toString("utf8");
-    return { path, text, info: lockInfoIn(text) };
+    return { path, text, info: parseLockInfo(text) };
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "ENOENT"
       ? undefined
@@ -210,9 +216,9 @@ export async function forceUnlockFile(statePath: string, id: string): Promise<Di
   const path = lockPath(statePath);
   try {
     const held = await readLock(path);
-    if (held === undefined) return notLocked(statePath);
+    if (held === undefined) return notLockedError(statePath);
     const of = held.info?.ID;
-    if (of !== id) return otherLock(of, path);
+    if (of !== id) return lockIdMismatchError(of, path);
     await rm(path);
     return undefined;
   } catch (error) {
@@ -224,10 +230,10 @@ export async function forceUnlockFile(statePath: string, id: string): Promise<Di
   }
 }
 
-const notLocked = (name: string): Diagnostic =>
+const notLockedError = (name: string): Diagnostic =>
   errorDiagnostic("state-not-locked", "The state is not locked", `${name} has no lock to release.`);
 
-const otherLock = (id: string | undefined, path: string): Diagnostic =>
+const lockIdMismatchError = (id: string | undefined, path: string): Diagnostic =>
   errorDiagnostic(
     "lock-id-mismatch",
     "Lock ID does not match",
@@ -236,16 +242,16 @@ const otherLock = (id: string | undefined, path: string): Diagnostic =>
       : `The current lock has the ID ${id}. The state was not unlocked.`,
   );
 
-const cannotLock = (path: string, error: Error): Diagnostic =>
+const lockFailedError = (path: string, error: Error): Diagnostic =>
   errorDiagnostic(
     "state-lock-failed",
     "Failed to lock state",
     `The lock file ${path} could not be created: ${systemErrorSentence(error)}`,
   );
 
-function heldLock(path: string, info: Partial<LockInfo> | undefined): Diagnostic {
-  return lockedProblem(
-    lockLines(info, `The lock file ${path} exists, but does not identify the lock holder.`),
+function lockHeldError(path: string, info: Partial<LockInfo> | undefined): Diagnostic {
+  return stateLockedError(
+    formatLockInfo(info, `The lock file ${path} exists, but does not identify the lock holder.`),
     `If you are sure that the process is no longer running, ${info?.ID === undefined ? "" : `run conn3x force-unlock ${info.ID} or `}delete ${path}.`,
   );
 }

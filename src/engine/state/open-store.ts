@@ -1,14 +1,14 @@
 /** @module Opens a state for reading and writing. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { truncate } from "../../platform/files/write.ts";
-import { Begun } from "./begun.ts";
-import { neededNoMore } from "./errored-state.ts";
-import { backendAt } from "./file-backend.ts";
-import { applyEntries, damagedJournal, type JournalBase, readJournal } from "./journal/journal.ts";
+import { UnfinishedChanges } from "./begun.ts";
+import { checkObsoleteErroredState } from "./errored-state.ts";
+import { toBackend } from "./file-backend.ts";
+import { applyEntries, corruptJournalError, type JournalBase, readJournal } from "./journal/journal.ts";
 import { readState } from "./read-state.ts";
 import { State, type StateFile } from "./state.ts";
-import { backendProblem, type StateBackend, type StateLocation } from "./state-backend.ts";
-import { textIfThere } from "./state-file-text.ts";
+import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
+import { readTextIfExists } from "./state-file-text.ts";
 import type { StateStore } from "./store.ts";
 import { StoreWriter } from "./store-writer.ts";
 
@@ -25,11 +25,13 @@ export type OpenedStore =
  * Reads the state and recovers any changes from the journal of an interrupted run. The caller must hold the state lock.
  */
 export async function openStore(location: StateLocation): Promise<OpenedStore> {
-  const backend = backendAt(location);
+  const backend = toBackend(location);
   try {
     return await open(backend);
   } catch (error) {
-    return { problem: backendProblem(error, "state-read-failed", "Failed to read state", backend.name) };
+    return {
+      problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", backend.name),
+    };
   }
 }
 
@@ -38,24 +40,25 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
   if (emptied !== undefined) return { problem: emptied };
   const { state: file, problem } = readState(content ?? "", backend.name);
   if (problem !== undefined) return { problem };
-  const hash = backend.hashOf(content);
+  const hash = backend.computeHash(content);
   const state = new State(file);
-  const journal = await textIfThere(backend.journal);
+  const journal = await readTextIfExists(backend.journal);
   if (journal === undefined)
-    return { store: new StoreWriter(backend, file, state, hash, new Begun()), warnings: [] };
+    return { store: new StoreWriter(backend, file, state, hash, new UnfinishedChanges()), warnings: [] };
   const read = readJournal(journal, hash);
-  if (read.kind === "damaged") return { problem: damagedJournal(backend, read) };
-  if (read.kind === "misfit") return { problem: misfit(backend, file, read.base) };
+  if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
+  if (read.kind === "misfit") return { problem: journalMismatchError(backend, file, read.base) };
   applyEntries(state, read.entries);
   // Drop a partial last line, which would otherwise corrupt the next line that is appended.
   await truncate(backend.journal, Buffer.byteLength(journal.slice(0, journal.lastIndexOf("\n") + 1)));
-  const begun = withoutStored(read.begun, state);
+  const begun = dropCompletedChanges(read.begun, state);
   const writer = new StoreWriter(backend, file, state, hash, begun);
-  const problems = await writer.takeIn(read.base.lineage, read.entries.length > 0);
+  const problems = await writer.recoverJournal(read.base.lineage, read.entries.length > 0);
   if (problems.length > 0) return { problem: problems[0]! };
   return {
     store: writer,
-    warnings: backend.isRemote && read.entries.length > 0 ? await neededNoMore(writer.identity) : [],
+    warnings:
+      backend.isRemote && read.entries.length > 0 ? await checkObsoleteErroredState(writer.identity) : [],
   };
 }
 
@@ -63,8 +66,8 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
  * Returns the changes that are still unfinished. Omits creates that any engine has since completed, and updates of
  * instances that have been removed.
  */
-function withoutStored(begun: Begun, state: State): Begun {
-  const open = new Begun();
+function dropCompletedChanges(begun: UnfinishedChanges, state: State): UnfinishedChanges {
+  const open = new UnfinishedChanges();
   for (const [address, { module, type, name, instances }] of begun.resources) {
     for (const instance of instances.values())
       if (state.get(address, instance.key) === undefined || begun.isUpdating(address, instance.key))
@@ -75,7 +78,11 @@ function withoutStored(begun: Begun, state: State): Begun {
   return open;
 }
 
-const misfit = ({ journal, name }: StateBackend, file: StateFile, base: JournalBase): Diagnostic =>
+const journalMismatchError = (
+  { journal, name }: StateBackend,
+  file: StateFile,
+  base: JournalBase,
+): Diagnostic =>
   errorDiagnostic(
     "state-journal-mismatch",
     "State journal does not match the state",

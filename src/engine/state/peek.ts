@@ -1,13 +1,13 @@
 /** @module Reads a state without locking or writing it. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { backendAt } from "./file-backend.ts";
-import { applyEntries, damagedJournal, readJournal } from "./journal/journal.ts";
+import { toBackend } from "./file-backend.ts";
+import { applyEntries, corruptJournalError, readJournal } from "./journal/journal.ts";
 import { readState } from "./read-state.ts";
 import { State, type StateFile } from "./state.ts";
-import { backendProblem, type StateBackend, type StateLocation } from "./state-backend.ts";
-import { textIfThere } from "./state-file-text.ts";
+import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
+import { readTextIfExists } from "./state-file-text.ts";
 
-export type Peeked =
+export type PeekResult =
   | { readonly file: StateFile; readonly problem?: undefined }
   | { readonly file?: undefined; readonly problem: Diagnostic };
 
@@ -15,30 +15,32 @@ export type Peeked =
  * Returns the state, including the changes in the journal of an interrupted run. A missing file is treated as an empty
  * state.
  */
-export async function peekState(location: StateLocation): Promise<Peeked> {
-  const backend = backendAt(location);
+export async function peekState(location: StateLocation): Promise<PeekResult> {
+  const backend = toBackend(location);
   try {
     const { text, problem: emptied } = await backend.read();
     if (emptied !== undefined) return { problem: emptied };
     const { state: file, problem } = readState(text ?? "", backend.name);
     if (problem !== undefined) return { problem };
-    const journal = await textIfThere(backend.journal);
+    const journal = await readTextIfExists(backend.journal);
     if (journal === undefined) return { file };
-    const read = readJournal(journal, backend.hashOf(text));
-    if (read.kind === "damaged") return { problem: damagedJournal(backend, read) };
-    if (read.kind === "misfit") return { problem: unreadable(backend) };
+    const read = readJournal(journal, backend.computeHash(text));
+    if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
+    if (read.kind === "misfit") return { problem: journalMismatchError(backend) };
     const state = new State(file);
     applyEntries(state, read.entries);
     const lineage = file.lineage === "" ? read.base.lineage : file.lineage;
     return { file: state.toFile({ serial: file.serial, lineage }) };
   } catch (error) {
-    return { problem: backendProblem(error, "state-read-failed", "Failed to read state", backend.name) };
+    return {
+      problem: diagnosticFromBackendError(error, "state-read-failed", "Failed to read state", backend.name),
+    };
   } finally {
     await backend.close();
   }
 }
 
-const unreadable = ({ journal, name }: StateBackend): Diagnostic =>
+const journalMismatchError = ({ journal, name }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-journal-read-failed",
     "Failed to read state journal",

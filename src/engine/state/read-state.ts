@@ -7,18 +7,18 @@ import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import {
   compactText,
-  corrupt,
-  detached,
+  corruptStateError,
+  createInternCache,
+  detachString,
   expect,
   expectBytes,
   expectCount,
   expectKey,
   expectString,
   expectStrings,
-  type KnownParts,
-  noKnownParts,
+  type InternCache,
+  readInternedJson,
   StateError,
-  sharedText,
 } from "./expectations.ts";
 import {
   emptyStateFile,
@@ -30,7 +30,7 @@ import {
   storedProvider,
 } from "./state.ts";
 
-export type ReadState =
+export type ReadStateResult =
   | { readonly state: StateFile; readonly problem?: undefined }
   | { readonly state?: undefined; readonly problem: Diagnostic };
 
@@ -40,7 +40,7 @@ export type ReadState =
  * @param text the file content. As in OpenTofu, an empty file is an empty state.
  * @param path the name of the file, for error messages
  */
-export function readState(text: string, path: string): ReadState {
+export function readState(text: string, path: string): ReadStateResult {
   if (text.trim() === "") return { state: emptyStateFile };
   try {
     return { state: readFile(new JsonScanner(text)) };
@@ -59,11 +59,12 @@ export function readState(text: string, path: string): ReadState {
 /** Converts a parsing error to a `StateError`, and rethrows any other error. */
 function asStateError(error: unknown): StateError {
   if (error instanceof StateError) return error;
-  if (error instanceof JsonSyntaxError) return corrupt(`The file is not valid JSON (${error.message}).`);
+  if (error instanceof JsonSyntaxError)
+    return corruptStateError(`The file is not valid JSON (${error.message}).`);
   throw error;
 }
 
-const encrypted = (): StateError =>
+const encryptedStateError = (): StateError =>
   new StateError(
     "state-encrypted",
     "State file is encrypted",
@@ -72,7 +73,7 @@ const encrypted = (): StateError =>
 
 function checkVersion(version: unknown): void {
   if (typeof version !== "number" || !Number.isInteger(version) || version < 1) {
-    throw corrupt("The format version is not a positive whole number.");
+    throw corruptStateError("The format version is not a positive whole number.");
   }
   if (version > 4) {
     throw new StateError(
@@ -107,7 +108,7 @@ function readFile(scanner: JsonScanner): StateFile {
   let checkResults = "null";
   scanner.object((name) => {
     // Detect encryption early, so that the file is not reported as corrupt or invalid.
-    if (name === "encrypted_data") throw encrypted();
+    if (name === "encrypted_data") throw encryptedStateError();
     if (name === "version") {
       version = scanner.plain();
       checkVersion(version);
@@ -116,16 +117,16 @@ function readFile(scanner: JsonScanner): StateFile {
     else if (name === "lineage") lineage = expectString(scanner, "lineage");
     else if (name === "outputs") outputs = readOutputs(scanner);
     else if (name === "resources") readResources(scanner, resources, foreign);
-    else if (name === "check_results") checkResults = detached(scanner.raw());
+    else if (name === "check_results") checkResults = detachString(scanner.raw());
     else scanner.skip();
   });
   scanner.finish();
   if (version === undefined)
     throw new StateError("invalid-state-file", "Invalid state file", 'The "version" field is missing.');
-  if (lineage === undefined || lineage === "") throw corrupt('The "lineage" field is missing.');
-  if (serial === undefined) throw corrupt('The "serial" field is missing.');
+  if (lineage === undefined || lineage === "") throw corruptStateError('The "lineage" field is missing.');
+  if (serial === undefined) throw corruptStateError('The "serial" field is missing.');
   if (toolVersion === undefined || !/^\d+\.\d+\.\d+/.test(toolVersion)) {
-    throw corrupt('The "terraform_version" field is not a valid version number.');
+    throw corruptStateError('The "terraform_version" field is not a valid version number.');
   }
   return { toolVersion, serial, lineage, outputs, resources, foreign, checkResults };
 }
@@ -144,12 +145,12 @@ export function readOutputs(scanner: JsonScanner): ReadonlyMap<string, StateOutp
     let sensitive = false;
     expect(scanner, "object", `output "${name}"`);
     scanner.object((member) => {
-      if (member === "value") value = detached(scanner.raw());
-      else if (member === "type") type = detached(scanner.raw());
+      if (member === "value") value = detachString(scanner.raw());
+      else if (member === "type") type = detachString(scanner.raw());
       else if (member === "sensitive") sensitive = scanner.plain() === true;
       else scanner.skip();
     });
-    outputs.set(detached(name), { value, type, sensitive });
+    outputs.set(detachString(name), { value, type, sensitive });
   });
   return outputs;
 }
@@ -167,12 +168,12 @@ function readResources(
   scanner.array(() => {
     const start = scanner.position;
     const { head, instances } = readResource(scanner);
-    const address = addressOf(head);
+    const address = formatResourceAddress(head);
     if (instances === undefined) {
       foreign.push({ ...head, address, json: scanner.since(start) });
       return;
     }
-    if (resources.has(address)) throw corrupt(`The file contains ${address} twice.`);
+    if (resources.has(address)) throw corruptStateError(`The file contains ${address} twice.`);
     // An entry without instances is left over from a removed resource.
     if (instances.current.size + instances.deposed.size === 0) return;
     const { module, type, name } = head;
@@ -182,7 +183,7 @@ function readResources(
   });
 }
 
-interface Head {
+interface ResourceHeader {
   readonly module: string;
   readonly mode: string;
   readonly type: string;
@@ -197,7 +198,7 @@ interface Instances {
 
 /** Reads a resource entry. Its instances are parsed only if the Conn3x provider manages it. */
 function readResource(scanner: JsonScanner): {
-  readonly head: Head;
+  readonly head: ResourceHeader;
   readonly instances: Instances | undefined;
 } {
   const head = { module: "", mode: "", type: "", name: "", provider: "" };
@@ -208,8 +209,8 @@ function readResource(scanner: JsonScanner): {
   scanner.object((name) => {
     if (name === "module" || name === "mode" || name === "type" || name === "name" || name === "provider") {
       head[name] = expectString(scanner, name);
-    } else if (name === "instances" && isOurs(head)) {
-      instances = readInstances(scanner, addressOf(head));
+    } else if (name === "instances" && isConn3xResource(head)) {
+      instances = readInstances(scanner, formatResourceAddress(head));
     } else if (name === "instances") {
       early = scanner.raw();
     } else {
@@ -217,30 +218,36 @@ function readResource(scanner: JsonScanner): {
     }
   });
   if (head.mode === "" || head.type === "" || head.name === "" || head.provider === "") {
-    throw corrupt("A resource is missing its mode, type, name or provider.");
+    throw corruptStateError("A resource is missing its mode, type, name or provider.");
   }
   if (head.module !== "" && parseModule(head.module) === undefined)
-    throw corrupt(`${head.type}.${head.name} has the invalid module address ${quoted(head.module)}.`);
-  if (!isOurs(head)) return { head, instances: undefined };
-  return { head, instances: instances ?? readInstances(new JsonScanner(early ?? "[]"), addressOf(head)) };
+    throw corruptStateError(
+      `${head.type}.${head.name} has the invalid module address ${quoted(head.module)}.`,
+    );
+  if (!isConn3xResource(head)) return { head, instances: undefined };
+  return {
+    head,
+    instances: instances ?? readInstances(new JsonScanner(early ?? "[]"), formatResourceAddress(head)),
+  };
 }
 
-const isOurs = ({ provider, mode, type, name }: Head): boolean =>
+const isConn3xResource = ({ provider, mode, type, name }: ResourceHeader): boolean =>
   provider === storedProvider && mode === "managed" && type !== "" && name !== "";
 
-const addressOf = ({ module, mode, type, name }: Head): string =>
+const formatResourceAddress = ({ module, mode, type, name }: ResourceHeader): string =>
   inModule(module, mode === "data" ? `data.${type}.${name}` : `${type}.${name}`);
 
 function readInstances(scanner: JsonScanner, address: string): Instances {
   const current = new Map<InstanceKey, StateInstance>();
   const deposed = new Map<string, StateInstance>();
-  const known = noKnownParts();
+  const cache = createInternCache();
   expect(scanner, "array", `the instances of ${address}`);
   scanner.array(() => {
-    const instance = readInstance(scanner, address, known);
-    const isTwice =
+    const instance = readInstance(scanner, address, cache);
+    const isDuplicate =
       instance.deposed === undefined ? current.has(instance.key) : deposed.has(instance.deposed);
-    if (isTwice) throw corrupt(`The file contains ${instanceAddress(address, instance.key)} twice.`);
+    if (isDuplicate)
+      throw corruptStateError(`The file contains ${instanceAddress(address, instance.key)} twice.`);
     if (instance.deposed === undefined) current.set(instance.key, instance);
     else deposed.set(instance.deposed, instance);
   });
@@ -251,7 +258,7 @@ function readInstances(scanner: JsonScanner, address: string): Instances {
 export function readInstance(
   scanner: JsonScanner,
   address: string,
-  known: KnownParts = noKnownParts(),
+  cache: InternCache = createInternCache(),
 ): StateInstance {
   let key: InstanceKey;
   let status: unknown;
@@ -270,16 +277,16 @@ export function readInstance(
     else if (name === "attributes") {
       expect(scanner, "object", `the attributes of ${address}`);
       attributes = compactText(scanner.raw());
-    } else if (name === "sensitive_attributes") sensitivePaths = sharedText(scanner, known);
-    else if (name === "private") secret = expectBytes(scanner, known);
-    else if (name === "dependencies") dependencies = expectStrings(scanner, address, known);
+    } else if (name === "sensitive_attributes") sensitivePaths = readInternedJson(scanner, cache);
+    else if (name === "private") secret = expectBytes(scanner, cache);
+    else if (name === "dependencies") dependencies = expectStrings(scanner, address, cache);
     else if (name === "create_before_destroy") createBeforeDestroy = scanner.plain() === true;
     else if (name === "deposed") deposed = expectString(scanner, "deposed");
     else scanner.skip();
   });
-  if (attributes === undefined) throw corrupt(`An instance of ${address} has no attributes.`);
+  if (attributes === undefined) throw corruptStateError(`An instance of ${address} has no attributes.`);
   if (status !== undefined && status !== "tainted")
-    throw corrupt(`An instance of ${address} has an unknown status.`);
+    throw corruptStateError(`An instance of ${address} has an unknown status.`);
   return {
     key,
     tainted: status === "tainted",

@@ -16,21 +16,25 @@ export function selectInstances(
   instances: readonly StoredInstance[],
   addresses: readonly string[],
 ): { readonly selected: readonly StoredInstance[]; readonly problem?: Diagnostic } {
-  const known = new Set(instances.flatMap(namesOf));
+  const known = new Set(instances.flatMap(listMatchingAddresses));
   const unknown = addresses.find((address) => !known.has(address));
-  if (unknown !== undefined) return { selected: [], problem: noSuchAddress(unknown, known) };
+  if (unknown !== undefined) return { selected: [], problem: addressNotFoundError(unknown, known) };
   const wanted = new Set(addresses);
-  return { selected: instances.filter((instance) => namesOf(instance).some((name) => wanted.has(name))) };
+  return {
+    selected: instances.filter((instance) =>
+      listMatchingAddresses(instance).some((name) => wanted.has(name)),
+    ),
+  };
 }
 
-const namesOf = ({ address, resource }: StoredInstance): readonly string[] => [
+const listMatchingAddresses = ({ address, resource }: StoredInstance): readonly string[] => [
   address,
   resource,
-  ...modulesOf(resource),
+  ...listEnclosingModules(resource),
 ];
 
 /** Lists the modules that contain a resource, both with and without their keys: `module.a`, `module.a["x"]`. */
-function modulesOf(resource: string): readonly string[] {
+function listEnclosingModules(resource: string): readonly string[] {
   if (!resource.startsWith("module.")) return [];
   const { modules = [] } = parseAddress(resource) ?? {};
   return modules.flatMap(({ name, key }, at) => {
@@ -40,7 +44,7 @@ function modulesOf(resource: string): readonly string[] {
   });
 }
 
-function noSuchAddress(address: string, known: Iterable<string>): Diagnostic {
+function addressNotFoundError(address: string, known: Iterable<string>): Diagnostic {
   const near = findClosestName(address, known);
   const quotes = /\[[^"\d]/.test(address)
     ? ` Your shell may have removed the quotes around the key. Write the address as '${address.replace(/\[(.*)\]$/, '["$1"]')}'.`

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PathStep } from "../../values/path.ts";
-import { readSensitivePaths, sensitivePathsText } from "./sensitive-paths.ts";
+import { readSensitivePaths, serializeSensitivePaths } from "./sensitive-paths.ts";
 
 const marks = new Set(["sensitive"] as const);
 
 test("writes paths in OpenTofu's format without duplicates", () => {
   const path = [{ attribute: "input" }, { attribute: "deep" }, { key: "k" }, { index: 0 }];
-  const text = sensitivePathsText([
+  const text = serializeSensitivePaths([
     { path, marks },
     { path: [{ attribute: "a" }], marks },
     { path, marks },
@@ -24,7 +24,7 @@ test("writes paths in OpenTofu's format without duplicates", () => {
 });
 
 test("omits marks other than sensitive", () => {
-  expect(sensitivePathsText([{ path: [], marks: new Set(["ephemeral"] as const) }])).toBe("[]");
+  expect(serializeSensitivePaths([{ path: [], marks: new Set(["ephemeral"] as const) }])).toBe("[]");
 });
 
 test("round-trips any path", () => {
@@ -36,7 +36,9 @@ test("round-trips any path", () => {
   fc.assert(
     fc.property(fc.array(step), (path) => {
       const normal = path.map((one) => ("key" in one ? { key: one.key.normalize("NFC") } : one));
-      expect(readSensitivePaths(sensitivePathsText([{ path, marks }]))).toEqual([{ path: normal, marks }]);
+      expect(readSensitivePaths(serializeSensitivePaths([{ path, marks }]))).toEqual([
+        { path: normal, marks },
+      ]);
     }),
   );
 });

@@ -43,14 +43,14 @@ function readStep(json: Json): PathStep | undefined {
 }
 
 /** Serialises the paths that are marked as sensitive, sorted and without duplicates. */
-export function sensitivePathsText(paths: readonly MarkedPath[]): string {
-  const texts = paths.filter(({ marks }) => marks.has("sensitive")).map(({ path }) => pathText(path));
+export function serializeSensitivePaths(paths: readonly MarkedPath[]): string {
+  const texts = paths.filter(({ marks }) => marks.has("sensitive")).map(({ path }) => serializePath(path));
   return `[${[...new Set(texts)].sort(compareText).join(",")}]`;
 }
 
-const pathText = (path: Path): string => `[${path.map(stepText).join(",")}]`;
+const serializePath = (path: Path): string => `[${path.map(serializeStep).join(",")}]`;
 
-function stepText(step: PathStep): string {
+function serializeStep(step: PathStep): string {
   if ("attribute" in step) return `{"type":"get_attr","value":${jsonString(step.attribute)}}`;
   const [key, type] = "index" in step ? [step.index, "number"] : [jsonString(step.key), "string"];
   return `{"type":"index","value":{"value":${key},"type":"${type}"}}`;

@@ -5,7 +5,7 @@
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { EncodedText, TextPart } from "./encoded.ts";
-import type { Locked, LockTerms } from "./lock.ts";
+import type { LockParameters, LockResult } from "./lock.ts";
 import type { StateFileText } from "./state-file-text.ts";
 
 /** The storage for one state. */
@@ -21,7 +21,7 @@ export interface StateBackend {
   /** A warning that `init` shows if the connection to the backend is insecure. */
   readonly caution?: Diagnostic | undefined;
   /** Acquires the state lock and prepares the backend for writing. */
-  lock(terms: LockTerms): Promise<Locked>;
+  lock(terms: LockParameters): Promise<LockResult>;
   /**
    * Releases a lock that another process left behind.
    *
@@ -31,11 +31,11 @@ export interface StateBackend {
   /** Reads the stored state. Throws a `BackendError` or a file system error on failure. */
   read(): Promise<StateFileText>;
   /** Returns a hexadecimal hash of a state's content, or `none` for a missing or empty state. */
-  hashOf(text: string | undefined): string;
+  computeHash(text: string | undefined): string;
   /** Encodes a serialised state for writing, and computes its size and hash. */
   encode(parts: Iterable<TextPart>): EncodedText;
   /** Returns the hash of the currently stored state. Throws the same errors as {@link read}. */
-  presentHash(): Promise<string>;
+  readCurrentHash(): Promise<string>;
   /** Backs up the stored state. Remote backends skip this step. Throws the same errors as {@link read}. */
   backUp(): Promise<void>;
   /** Replaces the stored state. Throws the same errors as {@link read}. */
@@ -59,7 +59,12 @@ export class BackendError extends Error {
 }
 
 /** Converts a `BackendError` or a system error to a diagnostic, and rethrows any other error. */
-export function backendProblem(error: unknown, code: string, summary: string, name: string): Diagnostic {
+export function diagnosticFromBackendError(
+  error: unknown,
+  code: string,
+  summary: string,
+  name: string,
+): Diagnostic {
   if (error instanceof BackendError) return error.diagnostic;
   if ((error as NodeJS.ErrnoException).code === undefined) throw error;
   return errorDiagnostic(code, summary, `${name}: ${systemErrorSentence(error)}`);

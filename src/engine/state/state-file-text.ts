@@ -16,15 +16,15 @@ export type StateFileText =
  *
  * @throws the file system error if the file cannot be read
  */
-export async function stateFileText(path: string): Promise<StateFileText> {
-  const text = await textIfThere(path);
+export async function readStateFileText(path: string): Promise<StateFileText> {
+  const text = await readTextIfExists(path);
   if (text === undefined || text.trim() !== "") return { text };
-  const backup = await textIfThere(`${path}.backup`);
-  return backup === undefined || backup.trim() === "" ? { text } : { problem: emptied(path) };
+  const backup = await readTextIfExists(`${path}.backup`);
+  return backup === undefined || backup.trim() === "" ? { text } : { problem: emptyStateFileError(path) };
 }
 
 /** Returns the SHA-256 hash of a file, or undefined if the file is missing or empty. */
-export async function hashIfThere(path: string): Promise<string | undefined> {
+export async function hashFileIfExists(path: string): Promise<string | undefined> {
   const hash = createHash("sha256");
   let isEmpty = true;
   try {
@@ -40,7 +40,7 @@ export async function hashIfThere(path: string): Promise<string | undefined> {
 }
 
 /** Reads a file as UTF-8, or returns undefined if it does not exist. */
-export async function textIfThere(path: string): Promise<string | undefined> {
+export async function readTextIfExists(path: string): Promise<string | undefined> {
   try {
     return (await readRegular(path)).toString("utf8");
   } catch (error) {
@@ -49,7 +49,7 @@ export async function textIfThere(path: string): Promise<string | undefined> {
   }
 }
 
-const emptied = (path: string): Diagnostic =>
+const emptyStateFileError = (path: string): Diagnostic =>
   errorDiagnostic(
     "state-file-empty",
     "State file is empty",

@@ -5,17 +5,17 @@ import type { InstanceKey } from "../../values/address.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { dynamicType, numberType, objectOf, stringType } from "../../values/type.ts";
 import { numberValue, unknownValue } from "../../values/value.ts";
-import { encoded } from "./encoded.ts";
-import { escapeLikeGo, layOut } from "./json-layout.ts";
+import { encodeText } from "./encoded.ts";
+import { escapeLikeGo, indentJson } from "./json-layout.ts";
 import { readState } from "./read-state.ts";
 import { State, type StateFile, type StateInstance, storedProvider } from "./state.ts";
-import { valueText } from "./value-text.ts";
-import { compareKeys, stateParts, stateText } from "./write-state.ts";
+import { serializeValue } from "./value-text.ts";
+import { compareKeys, formatState, serializeState } from "./write-state.ts";
 
 /** Reads a state that OpenTofu or Terraform wrote for `capture.tf`. */
 const fixture = (name: string): string =>
   readFileSync(new URL(`../testing/fixtures/${name}`, import.meta.url), "utf8");
-const asOurs = (text: string): string =>
+const withConn3xProvider = (text: string): string =>
   text.replaceAll(
     JSON.stringify('provider["terraform.io/builtin/terraform"]'),
     JSON.stringify(storedProvider),
@@ -36,13 +36,13 @@ describe("a state that another engine wrote", () => {
   ]) {
     test(`${name} round-trips byte for byte, with Conn3x resources and with foreign resources`, () => {
       const text = fixture(name).trimEnd();
-      expect(stateText(read(text)).trimEnd()).toBe(text);
-      expect(stateText(read(asOurs(text))).trimEnd()).toBe(asOurs(text));
+      expect(formatState(read(text)).trimEnd()).toBe(text);
+      expect(formatState(read(withConn3xProvider(text))).trimEnd()).toBe(withConn3xProvider(text));
     });
   }
 
   test("is parsed into resources, outputs and check results", () => {
-    const state = read(asOurs(fixture("opentofu-1.12.tfstate")));
+    const state = read(withConn3xProvider(fixture("opentofu-1.12.tfstate")));
     expect(state.toolVersion).toBe("1.12.6");
     expect([...state.resources.keys()]).toEqual([
       "terraform_data.a",
@@ -65,7 +65,7 @@ describe("a state that another engine wrote", () => {
   });
 
   test("keeps deposed objects separate from the current instances", () => {
-    const state = read(asOurs(fixture("opentofu-1.12-deposed.tfstate")));
+    const state = read(withConn3xProvider(fixture("opentofu-1.12-deposed.tfstate")));
     const { instances, deposed } = state.resources.get("terraform_data.a")!;
     expect([...instances.keys()]).toEqual(["x", "y"]);
     expect([...deposed!.values()].map(({ key, deposed }) => [key, deposed])).toEqual([
@@ -80,11 +80,13 @@ test("serialises objects exactly as the other engine wrote them", () => {
   const dynamic = dynamicType;
   const type = objectOf({ id: stringType, input: dynamic, output: dynamic, triggers_replace: dynamic });
   let objects = 0;
-  for (const { instances } of read(asOurs(fixture("terraform-1.11.tfstate"))).resources.values()) {
+  for (const { instances } of read(
+    withConn3xProvider(fixture("terraform-1.11.tfstate")),
+  ).resources.values()) {
     for (const { attributes } of instances.values()) {
       const object = fromJson(parseJson(attributes), type);
       if (!("value" in object)) throw new Error(object.error);
-      expect(layOut(escapeLikeGo(valueText(object.value, type)), 5)).toBe(layOut(attributes, 5));
+      expect(indentJson(escapeLikeGo(serializeValue(object.value, type)), 5)).toBe(indentJson(attributes, 5));
       objects++;
     }
   }
@@ -92,13 +94,13 @@ test("serialises objects exactly as the other engine wrote them", () => {
 });
 
 test("refuses to serialise unknown values and infinite numbers", () => {
-  expect(() => valueText(unknownValue(stringType), stringType)).toThrow(RangeError);
-  expect(() => valueText(numberValue(Number.POSITIVE_INFINITY), numberType)).toThrow(RangeError);
+  expect(() => serializeValue(unknownValue(stringType), stringType)).toThrow(RangeError);
+  expect(() => serializeValue(numberValue(Number.POSITIVE_INFINITY), numberType)).toThrow(RangeError);
 });
 
 describe("invalid state files", () => {
   const good = fixture("opentofu-empty.tfstate");
-  for (const [what, text, summary] of [
+  for (const [label, text, summary] of [
     ["rejects a truncated file", fixture("opentofu-1.12.tfstate").slice(0, 2000), "State file is corrupt"],
     ["rejects an unrelated JSON object", '{"a": 1}', "Invalid state file"],
     ["rejects a JSON array", "[]", "Invalid state file"],
@@ -126,7 +128,7 @@ describe("invalid state files", () => {
     ["rejects a negative serial", good.replace(/"serial": \d+/, '"serial": -1'), "State file is corrupt"],
     [
       "rejects an invalid module address",
-      asOurs(fixture("opentofu-1.12.tfstate")).replace(
+      withConn3xProvider(fixture("opentofu-1.12.tfstate")).replace(
         '"mode": "managed"',
         '"module": "module.a[", "mode": "managed"',
       ),
@@ -134,16 +136,16 @@ describe("invalid state files", () => {
     ],
     [
       "rejects a duplicate instance",
-      asOurs(fixture("opentofu-1.12.tfstate")).replace('"index_key": 1', '"index_key": 0'),
+      withConn3xProvider(fixture("opentofu-1.12.tfstate")).replace('"index_key": 1', '"index_key": 0'),
       "State file is corrupt",
     ],
     [
       "rejects a duplicate deposed object",
-      asOurs(fixture("opentofu-1.12-deposed.tfstate")).replace("d04f75eb", "e6eed53b"),
+      withConn3xProvider(fixture("opentofu-1.12-deposed.tfstate")).replace("d04f75eb", "e6eed53b"),
       "State file is corrupt",
     ],
   ] as const) {
-    test(what, () => expect(readState(text, "terraform.tfstate").problem?.summary).toBe(summary));
+    test(label, () => expect(readState(text, "terraform.tfstate").problem?.summary).toBe(summary));
   }
 
   test("treats an empty file as an empty state", () => expect(read("").serial).toBe(0));
@@ -173,13 +175,13 @@ test("adds, replaces and removes instances, and removes a resource with its last
 });
 
 test("writes a consistent snapshot even if the state changes during the write", () => {
-  const text = asOurs(fixture("opentofu-1.12.tfstate"));
+  const text = withConn3xProvider(fixture("opentofu-1.12.tfstate"));
   const file = read(text);
   const state = new State(file);
-  const { bytes } = encoded(stateParts(state.toFile(file)));
+  const { bytes } = encodeText(serializeState(state.toFile(file)));
   state.remove("terraform_data.c", 0);
   state.put("terraform_data", "a", instance("a"));
-  expect(layOut(Buffer.concat([...bytes]).toString(), 0)).toBe(text.trimEnd());
+  expect(indentJson(Buffer.concat([...bytes]).toString(), 0)).toBe(text.trimEnd());
 });
 
 test("round-trips arbitrary instances", () => {
@@ -197,7 +199,7 @@ test("round-trips arbitrary instances", () => {
     fc.property(fc.uniqueArray(stored, { selector: ({ key }) => key }), (instances) => {
       const state = new State(read(""));
       for (const one of instances) state.put("conn3x_file", "a", { ...one, sensitivePaths: "[]" });
-      const text = stateText(state.toFile({ serial: 1, lineage: "l" }));
+      const text = formatState(state.toFile({ serial: 1, lineage: "l" }));
       const back = [...(read(text).resources.get("conn3x_file.a")?.instances.values() ?? [])];
       const plain = (list: readonly { key: InstanceKey; attributes: string; private: Uint8Array }[]) =>
         list
@@ -211,8 +213,8 @@ test("round-trips arbitrary instances", () => {
 test("indents any JSON like JSON.stringify with two spaces", () => {
   fc.assert(
     fc.property(fc.jsonValue(), (json) => {
-      expect(layOut(JSON.stringify(json), 0)).toBe(JSON.stringify(json, null, 2));
-      expect(layOut(JSON.stringify(json, null, 4), 0)).toBe(JSON.stringify(json, null, 2));
+      expect(indentJson(JSON.stringify(json), 0)).toBe(JSON.stringify(json, null, 2));
+      expect(indentJson(JSON.stringify(json, null, 4), 0)).toBe(JSON.stringify(json, null, 2));
     }),
   );
 });

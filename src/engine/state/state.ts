@@ -84,7 +84,7 @@ export const emptyStateFile: StateFile = {
   checkResults: "null",
 };
 
-interface OpenResource extends StateResource {
+interface MutableResource extends StateResource {
   readonly instances: Map<InstanceKey, StateInstance>;
   readonly deposed: Map<string, StateInstance>;
 }
@@ -92,7 +92,7 @@ interface OpenResource extends StateResource {
 /** The mutable state of a run: the current instances, outputs and check results. */
 export class State {
   readonly #base: StateFile;
-  readonly #resources = new Map<string, OpenResource>();
+  readonly #resources = new Map<string, MutableResource>();
   #outputs: ReadonlyMap<string, StateOutput>;
   #checkResults: string;
 

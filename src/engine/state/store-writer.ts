@@ -11,9 +11,9 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
 import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";
-import type { Begun } from "./begun.ts";
+import type { UnfinishedChanges } from "./begun.ts";
 import type { EncodedText } from "./encoded.ts";
-import { keepErroredState } from "./errored-state.ts";
+import { writeErroredState } from "./errored-state.ts";
 import {
   beginLine,
   foldedLine,
@@ -25,11 +25,11 @@ import {
   updateLine,
 } from "./journal/journal.ts";
 import { JournalFile } from "./journal/journal-file.ts";
-import { type Change, Unrecorded } from "./journal/unrecorded.ts";
+import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded.ts";
 import type { State, StateFile, StateInstance, StateOutput } from "./state.ts";
 import { BackendError, type StateBackend } from "./state-backend.ts";
 import type { StateIdentity, StateStore } from "./store.ts";
-import { stateParts } from "./write-state.ts";
+import { serializeState } from "./write-state.ts";
 
 /**
  * Scales the interval between state writes with the size of the state. A fixed interval would make the total write time
@@ -39,7 +39,7 @@ const bytesPerMillisecond = 500;
 
 export class StoreWriter implements StateStore {
   readonly state: State;
-  readonly begun: Begun;
+  readonly begun: UnfinishedChanges;
   readonly file: StateFile;
   problem: Diagnostic | undefined;
   readonly #backend: StateBackend;
@@ -52,13 +52,13 @@ export class StoreWriter implements StateStore {
   #headed = false;
   #changed = false;
   #backedUp = false;
-  readonly #unrecorded = new Unrecorded();
+  readonly #unrecorded = new UnrecordedChanges();
   #timer: NodeJS.Timeout | undefined;
   /** The size in bytes of the most recently encoded state. */
   #size = 0;
   #folding: Promise<void> = Promise.resolve();
 
-  constructor(backend: StateBackend, file: StateFile, state: State, hash: string, begun: Begun) {
+  constructor(backend: StateBackend, file: StateFile, state: State, hash: string, begun: UnfinishedChanges) {
     this.begun = begun;
     this.#backend = backend;
     this.file = file;
@@ -136,7 +136,7 @@ export class StoreWriter implements StateStore {
   /**
    * Saves the changes recovered from an earlier run's journal, and then reduces the journal to its unfinished changes.
    */
-  async takeIn(lineage: string, changed: boolean): Promise<readonly Diagnostic[]> {
+  async recoverJournal(lineage: string, changed: boolean): Promise<readonly Diagnostic[]> {
     if (this.file.lineage === "" && lineage !== "") this.#lineage = lineage;
     if (changed) {
       this.#changed = true;
@@ -171,7 +171,7 @@ export class StoreWriter implements StateStore {
     }
   }
 
-  #change(line: () => string, change?: Change): void {
+  #change(line: () => string, change?: UnrecordedChange): void {
     this.#changed = true;
     const interval = Math.max(this.#backend.foldInterval, this.#size / bytesPerMillisecond);
     this.#timer ??= setTimeout(() => this.#foldSoon(), interval);
@@ -224,7 +224,7 @@ export class StoreWriter implements StateStore {
     this.#timer = undefined;
     this.#changed = false;
     const serial = this.#serial + 1;
-    const parts = stateParts(this.state.toFile({ serial, lineage: this.#lineage }));
+    const parts = serializeState(this.state.toFile({ serial, lineage: this.#lineage }));
     const content = this.#backend.encode(parts);
     this.#size = content.size;
     try {
@@ -247,7 +247,7 @@ export class StoreWriter implements StateStore {
   }
 
   async #checkUntouched(): Promise<void> {
-    if ((await this.#backend.presentHash()) !== this.#hash)
+    if ((await this.#backend.readCurrentHash()) !== this.#hash)
       throw new PlainError("another program modified the state during this run");
   }
 
@@ -260,7 +260,7 @@ export class StoreWriter implements StateStore {
 
   /** Writes the state to `errored.tfstate`, as OpenTofu does if the backend cannot save it. */
   async #keepHere({ bytes }: EncodedText): Promise<void> {
-    const kept = await keepErroredState(bytes);
+    const kept = await writeErroredState(bytes);
     const { problem } = this;
     if (problem !== undefined) this.problem = { ...problem, detail: `${problem.detail}\n\n${kept}` };
   }

@@ -49,7 +49,7 @@ const keys = (store: StateStore): unknown[] => [
 ];
 
 /** Writes a state with the single instance `old`. */
-async function written(): Promise<void> {
+async function writeInitialState(): Promise<void> {
   const store = await open();
   store.put("conn3x_file", "a", instance("old"));
   expect(await store.close()).toEqual([]);
@@ -62,7 +62,7 @@ test("writes no state file if nothing changes", async () => {
 });
 
 test("writes the state, backs up the previous version and deletes the journal on close", async () => {
-  await written();
+  await writeInitialState();
   const before = readFileSync(path, "utf8");
   const store = await open();
   store.put("conn3x_file", "a", instance("h1", '{"n":9007199254740993}'));
@@ -79,7 +79,7 @@ test("writes the state, backs up the previous version and deletes the journal on
 test("creates the state file, journal and backup with mode 0600", async () => {
   const umask = process.umask(0o022);
   try {
-    await written();
+    await writeInitialState();
     const store = await open();
     store.put("conn3x_file", "a", instance("h1"));
     expect(statSync(journalPath(path)).mode & 0o777).toBe(0o600);
@@ -92,12 +92,12 @@ test("creates the state file, journal and backup with mode 0600", async () => {
 
 test("preserves the mode of an existing state file", async () => {
   writeFileSync(path, "", { mode: 0o640 });
-  await written();
+  await writeInitialState();
   expect(statSync(path).mode & 0o777).toBe(0o640);
 });
 
 test("gives the backup the same permissions as the state file", async () => {
-  await written();
+  await writeInitialState();
   chmodSync(path, 0o600);
   writeFileSync(`${path}.backup`, "", { mode: 0o644 });
   const store = await open();
@@ -111,7 +111,7 @@ test("gives the backup the same permissions as the state file", async () => {
 
 describe("after a killed process", () => {
   test("recovers the completed changes in the next run", async () => {
-    await written();
+    await writeInitialState();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1", '{"n":9007199254740993}'));
     killed.put("conn3x_file", "a", instance("h2"));
@@ -138,7 +138,7 @@ describe("after a killed process", () => {
   });
 
   test("ignores a partial last line in the journal", async () => {
-    await written();
+    await writeInitialState();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1"));
     appendFileSync(journalPath(path), '{"put":{"type":"conn3x_fi');
@@ -146,7 +146,7 @@ describe("after a killed process", () => {
   });
 
   test("does not replay entries that were already written to the state", async () => {
-    await written();
+    await writeInitialState();
     const store = await open();
     store.put("conn3x_file", "a", instance("h1"));
     const begun = readFileSync(journalPath(path), "utf8");
@@ -162,7 +162,7 @@ describe("after a killed process", () => {
   });
 
   test("rejects the journal and changes no files if another engine has since written the state", async () => {
-    await written();
+    await writeInitialState();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1"));
     const other = readFileSync(path, "utf8").replace('"serial": 1', '"serial": 2');
@@ -176,7 +176,7 @@ describe("after a killed process", () => {
   });
 
   test("rejects a journal with a corrupt line in the middle", async () => {
-    await written();
+    await writeInitialState();
     const killed = await open();
     killed.put("conn3x_file", "a", instance("h1"));
     appendFileSync(journalPath(path), "garbage\n");
@@ -191,7 +191,7 @@ describe("an unfinished create", () => {
   ];
 
   test("is carried over to later runs until one of them completes it", async () => {
-    await written();
+    await writeInitialState();
     const killed = await open();
     killed.begin("conn3x_file", "a", instance("h1"));
     killed.begin("conn3x_file", "a", instance("h2"));
@@ -228,7 +228,7 @@ describe("an unfinished create", () => {
   });
 
   test("survives a state write by another program, unless that state contains the instance", async () => {
-    await written();
+    await writeInitialState();
     const killed = await open();
     killed.begin("conn3x_file", "a", instance("h1"));
     killed.begin("conn3x_file", "a", instance("old"));
@@ -239,7 +239,7 @@ describe("an unfinished create", () => {
 });
 
 test("does not overwrite a state that another program wrote during the run", async () => {
-  await written();
+  await writeInitialState();
   const store = await open();
   store.put("conn3x_file", "a", instance("h1"));
   const other = readFileSync(path, "utf8").replace('"serial": 1', '"serial": 2');
@@ -261,7 +261,7 @@ test("has written each change to the journal when durable() resolves", async () 
 test("writes the state file periodically during a run", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   try {
-    await written();
+    await writeInitialState();
     const store = await open();
     store.put("conn3x_file", "a", instance("h1"));
     vi.advanceTimersByTime(foldInterval);
@@ -294,7 +294,7 @@ test("waits 10 seconds instead of 2 between writes of a 5 MB state", async () =>
 });
 
 test("reports the unrecorded changes and keeps the old state if no file can be written", async () => {
-  await written();
+  await writeInitialState();
   const before = readFileSync(path, "utf8");
   const store = await open();
   // Directories at these paths make the backup and journal writes fail.
@@ -303,17 +303,19 @@ test("reports the unrecorded changes and keeps the old state if no file can be w
   store.put("conn3x_file", "a", instance("h1", '{"ssh":{"address":"10.0.0.1"}}'));
   expect(store.problem?.summary).toBe("Failed to save state");
   store.remove("conn3x_file.a", "old");
-  const said = await store.close();
-  expect(said.map(({ summary }) => summary)).toEqual([
+  const diagnostics = await store.close();
+  expect(diagnostics.map(({ summary }) => summary)).toEqual([
     "Failed to save state",
     "Failed to record applied changes",
   ]);
-  expect(said[1]!.detail).toContain('    conn3x_file.a["h1"] (10.0.0.1): applied\n    conn3x_file.a["old"]');
+  expect(diagnostics[1]!.detail).toContain(
+    '    conn3x_file.a["h1"] (10.0.0.1): applied\n    conn3x_file.a["old"]',
+  );
   expect(readFileSync(path, "utf8")).toBe(before);
 });
 
 test("does not report a change as unrecorded if a later journal write succeeds", async () => {
-  await written();
+  await writeInitialState();
   const store = await open();
   mkdirSync(`${path}.backup`);
   mkdirSync(journalPath(path));
@@ -328,8 +330,8 @@ describe("when the state file cannot be written", () => {
   const backup = () => `${path}.backup`;
 
   /** Opens a store whose periodic write of the state file has failed. */
-  async function unfolded(): Promise<StateStore> {
-    await written();
+  async function openWithFailedWrite(): Promise<StateStore> {
+    await writeInitialState();
     const store = await open();
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     try {
@@ -344,7 +346,7 @@ describe("when the state file cannot be written", () => {
   }
 
   test("still records the changes in progress in the journal", async () => {
-    const store = await unfolded();
+    const store = await openWithFailedWrite();
     store.begin("conn3x_file", "a", instance("h3"));
     store.put("conn3x_file", "a", instance("h2"));
     store.remove("conn3x_file.a", "old");
@@ -357,7 +359,7 @@ describe("when the state file cannot be written", () => {
   });
 
   test("saves all changes and backs up the old state once writing succeeds again", async () => {
-    const store = await unfolded();
+    const store = await openWithFailedWrite();
     const old = readFileSync(path, "utf8");
     rmdirSync(backup());
     store.put("conn3x_file", "a", instance("h2"));

@@ -3,7 +3,7 @@
 import { basename, dirname, join } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import type { Begun } from "./begun.ts";
+import type { UnfinishedChanges } from "./begun.ts";
 import type { State, StateFile, StateInstance, StateOutput } from "./state.ts";
 
 /** A state and its journal, opened by the run that holds the lock. */
@@ -17,7 +17,7 @@ export interface StateStore {
   /** The first error that occurred while saving. Once it is set, the run must not start any further changes. */
   readonly problem: Diagnostic | undefined;
   /** The unfinished creates and updates of this run and of earlier runs that were killed. */
-  readonly begun: Begun;
+  readonly begun: UnfinishedChanges;
   /**
    * Records the start of a create. Call it before changing the host, so that the next run can recover if this run is
    * killed.

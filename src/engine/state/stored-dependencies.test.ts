@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { storedDependencies } from "./stored-dependencies.ts";
+import { createDependencyResolver } from "./stored-dependencies.ts";
 
-const meant = storedDependencies([
+const resolveDependency = createDependencyResolver([
   "conn3x_file.a",
   "module.m[0].conn3x_file.a",
   "module.m[1].conn3x_file.a",
@@ -22,5 +22,5 @@ test.each([
   ],
   ["module.m[0].conn3x_file.a", "module.other.conn3x_file.a", ["module.other.conn3x_file.a"]],
 ])("resolves the dependency of %s on %s", (resource, dependency, expected) => {
-  expect(meant(resource, dependency)).toEqual(expected);
+  expect(resolveDependency(resource, dependency)).toEqual(expected);
 });

@@ -8,7 +8,7 @@ import { parseAddress, withoutModuleKeys } from "../../values/address.ts";
  *
  * @param addresses the addresses of all existing resources
  */
-export function storedDependencies(
+export function createDependencyResolver(
   addresses: Iterable<string>,
 ): (resource: string, dependency: string) => readonly string[] {
   const known = new Set<string>();
@@ -21,12 +21,12 @@ export function storedDependencies(
   }
   return (resource, dependency) => {
     if (!dependency.startsWith("module.")) return known.has(dependency) ? [dependency] : [];
-    return (inModules.get(dependency) ?? []).filter((address) => mayMeet(resource, address));
+    return (inModules.get(dependency) ?? []).filter((address) => hasSameModuleInstances(resource, address));
   };
 }
 
 /** Checks whether two resources are in the same instance of every module that contains both. */
-function mayMeet(a: string, b: string): boolean {
+function hasSameModuleInstances(a: string, b: string): boolean {
   const [left, right] = [parseAddress(a)?.modules ?? [], parseAddress(b)?.modules ?? []];
   for (const [at, { name, key }] of left.entries()) {
     if (right[at]?.name !== name) return true;

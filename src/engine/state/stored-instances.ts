@@ -24,7 +24,7 @@ export interface StoredInstance {
 }
 
 /** Lists all instances and deposed objects of Conn3x resources, in the same order as OpenTofu. */
-export function storedInstances({ resources }: Pick<StateFile, "resources">): readonly StoredInstance[] {
+export function listStoredInstances({ resources }: Pick<StateFile, "resources">): readonly StoredInstance[] {
   return [...resources]
     .sort(
       ([, a], [, b]) =>
@@ -41,10 +41,11 @@ export function storedInstances({ resources }: Pick<StateFile, "resources">): re
  * Decodes an instance's attributes and marks the sensitive values. Returns an error if they do not match the current
  * schema.
  */
-export function storedValue({ address, type, stored }: StoredInstance): Value | Diagnostic {
+export function decodeStoredInstance({ address, type, stored }: StoredInstance): Value | Diagnostic {
   const schema = providerSchema.resources.get(type);
   const read = schema && fromJson(parseJson(stored.attributes), schemaType(schema));
-  if (schema === undefined || read === undefined || isConversionError(read)) return notOurs(address);
+  if (schema === undefined || read === undefined || isConversionError(read))
+    return unsupportedInstanceError(address);
   // Attributes that the schema declares as sensitive are marked even if the state does not list them.
   const marks = [
     ...readSensitivePaths(stored.sensitivePaths),
@@ -53,7 +54,7 @@ export function storedValue({ address, type, stored }: StoredInstance): Value | 
   return markPaths(read.value, withDerivedMarks(schema, marks));
 }
 
-const notOurs = (address: string): Diagnostic =>
+const unsupportedInstanceError = (address: string): Diagnostic =>
   errorDiagnostic(
     "instance-not-displayable",
     `Cannot show ${address}`,

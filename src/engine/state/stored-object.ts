@@ -8,9 +8,9 @@ import { memoize } from "../../values/memoize.ts";
 import type { Type } from "../../values/type.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getPath, isWhollyKnown } from "../../values/walk.ts";
-import { sensitivePathsText } from "./sensitive-paths.ts";
+import { serializeSensitivePaths } from "./sensitive-paths.ts";
 import type { StateInstance, StateOutput } from "./state.ts";
-import { typeText, valueText } from "./value-text.ts";
+import { serializeType, serializeValue } from "./value-text.ts";
 
 export interface ObjectToStore {
   readonly key: InstanceKey;
@@ -28,21 +28,21 @@ export interface ObjectToStore {
 }
 
 /** Serialises sensitive paths with a cache, because most instances share the marks of their resource type. */
-const pathsText = memoize(sensitivePathsText);
+const pathsText = memoize(serializeSensitivePaths);
 
 /**
  * Converts an object to a state instance.
  *
  * @throws RangeError if the object contains an unknown value or an infinite number
  */
-export function storedInstance(from: ObjectToStore): StateInstance {
+export function encodeInstance(from: ObjectToStore): StateInstance {
   const { object, marks } = from;
   const present = marks.filter(({ path }) => getPath(object, path) !== undefined);
   return {
     key: from.key,
     tainted: from.tainted,
     schemaVersion: from.schemaVersion,
-    attributes: valueText(object, from.type),
+    attributes: serializeValue(object, from.type),
     sensitivePaths: pathsText(present.length === marks.length ? marks : present),
     private: from.private,
     dependencies: from.dependencies,
@@ -51,9 +51,9 @@ export function storedInstance(from: ObjectToStore): StateInstance {
 }
 
 /** Converts a value to a state output. Returns undefined for null and unknown values, which are not stored. */
-export function storedOutput(value: Value, sensitive: boolean): StateOutput | undefined {
+export function encodeOutput(value: Value, sensitive: boolean): StateOutput | undefined {
   if (isNull(value) || !isWhollyKnown(value)) return undefined;
-  return { value: valueText(value, value.type), type: typeText(value.type), sensitive };
+  return { value: serializeValue(value, value.type), type: serializeType(value.type), sensitive };
 }
 
 /** Decodes a stored output. Returns undefined if it is invalid, in which case the output is evaluated again. */

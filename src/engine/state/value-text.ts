@@ -13,16 +13,16 @@ import { isElements, isEntries } from "../../values/walk.ts";
  *
  * @throws RangeError if the value contains an unknown value or an infinite number
  */
-export function valueText(value: Value, type: Type): string {
+export function serializeValue(value: Value, type: Type): string {
   const { data } = value;
   if (type.kind === "dynamic" && value.type.kind !== "dynamic") {
-    return `{"value":${valueText(value, value.type)},"type":${typeText(value.type)}}`;
+    return `{"value":${serializeValue(value, value.type)},"type":${serializeType(value.type)}}`;
   }
   if (data === null || typeof data === "boolean") return String(data);
   if (typeof data === "string") return JSON.stringify(data);
-  if (data instanceof BigFloat) return numberText(data);
+  if (data instanceof BigFloat) return serializeNumber(data);
   if (isElements(data))
-    return `[${data.map((element, i) => valueText(element, elementType(type, i, element))).join(",")}]`;
+    return `[${data.map((element, i) => serializeValue(element, elementType(type, i, element))).join(",")}]`;
   if (!isEntries(data)) throw new RangeError("An unknown value cannot be stored in the state");
   let head = "";
   const parts = ["{"];
@@ -34,8 +34,8 @@ export function valueText(value: Value, type: Type): string {
     parts.push(label);
     // The login makes up about half of the text. Concatenating with `+` shares that string in memory, whereas `join`
     // would copy it.
-    if (name === "ssh" && wanted === inner.type) head = parts.splice(0).join("") + loginText(inner);
-    else parts.push(valueText(inner, wanted));
+    if (name === "ssh" && wanted === inner.type) head = parts.splice(0).join("") + serializeLogin(inner);
+    else parts.push(serializeValue(inner, wanted));
   }
   parts.push("}");
   return head + parts.join("");
@@ -50,12 +50,12 @@ const labels = (names: readonly string[]) =>
 const attributeLabels = memoize((attributes: object) => labels(Object.keys(attributes)));
 
 /** Serialises an `ssh` block with a cache, because all instances on a host share the same login. */
-const loginText = memoize((login: Value): string => valueText(login, login.type));
+const serializeLogin = memoize((login: Value): string => serializeValue(login, login.type));
 
 /** Serialises a type as JSON, such as `["list","string"]`. */
-export const typeText = (type: Type): string => jsonText(typeToJson(type));
+export const serializeType = (type: Type): string => jsonText(typeToJson(type));
 
-function numberText(number: BigFloat): string {
+function serializeNumber(number: BigFloat): string {
   if (!number.isFinite) throw new RangeError("An infinite number cannot be stored in the state");
   return number.toString();
 }

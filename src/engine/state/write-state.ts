@@ -6,8 +6,8 @@
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
-import { type TextPart, wholeText } from "./encoded.ts";
-import { escapeLikeGo, jsonString, layOut } from "./json-layout.ts";
+import { joinTextParts, type TextPart } from "./encoded.ts";
+import { escapeLikeGo, indentJson, jsonString } from "./json-layout.ts";
 import {
   type ForeignResource,
   type StateFile,
@@ -18,45 +18,45 @@ import {
 } from "./state.ts";
 
 /** Formats a state as fully indented JSON, in the same layout as OpenTofu. */
-export const stateText = (state: StateFile): string =>
-  wholeText(stateParts(state, (instance) => layOut(instanceLine(instance), 4)));
+export const formatState = (state: StateFile): string =>
+  joinTextParts(serializeState(state, (instance) => indentJson(serializeInstance(instance), 4)));
 
 /**
  * Serialises a state in parts for storage. By default each instance is on one line, because indentation would double
  * the size.
  */
-export function* stateParts(state: StateFile, instanceText = instanceLine): Generator<TextPart> {
+export function* serializeState(state: StateFile, instanceText = serializeInstance): Generator<TextPart> {
   yield `{\n  "version": 4,\n  "terraform_version": ${jsonString(state.toolVersion)},\n`;
   yield `  "serial": ${state.serial},\n  "lineage": ${jsonString(state.lineage)},\n`;
-  yield `  "outputs": ${outputsText(state.outputs)},\n  "resources": `;
+  yield `  "outputs": ${serializeOutputs(state.outputs)},\n  "resources": `;
   yield* resourcesParts(state, instanceText);
-  yield `,\n  "check_results": ${layOut(escapeLikeGo(state.checkResults), 1)}\n}\n`;
+  yield `,\n  "check_results": ${indentJson(escapeLikeGo(state.checkResults), 1)}\n}\n`;
 }
 
 /** Serialises the `outputs` field, indented for nesting level 1. */
-export function outputsText(outputs: ReadonlyMap<string, StateOutput>): string {
+export function serializeOutputs(outputs: ReadonlyMap<string, StateOutput>): string {
   if (outputs.size === 0) return "{}";
   const entries = [...outputs].sort(([a], [b]) => compareText(a, b));
   const texts = entries.map(
-    ([name, output]) => `    ${jsonString(name)}: ${members(2, outputMembers(output))}`,
+    ([name, output]) => `    ${jsonString(name)}: ${formatObject(2, outputMembers(output))}`,
   );
   return `{\n${texts.join(",\n")}\n  }`;
 }
 
 const outputMembers = ({ value, type, sensitive }: StateOutput): string[] => [
-  `"value": ${layOut(escapeLikeGo(value), 3)}`,
-  `"type": ${layOut(escapeLikeGo(type), 3)}`,
+  `"value": ${indentJson(escapeLikeGo(value), 3)}`,
+  `"type": ${indentJson(escapeLikeGo(type), 3)}`,
   ...(sensitive ? ['"sensitive": true'] : []),
 ];
 
-function* resourcesParts(state: StateFile, instanceText: typeof instanceLine): Generator<TextPart> {
+function* resourcesParts(state: StateFile, instanceText: typeof serializeInstance): Generator<TextPart> {
   const found: { readonly sortKey: ResourceHead; readonly parts: () => Iterable<TextPart> }[] = [];
   for (const resource of state.resources.values()) {
     const sortKey = { ...resource, mode: "managed" };
     found.push({ sortKey, parts: () => resourceParts(resource, instanceText) });
   }
   for (const foreign of state.foreign) {
-    found.push({ sortKey: foreign, parts: () => [layOut(escapeLikeGo(foreign.json), 2)] });
+    found.push({ sortKey: foreign, parts: () => [indentJson(escapeLikeGo(foreign.json), 2)] });
   }
   if (found.length === 0) {
     yield "[]";
@@ -80,7 +80,7 @@ const compareAddresses = (a: ResourceHead, b: ResourceHead): number =>
 
 function* resourceParts(
   { module, type, name, instances, deposed }: StateResource,
-  instanceText: typeof instanceLine,
+  instanceText: typeof serializeInstance,
 ): Generator<TextPart> {
   const all = deposed === undefined ? instances.values() : [...instances.values(), ...deposed.values()];
   const sorted = [...all].sort(
@@ -113,7 +113,7 @@ const keyRank = (key: InstanceKey): number => (key === undefined ? 0 : typeof ke
 const dependenciesText = memoize((addresses: readonly string[]) => escapeLikeGo(JSON.stringify(addresses)));
 
 /** Serialises an instance as a single line of JSON. */
-export function instanceLine(instance: StateInstance): string {
+export function serializeInstance(instance: StateInstance): string {
   const { key, dependencies } = instance;
   const parts: string[] = [];
   if (key !== undefined) parts.push(`"index_key":${typeof key === "number" ? key : jsonString(key)}`);
@@ -122,8 +122,8 @@ export function instanceLine(instance: StateInstance): string {
   parts.push(`"schema_version":${instance.schemaVersion}`);
   // Search a new string. Searching the stored one would make V8 flatten it and permanently copy its shared parts (see
   // `serializeValue`).
-  parts.push(escapeLikeGo(oneLine(`"attributes":${instance.attributes}`)));
-  parts.push(`"sensitive_attributes":${oneLine(instance.sensitivePaths)}`);
+  parts.push(escapeLikeGo(toSingleLine(`"attributes":${instance.attributes}`)));
+  parts.push(`"sensitive_attributes":${toSingleLine(instance.sensitivePaths)}`);
   if (instance.private.length > 0) {
     parts.push(`"private":"${Buffer.from(instance.private).toString("base64")}"`);
   }
@@ -136,10 +136,11 @@ export function instanceLine(instance: StateInstance): string {
  * Removes line breaks and indentation from JSON text. This is safe because JSON strings cannot contain literal line
  * breaks.
  */
-export const oneLine = (json: string): string => (json.includes("\n") ? json.replace(/\r?\n\s*/g, "") : json);
+export const toSingleLine = (json: string): string =>
+  json.includes("\n") ? json.replace(/\r?\n\s*/g, "") : json;
 
 /** Formats already indented fields as a JSON object at the given nesting level. */
-function members(depth: number, parts: readonly string[]): string {
+function formatObject(depth: number, parts: readonly string[]): string {
   const indent = "  ".repeat(depth + 1);
   return `{\n${indent}${parts.join(`,\n${indent}`)}\n${"  ".repeat(depth)}}`;
 }

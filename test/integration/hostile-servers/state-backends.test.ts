@@ -2,10 +2,10 @@
 import { createServer as createHttpServer, type Server as HttpServer, type RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
-import { httpBackend } from "../../../src/engine/state/backend/http-server.ts";
-import { httpSettings } from "../../../src/engine/state/backend/http-settings.ts";
-import { pgBackend } from "../../../src/engine/state/backend/pg-server.ts";
-import { pgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
+import { createHttpBackend } from "../../../src/engine/state/backend/http-server.ts";
+import { parseHttpSettings } from "../../../src/engine/state/backend/http-settings.ts";
+import { createPgBackend } from "../../../src/engine/state/backend/pg-server.ts";
+import { parsePgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
 import type { Settings } from "../../../src/engine/state/backend/settings.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import { BackendError, type StateBackend } from "../../../src/engine/state/state-backend.ts";
@@ -39,8 +39,8 @@ async function httpAt(
   more: Settings = {},
 ): Promise<StateBackend> {
   const address = `http://127.0.0.1:${await listening(createHttpServer(listener))}/state`;
-  const settings = httpSettings({ address, lock_address: address, retry_wait_min: 0, ...more }, refuse)!;
-  return httpBackend({ ...settings, transport: { ...settings.transport, ...limits } });
+  const settings = parseHttpSettings({ address, lock_address: address, retry_wait_min: 0, ...more }, refuse)!;
+  return createHttpBackend({ ...settings, transport: { ...settings.transport, ...limits } });
 }
 
 const problemOf = async (backend: StateBackend): Promise<string> =>
@@ -156,7 +156,9 @@ describe("an HTTP server", () => {
 
 describe("a PostgreSQL server", () => {
   const pgAt = (port: number): StateBackend =>
-    pgBackend(pgSettings({ conn_str: `postgres://u:p@127.0.0.1:${port}/d?sslmode=disable` }, {}, refuse)!);
+    createPgBackend(
+      parsePgSettings({ conn_str: `postgres://u:p@127.0.0.1:${port}/d?sslmode=disable` }, {}, refuse)!,
+    );
 
   test("that answers without end, before a login even, is left", async () => {
     const port = await listening(
@@ -179,8 +181,8 @@ describe("a PostgreSQL server", () => {
 describe("what `init` says of the way to a state", () => {
   const cautionOf = {
     http: (address: string, more: Settings = {}) =>
-      httpBackend(httpSettings({ address, ...more }, refuse)!).caution?.detail,
-    pg: (conn_str: string) => pgBackend(pgSettings({ conn_str }, {}, refuse)!).caution?.detail,
+      createHttpBackend(parseHttpSettings({ address, ...more }, refuse)!).caution?.detail,
+    pg: (conn_str: string) => createPgBackend(parsePgSettings({ conn_str }, {}, refuse)!).caution?.detail,
   };
 
   test.each([

@@ -5,8 +5,8 @@ import type { ServerOptions } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { httpBackend } from "../../../src/engine/state/backend/http-server.ts";
-import { httpSettings } from "../../../src/engine/state/backend/http-settings.ts";
+import { createHttpBackend } from "../../../src/engine/state/backend/http-server.ts";
+import { parseHttpSettings } from "../../../src/engine/state/backend/http-settings.ts";
 import type { Settings } from "../../../src/engine/state/backend/settings.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
 import { type HttpStateServer, startHttpStateServer } from "../../../src/engine/testing/http-state-server.ts";
@@ -50,16 +50,19 @@ const keys = (name: string) => ({ key: pem(`${name}.key`), cert: pem(`${name}.pe
 
 /** What is wrong with them is thrown. */
 const settingsFor = (address: string, more: Settings) =>
-  httpSettings({ address, retry_max: 3, retry_wait_min: 100, retry_wait_max: 100, ...more }, (problem) => {
-    throw new Error(problem.detail);
-  })!;
+  parseHttpSettings(
+    { address, retry_max: 3, retry_wait_min: 100, retry_wait_max: 100, ...more },
+    (problem) => {
+      throw new Error(problem.detail);
+    },
+  )!;
 
 /** Reads the state of a server with these keys. @returns its serial, or what is wrong, without the address */
 async function read(tls: ServerOptions | undefined, more: Settings): Promise<number | string | undefined> {
   server = await startHttpStateServer(tls);
   server.state = `{"version":4,"terraform_version":"1.12.0","serial":7,"lineage":"l","outputs":{},"resources":[]}`;
   const address = server.address.replace(/^http:/, "https:");
-  const { file, problem } = await peekState(httpBackend(settingsFor(address, more)));
+  const { file, problem } = await peekState(createHttpBackend(settingsFor(address, more)));
   return file?.serial ?? problem?.detail.replace(`${address}: `, "");
 }
 
@@ -95,7 +98,7 @@ describe("the server", () => {
       server.respond = () => ({ status: 307, headers: { location: open.address } });
       const address = server.address.replace(/^http:/, "https:");
       const settings = settingsFor(address, { client_ca_certificate_pem: pem("authority.pem") });
-      const { problem } = await peekState(httpBackend(settings));
+      const { problem } = await peekState(createHttpBackend(settings));
       expect(problem?.detail).toContain("the server redirected to an unencrypted http: address");
       expect(open.requests).toEqual([]);
     } finally {

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Client } from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { creationLock, pgBackend } from "../../../src/engine/state/backend/pg-server.ts";
-import { pgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
+import { computeCreationLockId, createPgBackend } from "../../../src/engine/state/backend/pg-server.ts";
+import { parsePgSettings } from "../../../src/engine/state/backend/pg-settings.ts";
 import type { Settings } from "../../../src/engine/state/backend/settings.ts";
 import { openStore } from "../../../src/engine/state/open-store.ts";
 import { peekState } from "../../../src/engine/state/peek.ts";
@@ -91,7 +91,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
 
   test("OpenTofu's own locks are respected: on the row, and on the table while there is none", async () => {
     await store(backend());
-    const creation = creationLock("terraform_remote_state", "states");
+    const creation = computeCreationLockId("terraform_remote_state", "states");
     await witness.query("SELECT pg_advisory_lock($1)", [creation]);
     const at = backend();
     expect((await at.lock(lockOptions)).problem?.summary).toBe("Error acquiring the state lock");
@@ -167,7 +167,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
   });
 
   const backend = (more: Settings = {}): StateBackend =>
-    pgBackend(pgSettings({ conn_str: server.connection, ...more }, {}, refuse)!);
+    createPgBackend(parsePgSettings({ conn_str: server.connection, ...more }, {}, refuse)!);
 });
 
 const refuse = (problem: { readonly detail: string }): never => {

@@ -6,13 +6,13 @@ import { existsSync } from "node:fs";
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
-import { configuredBackend } from "../../state/backend/configured-backend.ts";
+import { resolveConfiguredBackend } from "../../state/backend/configured-backend.ts";
 import { fileBackend } from "../../state/file-backend.ts";
 import { openStore } from "../../state/open-store.ts";
-import type { Peeked } from "../../state/peek.ts";
+import type { PeekResult } from "../../state/peek.ts";
 import { readState } from "../../state/read-state.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
-import { textIfThere } from "../../state/state-file-text.ts";
+import { readTextIfExists } from "../../state/state-file-text.ts";
 import { extractJson, runEngine } from "../program/engine-process.ts";
 import { type EngineProgram, findProgram, queryEnvironment } from "../program/program.ts";
 import { stripErrorFormatting } from "../program/stderr-parser.ts";
@@ -46,7 +46,7 @@ export async function readStateText({
 
 async function readStateFileText(path: string): Promise<StateText> {
   try {
-    return { text: (await textIfThere(path)) ?? "" };
+    return { text: (await readTextIfExists(path)) ?? "" };
   } catch (error) {
     return {
       problem: errorDiagnostic(
@@ -63,7 +63,7 @@ async function readStateFileText(path: string): Promise<StateText> {
  *
  * @param engine `tofu`, `terraform` or the path of either program
  */
-export async function pullState(engine: string): Promise<Peeked> {
+export async function pullState(engine: string): Promise<PeekResult> {
   const found = findProgram(engine);
   if ("problem" in found) return { problem: found.problem };
   const { program } = found;
@@ -86,7 +86,7 @@ export async function findBackendWithJournal({
 }: JournalLocation): Promise<StateBackend | undefined> {
   const backend =
     statePath === undefined
-      ? (await configuredBackend(configuration, process.env)).usable
+      ? (await resolveConfiguredBackend(configuration, process.env)).usable
       : fileBackend(statePath);
   return backend !== undefined && existsSync(backend.journal) ? backend : undefined;
 }

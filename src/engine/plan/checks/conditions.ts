@@ -15,7 +15,7 @@ import { convert, isConversionError } from "../../../values/convert.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import { boolType, stringType } from "../../../values/type.ts";
 import { isUnknown } from "../../../values/value.ts";
-import { type CheckResult, worst } from "../../state/check-results.ts";
+import { type CheckResult, combineStatuses } from "../../state/check-results.ts";
 
 /** A condition that failed, could not be evaluated or is still unknown. */
 export interface UnmetCondition {
@@ -95,5 +95,5 @@ export function toCheckResult(
   found: readonly UnmetCondition[],
 ): CheckResult {
   const messages = found.flatMap((each) => (each.status === "fail" ? [each.diagnostic.detail] : []));
-  return { kind, address, status: worst(found), messages };
+  return { kind, address, status: combineStatuses(found), messages };
 }

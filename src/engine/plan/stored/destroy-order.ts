@@ -3,7 +3,7 @@
 import { groupBy } from "../../../values/group-by.ts";
 import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import { type Dependencies, sortTopologically } from "../../graph/order.ts";
-import { storedDependencies } from "../../state/stored-dependencies.ts";
+import { createDependencyResolver } from "../../state/stored-dependencies.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 
 /** Sorts instances for deletion, so that dependents come before their dependencies. */
@@ -49,7 +49,7 @@ function creationDependencies(
   loaded: LoadedConfiguration,
 ): Dependencies {
   const dependencies = new Map<string, readonly string[]>();
-  const resolveStored = storedDependencies(byResource.keys());
+  const resolveStored = createDependencyResolver(byResource.keys());
   for (const [resource, instances] of byResource) {
     const all = new Set(loaded.resources.get(resource)?.allAfter);
     const stored = new Set(instances.flatMap(({ existing }) => existing?.stored.dependencies ?? []));

@@ -36,7 +36,7 @@ import type { Problems } from "../../evaluate/problems.ts";
 import { expand, getInstanceBindings, listInstanceKeys } from "../../evaluate/resources/expansion.ts";
 import { unknownResources } from "../../evaluate/resources/resource-values.ts";
 import { State, type StateInstance } from "../../state/state.ts";
-import { storedInstance } from "../../state/stored-object.ts";
+import { encodeInstance } from "../../state/stored-object.ts";
 import { createLoginLookup, type LoginLookup } from "../logins.ts";
 
 /** An existing object to import, and the instance that will manage it. */
@@ -244,7 +244,7 @@ function toStateInstance(
   key: InstanceKey,
   { type, dependencies, createBeforeDestroy }: LoadedResource,
 ): StateInstance {
-  return storedInstance({
+  return encodeInstance({
     key,
     tainted: false,
     schemaVersion: type.schema.version,

@@ -23,7 +23,7 @@ import { type EventSink, now } from "../../event.ts";
 import { getEventId } from "../../event-id.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateInstance, StateResource } from "../../state/state.ts";
-import { storedInstance } from "../../state/stored-object.ts";
+import { encodeInstance } from "../../state/stored-object.ts";
 import { createHostLimiter, type HostLimiter } from "../host-limiter.ts";
 import { instanceLocation } from "../instance-reporter.ts";
 import type { LoginLookup } from "../logins.ts";
@@ -289,7 +289,7 @@ export const refreshedToStateInstance = (
   { resource, type, object, stored, marks, private: secret }: RefreshedInstance,
   { resources }: LoadedConfiguration,
 ): StateInstance =>
-  storedInstance({
+  encodeInstance({
     ...stored,
     type: type.objectType,
     schemaVersion: type.schema.version,

@@ -1,10 +1,10 @@
 /** @module The remote backend types that the embedded engine supports. */
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import type { StateBackend } from "../state-backend.ts";
-import { httpBackend } from "./http-server.ts";
-import { httpSettings, httpSpec } from "./http-settings.ts";
-import { pgBackend } from "./pg-server.ts";
-import { pgSettings, pgSpec } from "./pg-settings.ts";
+import { createHttpBackend } from "./http-server.ts";
+import { httpSpec, parseHttpSettings } from "./http-settings.ts";
+import { createPgBackend } from "./pg-server.ts";
+import { parsePgSettings, pgSpec } from "./pg-settings.ts";
 import type { BackendSpec, Settings } from "./settings.ts";
 
 /** A type of remote backend: its settings and a factory for its instances. */
@@ -21,16 +21,16 @@ export interface BackendType {
 const http: BackendType = {
   spec: httpSpec,
   backend(settings, _environment, report) {
-    const read = httpSettings(settings, report);
-    return read && httpBackend(read);
+    const read = parseHttpSettings(settings, report);
+    return read && createHttpBackend(read);
   },
 };
 
 const pg: BackendType = {
   spec: pgSpec,
   backend(settings, environment, report) {
-    const read = pgSettings(settings, environment, report);
-    return read && pgBackend(read);
+    const read = parsePgSettings(settings, environment, report);
+    return read && createPgBackend(read);
   },
 };
 
@@ -41,4 +41,4 @@ export const remoteBackends: ReadonlyMap<string, BackendType> = new Map([
 ]);
 
 /** Checks whether the embedded engine supports a backend type. */
-export const isOwnBackend = (type: string): boolean => type === "local" || remoteBackends.has(type);
+export const isSupportedBackend = (type: string): boolean => type === "local" || remoteBackends.has(type);

@@ -14,14 +14,14 @@ import { defaultStatePath, fileBackend } from "../file-backend.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
 import { remoteBackends } from "./backends.ts";
 import { type BackendRecord, readRecord } from "./record.ts";
-import { type BackendSpec, blockSettings, type Settings, withEnvironment } from "./settings.ts";
+import { type BackendSpec, readBlockSettings, type Settings, withEnvironment } from "./settings.ts";
 
-export type ConfiguredBackend =
+export type BackendResolution =
   | { readonly usable: StateBackend; readonly problems?: undefined }
   | { readonly usable?: undefined; readonly problems: readonly Diagnostic[] };
 
 /** The backend type and the settings that a configuration's `backend` block declares. */
-export interface WrittenBackend {
+export interface BackendDeclaration {
   readonly type: string;
   readonly block: Settings;
 }
@@ -30,31 +30,34 @@ export interface WrittenBackend {
 const localSpec: BackendSpec = { path: { type: { kind: "string" } } };
 
 /** Returns the configured backend, or errors if its settings are invalid or differ from those that `init` recorded. */
-export async function configuredBackend(
+export async function resolveConfiguredBackend(
   configuration: Pick<Configuration, "backend" | "incomplete">,
   environment: NodeJS.ProcessEnv,
-): Promise<ConfiguredBackend> {
+): Promise<BackendResolution> {
   const problems: Diagnostic[] = [];
   const report: Report = (diagnostic) => problems.push(diagnostic);
   const { record, problem } = await readRecord();
   if (problem !== undefined) return { problems: [problem] };
   const { backend, incomplete } = configuration;
   // The `backend` block may be in a file that failed to parse, so fall back to the recorded settings.
-  const written =
-    incomplete && backend === undefined && record !== undefined ? record : writtenBackend(backend, report);
+  const declaration =
+    incomplete && backend === undefined && record !== undefined
+      ? record
+      : readBackendDeclaration(backend, report);
   if (problems.length > 0) return { problems };
-  if (isCheckoutUntrusted() && remoteBackends.has(written.type)) return { problems: [untrustedBackend] };
-  const change = changeSince(record, written);
-  if (change !== undefined) return { problems: [notReady(change, written)] };
-  const usable = backendFor(written, record?.given ?? {}, environment, report);
+  if (isCheckoutUntrusted() && remoteBackends.has(declaration.type))
+    return { problems: [untrustedBackendError] };
+  const change = detectBackendChange(record, declaration);
+  if (change !== undefined) return { problems: [initRequiredError(change, declaration)] };
+  const usable = createBackend(declaration, record?.given ?? {}, environment, report);
   return usable === undefined ? { problems } : { usable: usable };
 }
 
 /** Reads the type and settings of a `backend` block. A missing block means the `local` backend. */
-export function writtenBackend(backend: Backend | undefined, report: Report): WrittenBackend {
+export function readBackendDeclaration(backend: Backend | undefined, report: Report): BackendDeclaration {
   if (backend === undefined) return { type: "local", block: {} };
   const spec = remoteBackends.get(backend.type)?.spec ?? localSpec;
-  return { type: backend.type, block: blockSettings(backend, spec, report) };
+  return { type: backend.type, block: readBlockSettings(backend, spec, report) };
 }
 
 /**
@@ -62,22 +65,22 @@ export function writtenBackend(backend: Backend | undefined, report: Report): Wr
  *
  * @returns undefined after reporting invalid settings
  */
-export function backendFor(
-  { type, block }: WrittenBackend,
-  given: Settings,
+export function createBackend(
+  { type, block }: BackendDeclaration,
+  overrides: Settings,
   environment: NodeJS.ProcessEnv,
   report: Report,
 ): StateBackend | undefined {
   const backend = remoteBackends.get(type);
   if (backend === undefined) return localBackend(String(block.path ?? defaultStatePath));
-  if (isCheckoutUntrusted()) return refusedBackend(untrustedBackend);
-  let isRight = true;
-  const noting: Report = (diagnostic) => {
-    isRight = false;
+  if (isCheckoutUntrusted()) return createFailingBackend(untrustedBackendError);
+  let isValid = true;
+  const trackErrors: Report = (diagnostic) => {
+    isValid = false;
     report(diagnostic);
   };
-  const settings = withEnvironment({ ...block, ...given }, backend.spec, environment, noting);
-  return isRight ? backend.backend(settings, environment, noting) : undefined;
+  const settings = withEnvironment({ ...block, ...overrides }, backend.spec, environment, trackErrors);
+  return isValid ? backend.backend(settings, environment, trackErrors) : undefined;
 }
 
 /**
@@ -87,10 +90,10 @@ export function backendFor(
 function localBackend(path: string): StateBackend {
   const backend = fileBackend(path);
   const unreadable = checkStatePath(path, "read");
-  if (unreadable !== undefined) return refusedBackend(unreadable);
+  if (unreadable !== undefined) return createFailingBackend(unreadable);
   // Stored objects are not validated like the configuration, yet a refresh passes them to scripts on hosts.
   if (isCheckoutUntrusted() && [path, backend.journal].some((file) => existsSync(file)))
-    return refusedBackend(untrustedState(path));
+    return createFailingBackend(untrustedStateError(path));
   const problem = checkStatePath(path, "write");
   return problem === undefined ? backend : { ...backend, lock: async () => ({ problem }) };
 }
@@ -105,41 +108,42 @@ function checkStatePath(path: string, access: Access): Diagnostic | undefined {
   }
 }
 
-const trustedCopy =
+const trustedCopyAdvice =
   "Run conn3x state pull in a trusted checkout, save the output outside this one, and pass it with -state=PATH.";
 
-const untrustedBackend = errorDiagnostic(
+const untrustedBackendError = errorDiagnostic(
   "untrusted-remote-backend",
   "Remote backend not allowed with -untrusted",
-  `The untrusted checkout controls the backend address, so it could send the credentials in your environment to any server. ${trustedCopy}`,
+  `The untrusted checkout controls the backend address, so it could send the credentials in your environment to any server. ${trustedCopyAdvice}`,
 );
 
-const untrustedState = (path: string): Diagnostic =>
+const untrustedStateError = (path: string): Diagnostic =>
   errorDiagnostic(
     "untrusted-state-in-checkout",
     "State in the checkout not allowed with -untrusted",
-    `${path} or its journal may have been committed by the checkout's author. ${trustedCopy}`,
+    `${path} or its journal may have been committed by the checkout's author. ${trustedCopyAdvice}`,
   );
 
 /** Whether a backend has never been initialised (`new`) or its settings have changed since `init` (`other`). */
 export type BackendChange = "new" | "other";
 
 /** Compares the declared backend with the one that `init` recorded. Returns undefined if they match. */
-export function changeSince(
+export function detectBackendChange(
   record: BackendRecord | undefined,
-  { type, block }: WrittenBackend,
+  { type, block }: BackendDeclaration,
 ): BackendChange | undefined {
   // A local state file can be used without running `init`.
   if (record === undefined) return remoteBackends.has(type) ? "new" : undefined;
-  return record.type === type && sameSettings(record.block, block) ? undefined : "other";
+  return record.type === type && areSettingsEqual(record.block, block) ? undefined : "other";
 }
 
-export const sameSettings = (a: Settings, b: Settings): boolean => inOrder(a) === inOrder(b);
+export const areSettingsEqual = (a: Settings, b: Settings): boolean =>
+  serializeSorted(a) === serializeSorted(b);
 
-const inOrder = (settings: Settings): string =>
+const serializeSorted = (settings: Settings): string =>
   JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 
-const notReady = (change: BackendChange, { type }: WrittenBackend): Diagnostic =>
+const initRequiredError = (change: BackendChange, { type }: BackendDeclaration): Diagnostic =>
   change === "new"
     ? errorDiagnostic(
         "backend-init-required",
@@ -153,7 +157,7 @@ const notReady = (change: BackendChange, { type }: WrittenBackend): Diagnostic =
       );
 
 /** Returns a placeholder backend on which every operation fails with the given error. */
-export const refusedBackend = (problem: Diagnostic): StateBackend => {
+export const createFailingBackend = (problem: Diagnostic): StateBackend => {
   const refuse = (): never => {
     throw new BackendError(problem.code, problem.summary, problem.detail);
   };
@@ -162,7 +166,7 @@ export const refusedBackend = (problem: Diagnostic): StateBackend => {
     lock: async () => ({ problem }),
     forceUnlock: async () => problem,
     read: async () => ({ problem }),
-    presentHash: refuse,
+    readCurrentHash: refuse,
     write: refuse,
   };
 };

@@ -1,7 +1,7 @@
 /** @module Describes backend connection errors for users. Node's own messages expose system calls and IP addresses. */
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 
-const words: Readonly<Record<string, string>> = {
+const descriptionByCode: Readonly<Record<string, string>> = {
   ECONNREFUSED: "the server refused the connection",
   ECONNRESET: "the server closed the connection",
   EHOSTUNREACH: "the server is unreachable",
@@ -20,17 +20,17 @@ const words: Readonly<Record<string, string>> = {
 };
 
 /** Describes a connection error as a clause, such as `the server refused the connection`. */
-export function connectionProblem(error: unknown): string {
+export function describeConnectionError(error: unknown): string {
   // Node throws an AggregateError if a host name has several addresses and all of them failed.
   const [first] = error instanceof AggregateError ? (error.errors as readonly unknown[]) : [];
   const { code, message } = (first ?? error) as Partial<NodeJS.ErrnoException>;
   if (/^ERR_SSL_.*CERT/.test(code ?? "")) return "the server requires a valid client certificate";
-  if (code?.startsWith("ERR_SSL_")) return words.EPROTO!;
-  return words[code ?? ""] ?? (message || code || "the connection failed");
+  if (code?.startsWith("ERR_SSL_")) return descriptionByCode.EPROTO!;
+  return descriptionByCode[code ?? ""] ?? (message || code || "the connection failed");
 }
 
 /** Checks whether a host is a loopback name or address, or the directory of a Unix socket. */
-const isHere = (host: string): boolean =>
+const isLocalHost = (host: string): boolean =>
   host.startsWith("/") || /^(?:localhost|127(?:\.\d{1,3}){3}|\[?::1\]?)$/i.test(host);
 
 /**
@@ -39,11 +39,15 @@ const isHere = (host: string): boolean =>
  * @param reason a clause that explains the weakness, or undefined if the connection is secure
  * @param advice a sentence that explains how to secure the connection
  */
-export const unprotected = (host: string, why: string | undefined, advice: string): Diagnostic | undefined =>
-  why === undefined || isHere(host)
+export const insecureConnectionWarning = (
+  host: string,
+  reason: string | undefined,
+  advice: string,
+): Diagnostic | undefined =>
+  reason === undefined || isLocalHost(host)
     ? undefined
     : warningDiagnostic(
         "insecure-backend-connection",
         "Insecure backend connection",
-        `${why}, so an attacker on the network could read or modify the state, which contains secrets. ${advice}`,
+        `${reason}, so an attacker on the network could read or modify the state, which contains secrets. ${advice}`,
       );

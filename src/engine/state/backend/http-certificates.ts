@@ -14,13 +14,13 @@ export interface HttpCertificates {
 }
 
 /** Validates the certificates and the private key, and returns one error message for each problem. */
-export function badCertificates({ ca, certificate, privateKey }: HttpCertificates): readonly string[] {
+export function validateCertificates({ ca, certificate, privateKey }: HttpCertificates): readonly string[] {
   const certificates = { client_ca_certificate_pem: ca, client_certificate_pem: certificate };
   const bad = Object.entries(certificates)
-    .filter(([, text]) => text !== undefined && read(() => new X509Certificate(text)) === undefined)
+    .filter(([, text]) => text !== undefined && tryParse(() => new X509Certificate(text)) === undefined)
     .map(([name]) => `"${name}" must contain a PEM-encoded certificate, not a file name.`);
   if (privateKey === undefined) return bad;
-  const key = read(() => createPrivateKey(privateKey));
+  const key = tryParse(() => createPrivateKey(privateKey));
   if (key === undefined)
     return [
       ...bad,
@@ -31,7 +31,7 @@ export function badCertificates({ ca, certificate, privateKey }: HttpCertificate
   return ['"client_private_key_pem" does not match the certificate in "client_certificate_pem".'];
 }
 
-function read<T>(text: () => T): T | undefined {
+function tryParse<T>(text: () => T): T | undefined {
   try {
     return text();
   } catch {

@@ -5,8 +5,8 @@
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
-import { connectionProblem } from "./connection-problem.ts";
-import { basicLogin, type HttpTransport } from "./http-settings.ts";
+import { describeConnectionError } from "./connection-problem.ts";
+import { basicAuthHeader, type HttpTransport } from "./http-settings.ts";
 
 export interface HttpRequest {
   /** The HTTP method. Any method except `GET` may carry the state, so it is never redirected to another origin. */
@@ -16,48 +16,49 @@ export interface HttpRequest {
   readonly body?: Uint8Array;
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly status: number;
   readonly headers: IncomingMessage["headers"];
   readonly body: Buffer;
 }
 
 /** The maximum number of redirects to follow for one request. */
-const mostRedirections = 5;
+const maxRedirects = 5;
 
 /** The size limits in bytes for a state and for any other response. Both are far above realistic sizes. */
-const longestState = 256 * 2 ** 20;
-const longestWord = 2 ** 20;
+const maxStateBytes = 256 * 2 ** 20;
+const maxMessageBytes = 2 ** 20;
 
 /** The longest `Retry-After` delay that is worth waiting for, in seconds. */
-const longestPause = 60;
+const maxRetryAfterSeconds = 60;
 
 /**
  * Sends a request, following redirects and retrying after temporary failures.
  *
  * @throws Error if no response arrives. Its message is a clause such as `the server refused the connection`.
  */
-export async function sendRequest(request: HttpRequest, transport: HttpTransport): Promise<HttpAnswer> {
+export async function sendRequest(request: HttpRequest, transport: HttpTransport): Promise<HttpResponse> {
   const deadline = Date.now() + transport.total;
   for (let failures = 0; ; failures += 1) {
     let wait = Math.min(transport.retryWait.shortest * 2 ** failures, transport.retryWait.longest);
     const isLast = () => failures >= transport.retries || Date.now() + wait >= deadline;
     try {
-      const answer = await redirected(request, transport, deadline);
-      if (!mayPass(answer.status)) return answer;
-      wait = (pauseIn(answer) ?? wait / 1000) * 1000;
-      if (isLast() || wait > longestPause * 1000) return answer;
+      const response = await sendWithRedirects(request, transport, deadline);
+      if (!isRetryableStatus(response.status)) return response;
+      wait = (parseRetryAfter(response) ?? wait / 1000) * 1000;
+      if (isLast() || wait > maxRetryAfterSeconds * 1000) return response;
     } catch (error) {
-      if (isFinal(error) || isLast()) throw new Error(connectionProblem(error), { cause: error });
+      if (isPermanentError(error) || isLast())
+        throw new Error(describeConnectionError(error), { cause: error });
     }
     await delay(wait);
   }
 }
 
-const mayPass = (status: number): boolean => status === 429 || (status >= 500 && status !== 501);
+const isRetryableStatus = (status: number): boolean => status === 429 || (status >= 500 && status !== 501);
 
 /** Checks whether retrying cannot fix an error, such as an invalid certificate or an unknown host name. */
-const isFinal = (error: unknown): boolean =>
+const isPermanentError = (error: unknown): boolean =>
   /CERT|TLS|SSL|EPROTO|UNABLE_TO_|ALTNAME|SELF_SIGNED|ENOTFOUND|TOO_MANY|TOO_LONG|ERR_INVALID/.test(
     String((error as NodeJS.ErrnoException).code),
   );
@@ -66,7 +67,7 @@ const isFinal = (error: unknown): boolean =>
  * Returns the delay in seconds from the `Retry-After` header (RFC 9110), or undefined if the header is missing or a
  * date.
  */
-export function pauseIn({ headers }: Pick<HttpAnswer, "headers">): number | undefined {
+export function parseRetryAfter({ headers }: Pick<HttpResponse, "headers">): number | undefined {
   const seconds = Number(headers["retry-after"]);
   return Number.isFinite(seconds) && seconds >= 0 ? seconds : undefined;
 }
@@ -75,21 +76,25 @@ export function pauseIn({ headers }: Pick<HttpAnswer, "headers">): number | unde
  * Sends a request and follows redirects, except from HTTPS to HTTP. A request other than `GET` follows only 307 and 308
  * redirects within the same origin, so that the state is sent only to the configured server.
  */
-async function redirected(
+async function sendWithRedirects(
   request: HttpRequest,
   transport: HttpTransport,
   deadline: number,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   let { url } = request;
   for (let count = 0; ; count += 1) {
-    const answer = await sendOnce({ ...request, url }, withoutSecrets(transport, request.url, url), deadline);
-    const { location } = answer.headers;
-    const follows = answer.status === 307 || answer.status === 308 || request.method === "GET";
-    if (answer.status < 301 || answer.status > 308 || answer.status === 304) return answer;
-    if (location === undefined || !follows || !URL.canParse(location, url.href)) return answer;
+    const response = await sendOnce(
+      { ...request, url },
+      withoutSecrets(transport, request.url, url),
+      deadline,
+    );
+    const { location } = response.headers;
+    const follows = response.status === 307 || response.status === 308 || request.method === "GET";
+    if (response.status < 301 || response.status > 308 || response.status === 304) return response;
+    if (location === undefined || !follows || !URL.canParse(location, url.href)) return response;
     const isSame = new URL(location, url).origin === request.url.origin;
-    if (request.method !== "GET" && !isSame) return answer;
-    if (count === mostRedirections)
+    if (request.method !== "GET" && !isSame) return response;
+    if (count === maxRedirects)
       throw Object.assign(new Error("the server redirected too many times"), { code: "TOO_MANY" });
     const next = new URL(location, url);
     if (url.protocol === "https:" && next.protocol !== "https:")
@@ -110,7 +115,7 @@ function sendOnce(
   { method, url, headers, body }: HttpRequest,
   transport: HttpTransport,
   deadline: number,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   const { timeout } = transport;
   return new Promise((resolve, reject) => {
     // The socket's idle timeout never fires if a server keeps sending data slowly, so enforce a deadline as well.
@@ -120,7 +125,7 @@ function sendOnce(
       // Do not reuse connections, because an idle connection would keep the process alive.
       agent: false,
       headers: {
-        ...(hasLogin(transport) ? {} : loginIn(url)),
+        ...(hasAuthorizationHeader(transport) ? {} : authHeaderFromUrl(url)),
         ...transport.headers,
         ...headers,
         ...(body === undefined ? {} : { "Content-Length": String(body.length) }),
@@ -141,22 +146,22 @@ function sendOnce(
             key: transport.privateKey,
           })
         : httpRequest(target, options);
-    const longest = method === "GET" ? longestState : longestWord;
+    const longest = method === "GET" ? maxStateBytes : maxMessageBytes;
     const fail = (message: string, code: string): void => {
       reject(Object.assign(new Error(message), { code }));
       sent.destroy();
     };
-    sent.on("response", (answer) => {
+    sent.on("response", (response) => {
       const parts: Buffer[] = [];
       let length = 0;
-      answer.on("data", (part: Buffer) => {
+      response.on("data", (part: Buffer) => {
         length += part.length;
         if (length <= longest) parts.push(part);
         else fail(`the response is larger than ${longest / 2 ** 20} MiB`, "TOO_LONG");
       });
-      answer.on("error", reject);
-      answer.on("end", () =>
-        resolve({ status: answer.statusCode ?? 0, headers: answer.headers, body: Buffer.concat(parts) }),
+      response.on("error", reject);
+      response.on("end", () =>
+        resolve({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(parts) }),
       );
     });
     sent.on("timeout", () => fail("timed out", "ETIMEDOUT"));
@@ -166,12 +171,12 @@ function sendOnce(
   });
 }
 
-const hasLogin = ({ headers }: HttpTransport): boolean =>
+const hasAuthorizationHeader = ({ headers }: HttpTransport): boolean =>
   Object.keys(headers).some((name) => /^authorization$/i.test(name));
 
 /**
  * Returns the Authorization header for the credentials in a URL. As in OpenTofu, they apply only to that URL and not to
  * the backend's other addresses.
  */
-const loginIn = ({ username, password }: URL): Readonly<Record<string, string>> =>
-  username === "" ? {} : basicLogin(decodeURIComponent(username), decodeURIComponent(password));
+const authHeaderFromUrl = ({ username, password }: URL): Readonly<Record<string, string>> =>
+  username === "" ? {} : basicAuthHeader(decodeURIComponent(username), decodeURIComponent(password));

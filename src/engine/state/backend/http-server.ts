@@ -5,18 +5,18 @@
  */
 import { createHash } from "node:crypto";
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { type LockInfo, lockInfoIn, lockLines } from "../lock-info.ts";
+import { formatLockInfo, type LockInfo, parseLockInfo } from "../lock-info.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
-import { unprotected } from "./connection-problem.ts";
-import { type HttpAnswer, type HttpRequest, pauseIn, sendRequest } from "./http-request.ts";
+import { insecureConnectionWarning } from "./connection-problem.ts";
+import { type HttpRequest, type HttpResponse, parseRetryAfter, sendRequest } from "./http-request.ts";
 import type { HttpSettings } from "./http-settings.ts";
-import { remoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
+import { createRemoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
 
-export const httpBackend = (settings: HttpSettings): StateBackend =>
-  remoteBackend("http", settings.address.href, httpServer(settings));
+export const createHttpBackend = (settings: HttpSettings): StateBackend =>
+  createRemoteBackend("http", settings.address.href, createHttpServer(settings));
 
 /** Placeholder fields for the UNLOCK request of `force-unlock`, which has only the lock ID. */
-const unknownLock = {
+const emptyLockInfo = {
   Operation: "",
   Info: "",
   Who: "",
@@ -25,13 +25,13 @@ const unknownLock = {
   Path: "",
 };
 
-function httpServer(settings: HttpSettings): StateServer {
+function createHttpServer(settings: HttpSettings): StateServer {
   const { address, lock, unlock } = settings;
   /** The ID of the lock that this run holds. */
   let lockId: string | undefined;
   return {
-    name: nameOf(address),
-    caution: unprotected(
+    name: formatSafeUrl(address),
+    caution: insecureConnectionWarning(
       address.hostname,
       address.protocol === "http:"
         ? "The connection to the backend is not encrypted"
@@ -41,50 +41,52 @@ function httpServer(settings: HttpSettings): StateServer {
       "Use an https:// address with a certificate that can be verified.",
     ),
     async read() {
-      const answer = await send(settings, { method: "GET", url: address }, requestFailures.read);
-      if (answer.status === 204 || answer.status === 404) return undefined;
-      if (answer.status !== 200) throw refusal(requestFailures.read, address, answer);
-      return stateIn(answer, address);
+      const response = await send(settings, { method: "GET", url: address }, requestFailures.read);
+      if (response.status === 204 || response.status === 404) return undefined;
+      if (response.status !== 200) throw httpStatusError(requestFailures.read, address, response);
+      return extractState(response, address);
     },
     async write(content) {
       const url = new URL(address);
       if (lockId !== undefined) url.searchParams.set("ID", lockId);
-      const request = { method: settings.updateMethod, url, ...bodyOf(content) };
-      const answer = await send(settings, request, requestFailures.write);
-      if (![200, 201, 204].includes(answer.status)) throw refusal(requestFailures.write, address, answer);
+      const request = { method: settings.updateMethod, url, ...withBodyHeaders(content) };
+      const response = await send(settings, request, requestFailures.write);
+      if (![200, 201, 204].includes(response.status))
+        throw httpStatusError(requestFailures.write, address, response);
     },
     async lock(info): Promise<ServerLock> {
       if (lock === undefined) return { release: async () => undefined };
       const request = {
         method: lock.method,
         url: lock.address,
-        ...bodyOf(Buffer.from(JSON.stringify(info))),
+        ...withBodyHeaders(Buffer.from(JSON.stringify(info))),
       };
-      const answer = await send(settings, request, requestFailures.lock);
+      const response = await send(settings, request, requestFailures.lock);
       // If the first response was lost, the retry conflicts with this run's own lock, which counts as success.
-      const isHeld = answer.status === 409 || answer.status === 423;
-      const holder = isHeld ? lockInfoIn(answer.body.toString("utf8")) : undefined;
-      if (isHeld && holder?.ID !== info.ID) return { held: heldBy(holder, lock.address) };
-      if (!isHeld && answer.status !== 200) throw refusal(requestFailures.lock, lock.address, answer);
+      const isHeld = response.status === 409 || response.status === 423;
+      const holder = isHeld ? parseLockInfo(response.body.toString("utf8")) : undefined;
+      if (isHeld && holder?.ID !== info.ID) return { held: describeLockHolder(holder, lock.address) };
+      if (!isHeld && response.status !== 200)
+        throw httpStatusError(requestFailures.lock, lock.address, response);
       lockId = info.ID;
       return { release: () => release(info) };
     },
     async forceUnlock(id) {
-      if (unlock === undefined) return noLocks;
-      const answer = await sendUnlock({ ...unknownLock, ID: id }, requestFailures.forceUnlock);
-      return answer === undefined || answer.status === 200
+      if (unlock === undefined) return lockingUnsupportedError;
+      const response = await sendUnlock({ ...emptyLockInfo, ID: id }, requestFailures.forceUnlock);
+      return response === undefined || response.status === 200
         ? undefined
-        : refusal(requestFailures.forceUnlock, unlock.address, answer).diagnostic;
+        : httpStatusError(requestFailures.forceUnlock, unlock.address, response).diagnostic;
     },
     close: async () => undefined,
   };
 
   async function release(info: LockInfo): Promise<void> {
     const title = requestFailures.release;
-    const answer = await sendUnlock(info, title);
+    const response = await sendUnlock(info, title);
     lockId = undefined;
-    if (answer !== undefined && answer.status !== 200) {
-      const { detail } = refusal(title, unlock!.address, answer).diagnostic;
+    if (response !== undefined && response.status !== 200) {
+      const { detail } = httpStatusError(title, unlock!.address, response).diagnostic;
       throw new BackendError(
         title.code,
         title.summary,
@@ -93,23 +95,23 @@ function httpServer(settings: HttpSettings): StateServer {
     }
   }
 
-  async function sendUnlock(info: LockInfo, title: DiagnosticTitle): Promise<HttpAnswer | undefined> {
+  async function sendUnlock(info: LockInfo, title: DiagnosticTitle): Promise<HttpResponse | undefined> {
     if (unlock === undefined) return undefined;
-    const body = bodyOf(Buffer.from(JSON.stringify(info)));
+    const body = withBodyHeaders(Buffer.from(JSON.stringify(info)));
     return send(settings, { method: unlock.method, url: unlock.address, ...body }, title);
   }
 }
 
-const noLocks: Diagnostic = errorDiagnostic(
+const lockingUnsupportedError: Diagnostic = errorDiagnostic(
   "state-unlock-failed",
   "Failed to unlock state",
   'The backend does not set "unlock_address", so it does not support state locking.',
 );
 
 /** Formats a URL for messages. Omits the credentials and the query string, which may contain secrets. */
-const nameOf = ({ origin, pathname }: URL): string => `${origin}${pathname}`;
+const formatSafeUrl = ({ origin, pathname }: URL): string => `${origin}${pathname}`;
 
-const bodyOf = (body: Uint8Array): Pick<HttpRequest, "headers" | "body"> => ({
+const withBodyHeaders = (body: Uint8Array): Pick<HttpRequest, "headers" | "body"> => ({
   body,
   headers: {
     "Content-Type": "application/json",
@@ -121,11 +123,15 @@ async function send(
   { transport }: HttpSettings,
   request: HttpRequest,
   title: DiagnosticTitle,
-): Promise<HttpAnswer> {
+): Promise<HttpResponse> {
   try {
     return await sendRequest(request, transport);
   } catch (error) {
-    throw new BackendError(title.code, title.summary, `${nameOf(request.url)}: ${(error as Error).message}.`);
+    throw new BackendError(
+      title.code,
+      title.summary,
+      `${formatSafeUrl(request.url)}: ${(error as Error).message}.`,
+    );
   }
 }
 
@@ -134,39 +140,46 @@ async function send(
  *
  * @throws BackendError if the body is a web page or does not match its checksum
  */
-function stateIn({ headers, body }: HttpAnswer, address: URL): string | undefined {
+function extractState({ headers, body }: HttpResponse, address: URL): string | undefined {
   const sum = headers["content-md5"];
   if (typeof sum === "string" && sum !== createHash("md5").update(body).digest("base64"))
     throw new BackendError(
       "state-read-failed",
       "Failed to read state",
-      `The response from ${nameOf(address)} does not match its Content-MD5 header, so it may have been corrupted in transit. Try again.`,
+      `The response from ${formatSafeUrl(address)} does not match its Content-MD5 header, so it may have been corrupted in transit. Try again.`,
     );
   const text = body.toString("utf8");
   if (/^\s*</.test(text))
     throw new BackendError(
       "state-read-failed",
       "Failed to read state",
-      `${nameOf(address)} returned a web page instead of a state. The page may come from a login form or a proxy. Check "address", "username" and "password".`,
+      `${formatSafeUrl(address)} returned a web page instead of a state. The page may come from a login form or a proxy. Check "address", "username" and "password".`,
     );
   return text.trim() === "" ? undefined : text;
 }
 
-const heldBy = (info: Partial<LockInfo> | undefined, address: URL) => ({
-  lines: lockLines(info, `The state is locked, but ${nameOf(address)} did not report the lock holder.`),
+const describeLockHolder = (info: Partial<LockInfo> | undefined, address: URL) => ({
+  lines: formatLockInfo(
+    info,
+    `The state is locked, but ${formatSafeUrl(address)} did not report the lock holder.`,
+  ),
   remedy: `If you are sure that the process is no longer running, run conn3x force-unlock ${info?.ID ?? "LOCK_ID"}.`,
 });
 
 /** Returns the error for an unexpected HTTP status. The response body is omitted because it may contain secrets. */
-function refusal(title: DiagnosticTitle, address: URL, { status, headers }: HttpAnswer): BackendError {
-  const why = (): string => {
+function httpStatusError(
+  title: DiagnosticTitle,
+  address: URL,
+  { status, headers }: HttpResponse,
+): BackendError {
+  const explainStatus = (): string => {
     if (status === 401)
       return 'The credentials are missing or invalid. Check "username" and "password", or "headers"';
     if (status === 403) return "The credentials do not permit this request";
     if (status === 409 || status === 423) return "The state is locked by another process";
     if (status >= 300 && status < 400)
       return `The server redirects to ${redirectTarget(headers.location, address)}, but Conn3x only writes to the configured server. If the new address is correct, set it in the backend configuration`;
-    const pause = pauseIn({ headers });
+    const pause = parseRetryAfter({ headers });
     if (pause !== undefined && (status === 429 || status >= 500))
       return `The server is temporarily unavailable. Retry after ${pause} s`;
     if (status >= 500) return "The server reported an internal error";
@@ -177,11 +190,11 @@ function refusal(title: DiagnosticTitle, address: URL, { status, headers }: Http
   return new BackendError(
     title.code,
     title.summary,
-    `${nameOf(address)} returned HTTP status ${status}. ${why()}.`,
+    `${formatSafeUrl(address)} returned HTTP status ${status}. ${explainStatus()}.`,
   );
 }
 
 const redirectTarget = (location: string | undefined, base: URL): string =>
   location !== undefined && URL.canParse(location, base.href)
-    ? nameOf(new URL(location, base))
+    ? formatSafeUrl(new URL(location, base))
     : "an unknown location";

@@ -6,8 +6,8 @@
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { boolType, mapOf, numberType, stringType } from "../../../values/type.ts";
-import { badCertificates, type HttpCertificates } from "./http-certificates.ts";
-import { type BackendSpec, type Settings, textOf } from "./settings.ts";
+import { type HttpCertificates, validateCertificates } from "./http-certificates.ts";
+import { type BackendSpec, getStringSetting, type Settings } from "./settings.ts";
 
 export const httpSpec: BackendSpec = {
   address: { type: stringType, variable: "TF_HTTP_ADDRESS" },
@@ -56,41 +56,41 @@ const timeout = 60_000;
 const total = 10 * 60_000;
 
 /** Validates the settings of the `http` backend and applies defaults. Returns undefined after reporting any errors. */
-export function httpSettings(settings: Settings, report: Report): HttpSettings | undefined {
+export function parseHttpSettings(settings: Settings, report: Report): HttpSettings | undefined {
   const problems: Diagnostic[] = [];
-  const wrong = (detail: string): void => {
+  const reportInvalid = (detail: string): void => {
     problems.push(
       errorDiagnostic("invalid-backend-configuration", 'Invalid "http" backend configuration', detail),
     );
   };
-  const text = (name: string) => textOf(settings, name);
+  const text = (name: string) => getStringSetting(settings, name);
   const address = text("address");
   if (address === undefined)
-    wrong(
+    reportInvalid(
       'The setting "address" is required. Set it in the backend block, with -backend-config=address=…, or with TF_HTTP_ADDRESS.',
     );
   const endpoint = (name: string, method: string): HttpSettings["lock"] => {
-    const given = text(`${name}_address`);
-    const url = given === undefined ? undefined : urlOf(`${name}_address`, given, wrong);
+    const configured = text(`${name}_address`);
+    const url = configured === undefined ? undefined : parseUrl(`${name}_address`, configured, reportInvalid);
     return url && { address: url, method: text(`${name}_method`) ?? method };
   };
-  const url = address === undefined ? undefined : urlOf("address", address, wrong);
+  const url = address === undefined ? undefined : parseUrl("address", address, reportInvalid);
   const lock = endpoint("lock", "LOCK");
   const unlock = endpoint("unlock", "UNLOCK");
-  const transport = transportOf(settings, wrong);
+  const transport = parseTransport(settings, reportInvalid);
   problems.forEach(report);
   if (url === undefined || problems.length > 0) return undefined;
   return { address: url, updateMethod: text("update_method") ?? "POST", lock, unlock, transport };
 }
 
-function urlOf(name: string, text: string, wrong: (detail: string) => void): URL | undefined {
+function parseUrl(name: string, text: string, reportInvalid: (detail: string) => void): URL | undefined {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== "http:" && url?.protocol !== "https:") {
-    wrong(`"${name}" must be a URL that begins with http:// or https://.`);
+    reportInvalid(`"${name}" must be a URL that begins with http:// or https://.`);
     return undefined;
   }
   if (isDecodable(url.username + url.password)) return url;
-  wrong(
+  reportInvalid(
     `The credentials in "${name}" contain a % that is not followed by two hexadecimal digits. Write a literal % as %25.`,
   );
   return undefined;
@@ -105,21 +105,21 @@ function isDecodable(text: string): boolean {
   }
 }
 
-function transportOf(settings: Settings, wrong: (detail: string) => void): HttpTransport {
-  const text = (name: string) => textOf(settings, name);
+function parseTransport(settings: Settings, reportInvalid: (detail: string) => void): HttpTransport {
+  const text = (name: string) => getStringSetting(settings, name);
   const ca = text("client_ca_certificate_pem");
   const [certificate, privateKey] = [text("client_certificate_pem"), text("client_private_key_pem")];
   if ((certificate === undefined) !== (privateKey === undefined))
-    wrong('"client_certificate_pem" and "client_private_key_pem" must be set together.');
-  else badCertificates({ ca, certificate, privateKey }).forEach(wrong);
-  const count = (name: string, usual: number): number => {
-    const value = settings[name] ?? usual;
+    reportInvalid('"client_certificate_pem" and "client_private_key_pem" must be set together.');
+  else validateCertificates({ ca, certificate, privateKey }).forEach(reportInvalid);
+  const count = (name: string, defaultValue: number): number => {
+    const value = settings[name] ?? defaultValue;
     if (typeof value === "number" && Number.isInteger(value) && value >= 0 && value < 1e6) return value;
-    wrong(`"${name}" must be a whole number of at least 0.`);
-    return usual;
+    reportInvalid(`"${name}" must be a whole number of at least 0.`);
+    return defaultValue;
   };
   return {
-    headers: headersOf(settings, wrong),
+    headers: parseHeaders(settings, reportInvalid),
     skipCertVerification: settings.skip_cert_verification === true,
     ca,
     certificate,
@@ -134,24 +134,29 @@ function transportOf(settings: Settings, wrong: (detail: string) => void): HttpT
   };
 }
 
-function headersOf(settings: Settings, wrong: (detail: string) => void): Readonly<Record<string, string>> {
-  const given = Object.entries((settings.headers ?? {}) as Readonly<Record<string, string>>);
+function parseHeaders(
+  settings: Settings,
+  reportInvalid: (detail: string) => void,
+): Readonly<Record<string, string>> {
+  const configured = Object.entries((settings.headers ?? {}) as Readonly<Record<string, string>>);
   const username = (settings.username as string | undefined) ?? "";
-  for (const [name, value] of given) {
+  for (const [name, value] of configured) {
     if (!/^[A-Za-z0-9_-]+$/.test(name))
-      wrong(`Header names in "headers" may contain only letters, digits, - and _.`);
+      reportInvalid(`Header names in "headers" may contain only letters, digits, - and _.`);
     if (/^content-(?:type|md5)$/i.test(name))
-      wrong(`"headers" must not include ${name}, because Conn3x sets this header for each request.`);
+      reportInvalid(`"headers" must not include ${name}, because Conn3x sets this header for each request.`);
     if (/^authorization$/i.test(name) && settings.username)
-      wrong(`"headers" must not include ${name} when "username" is set.`);
+      reportInvalid(`"headers" must not include ${name} when "username" is set.`);
     if (value.trim() === "" || !/^[\x20-\x7e\t]*$/.test(value))
-      wrong(`The value of ${name} in "headers" must be a non-empty string of printable ASCII characters.`);
+      reportInvalid(
+        `The value of ${name} in "headers" must be a non-empty string of printable ASCII characters.`,
+      );
   }
-  const login = username === "" ? {} : basicLogin(username, String(settings.password ?? ""));
-  return { ...Object.fromEntries(given), ...login };
+  const login = username === "" ? {} : basicAuthHeader(username, String(settings.password ?? ""));
+  return { ...Object.fromEntries(configured), ...login };
 }
 
 /** Returns the header for HTTP basic authentication (RFC 7617). */
-export const basicLogin = (username: string, password: string): Readonly<Record<string, string>> => ({
+export const basicAuthHeader = (username: string, password: string): Readonly<Record<string, string>> => ({
   Authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}`,
 });

@@ -14,8 +14,8 @@ import { pushState } from "../edit.ts";
 import { openStore } from "../open-store.ts";
 import { peekState } from "../peek.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
-import { httpBackend } from "./http-server.ts";
-import { httpSettings } from "./http-settings.ts";
+import { createHttpBackend } from "./http-server.ts";
+import { parseHttpSettings } from "./http-settings.ts";
 import type { Settings } from "./settings.ts";
 
 let server: HttpStateServer;
@@ -36,20 +36,27 @@ afterEach(async () => {
 function backend(more: Settings = {}, timeout = 5000): StateBackend {
   const { address } = server;
   const locks = { lock_address: address, unlock_address: address };
-  const settings = httpSettings({ address, ...locks, retry_wait_min: 0, ...more }, (problem) => {
+  const settings = parseHttpSettings({ address, ...locks, retry_wait_min: 0, ...more }, (problem) => {
     throw new Error(problem.detail);
   })!;
-  return httpBackend({ ...settings, transport: { ...settings.transport, timeout } });
+  return createHttpBackend({ ...settings, transport: { ...settings.transport, timeout } });
 }
 
 const store = (...keys: readonly string[]) => storeInstances(backend(), ...keys);
 
-const asked = () => server.requests.map(({ method, path }) => `${method} ${path.replace(/ID=.*/, "ID=…")}`);
+const listRequests = () =>
+  server.requests.map(({ method, path }) => `${method} ${path.replace(/ID=.*/, "ID=…")}`);
 
 describe("requests", () => {
   test("locks, reads, writes with the lock ID, and unlocks", async () => {
     expect(await store("x")).toEqual([]);
-    expect(asked()).toEqual(["LOCK /state", "GET /state", "GET /state", "POST /state?ID=…", "UNLOCK /state"]);
+    expect(listRequests()).toEqual([
+      "LOCK /state",
+      "GET /state",
+      "GET /state",
+      "POST /state?ID=…",
+      "UNLOCK /state",
+    ]);
     const [lock, , , post, unlock] = server.requests;
     const { ID, Operation, Who, Path } = JSON.parse(lock!.body);
     expect({ Operation, Path }).toEqual({ Operation: "OperationTypeApply", Path: server.address });
@@ -102,7 +109,7 @@ describe("requests", () => {
     const { lock } = await at.lock(lockOptions);
     await at.write(at.encode(["{}"]));
     expect(await lock!.release()).toEqual([]);
-    expect(asked()).toEqual(["POST /state"]);
+    expect(listRequests()).toEqual(["POST /state"]);
   });
 
   test("sends the credentials and query of an address but omits them from the backend's name", async () => {
@@ -197,13 +204,13 @@ describe("unexpected responses", () => {
     ],
     ["a checksum mismatch", { status: 200, body: "{}", headers: { "content-md5": "AAAA" } }, /Content-MD5/],
     ["an empty body", { status: 200, body: "" }, undefined],
-  ])("handles %s", async (_, answer, expected) => {
-    server.respond = () => answer;
+  ])("handles %s", async (_, response, expected) => {
+    server.respond = () => response;
     const { file, problem } = await peekState(backend({ retry_max: 1 }));
     if (expected === undefined) return expect(file).toMatchObject({ serial: 0 });
     expect(`${problem?.summary}: ${problem?.detail}`).toMatch(expected);
     expect(problem?.detail).not.toContain("secret trace");
-    expect(server.requests.length).toBe(answer.status === 500 ? 2 : 1);
+    expect(server.requests.length).toBe(response.status === 500 ? 2 : 1);
   });
 
   test("reports a timeout if the server does not respond", async () => {
@@ -252,9 +259,9 @@ describe("a state that cannot be uploaded", () => {
   test("is saved locally and uploaded by the next run", async () => {
     await store("x");
     server.respond = ({ method }) => (method === "POST" ? failing : undefined);
-    const said = await store("y");
-    expect(said.map(({ summary }) => summary)).toEqual(["Failed to save state"]);
-    expect(said[0]!.detail).toMatch(/errored\.tfstate.*state push errored\.tfstate/s);
+    const diagnostics = await store("y");
+    expect(diagnostics.map(({ summary }) => summary)).toEqual(["Failed to save state"]);
+    expect(diagnostics[0]!.detail).toMatch(/errored\.tfstate.*state push errored\.tfstate/s);
     expect(listInstanceKeys(readFileSync("errored.tfstate", "utf8"))).toEqual(["x", "y"]);
     expect(statSync("errored.tfstate").mode & 0o777).toBe(0o600);
     expect(server.lock).toBeUndefined();
@@ -332,19 +339,19 @@ describe("a state that cannot be uploaded", () => {
     const { lock } = await at.lock(lockOptions);
     const { store: mine } = await openStore(at);
     mine!.put("conn3x_file", "a", storedInstance("y"));
-    const theirs = JSON.stringify({
+    const externalState = JSON.stringify({
       ...JSON.parse(server.state!),
       outputs: { a: { value: "1", type: "string" } },
     });
-    server.state = theirs;
+    server.state = externalState;
     expect((await mine!.close()).map(({ detail }) => detail)).toEqual([
       expect.stringContaining("another program modified the state during this run"),
     ]);
     await lock!.release();
-    expect(server.state).toBe(theirs);
+    expect(server.state).toBe(externalState);
     // The next run must not overwrite the state either.
     expect((await store())[0]?.summary).toBe("State journal does not match the state");
-    expect(server.state).toBe(theirs);
+    expect(server.state).toBe(externalState);
   });
 });
 

@@ -17,18 +17,18 @@ import { defaultStatePath, fileBackend } from "../file-backend.ts";
 import { peekState } from "../peek.ts";
 import type { StateFile } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
-import { stateText } from "../write-state.ts";
+import { formatState } from "../write-state.ts";
 import { remoteBackends } from "./backends.ts";
 import {
-  backendFor,
-  changeSince,
-  sameSettings,
-  type WrittenBackend,
-  writtenBackend,
+  areSettingsEqual,
+  type BackendDeclaration,
+  createBackend,
+  detectBackendChange,
+  readBackendDeclaration,
 } from "./configured-backend.ts";
 import { type BackendRecord, readRecord, writeRecord } from "./record.ts";
-import { type BackendSpec, bodySettings, type Settings, textSettings } from "./settings.ts";
-import { stateRestriction } from "./state-restrictions.ts";
+import { type BackendSpec, parseStringSettings, readBodySettings, type Settings } from "./settings.ts";
+import { checkStateRestrictions } from "./state-restrictions.ts";
 
 export interface InitBackendOptions {
   readonly configuration: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">;
@@ -41,7 +41,7 @@ export interface InitBackendOptions {
   readonly lockTimeout: number;
 }
 
-export interface InitialisedBackend {
+export interface InitBackendResult {
   /** The backend type. Absent if initialisation failed. */
   readonly type?: string;
   /** The display name of the backend that now stores the state. */
@@ -52,41 +52,42 @@ export interface InitialisedBackend {
 }
 
 /** Initialises the configured backend and records its settings for later commands. */
-export async function initBackend(options: InitBackendOptions): Promise<InitialisedBackend> {
+export async function initBackend(options: InitBackendOptions): Promise<InitBackendResult> {
   const { configuration, environment, elsewhere } = options;
-  const restriction = stateRestriction(configuration, environment);
+  const restriction = checkStateRestrictions(configuration, environment);
   if (restriction !== undefined) return { diagnostics: [restriction] };
   const problems: Diagnostic[] = [];
   const report: Report = (diagnostic) => problems.push(diagnostic);
   const read = elsewhere === "leave" ? { record: undefined } : await readRecord();
   if (read.problem !== undefined) return { diagnostics: [read.problem] };
   const { record } = read;
-  const written = writtenBackend(configuration.backend, report);
-  const given = await givenSettings(options.given, written, record, report);
+  const declaration = readBackendDeclaration(configuration.backend, report);
+  const given = await parseBackendConfigOptions(options.given, declaration, record, report);
   if (problems.length > 0) return { diagnostics: problems };
-  const usable = backendFor(written, given, environment, report);
+  const usable = createBackend(declaration, given, environment, report);
   if (usable === undefined) return { diagnostics: problems };
   const change =
-    changeSince(record, written) ?? (sameSettings(record?.given ?? {}, given) ? undefined : "other");
+    detectBackendChange(record, declaration) ??
+    (areSettingsEqual(record?.given ?? {}, given) ? undefined : "other");
   const before =
     change === undefined || elsewhere === "leave"
       ? undefined
       : record === undefined
         ? fileBackend(defaultStatePath)
-        : backendFor(record, record.given, environment, report);
+        : createBackend(record, record.given, environment, report);
   if (problems.length > 0) return { diagnostics: problems };
-  const moved = await moveState(before, usable, options);
+  const moved = await migrateState(before, usable, options);
   if (hasErrors(moved.diagnostics)) return moved;
-  const remembered = remoteBackends.has(written.type) ? { ...written, given } : undefined;
+  const remembered = remoteBackends.has(declaration.type) ? { ...declaration, given } : undefined;
   const cautions = usable.caution === undefined ? [] : [usable.caution];
   const diagnostics = [...moved.diagnostics, ...cautions, ...(await writeRecord(remembered))];
-  return { ...moved, type: written.type, name: usable.name, diagnostics };
+  return { ...moved, type: declaration.type, name: usable.name, diagnostics };
 }
 
 /** Parses the `-backend-config` options. Without any, reuses the recorded values if the backend type is unchanged. */
-async function givenSettings(
+async function parseBackendConfigOptions(
   given: readonly string[],
-  { type }: WrittenBackend,
+  { type }: BackendDeclaration,
   record: BackendRecord | undefined,
   report: Report,
 ): Promise<Settings> {
@@ -107,13 +108,13 @@ async function givenSettings(
     const [, name, value] = /^([A-Za-z_]\w*)=(.*)$/s.exec(text) ?? [];
     settings =
       name === undefined
-        ? { ...settings, ...(await fileSettings(text, type, spec, report)) }
-        : { ...settings, ...textSettings([[name, value ?? ""]], { type, spec }, report) };
+        ? { ...settings, ...(await readSettingsFile(text, type, spec, report)) }
+        : { ...settings, ...parseStringSettings([[name, value ?? ""]], { type, spec }, report) };
   }
   return settings;
 }
 
-async function fileSettings(
+async function readSettingsFile(
   path: string,
   type: string,
   spec: BackendSpec,
@@ -124,7 +125,9 @@ async function fileSettings(
       new SourceFile(path, readRegularSync(path, { pipes: true }).toString("utf8"), 0, "values"),
     );
     diagnostics.forEach(report);
-    return diagnostics.length > 0 ? {} : bodySettings(body, { type, spec, scope: createScope({}) }, report);
+    return diagnostics.length > 0
+      ? {}
+      : readBodySettings(body, { type, spec, scope: createScope({}) }, report);
   } catch (error) {
     const detail = `${path}: ${systemErrorText(error)}. The option must be NAME=VALUE, or the path of a file with NAME = "VALUE" lines.`;
     report(errorDiagnostic("invalid-backend-config-option", "Invalid -backend-config option", detail));
@@ -137,39 +140,46 @@ async function fileSettings(
  *
  * @param before the previous backend, or undefined if its state is irrelevant
  */
-async function moveState(
+async function migrateState(
   before: StateBackend | undefined,
   usable: StateBackend,
   { elsewhere, lockTimeout }: InitBackendOptions,
-): Promise<InitialisedBackend> {
-  const there = await peekState(usable);
-  if (there.problem !== undefined) return { diagnostics: [there.problem] };
+): Promise<InitBackendResult> {
+  const destination = await peekState(usable);
+  if (destination.problem !== undefined) return { diagnostics: [destination.problem] };
   if (before === undefined || before.name === usable.name) return { diagnostics: [] };
-  const here = await peekState(before);
-  if (here.problem !== undefined) return { diagnostics: [here.problem] };
-  if (isEmpty(here.file) || isIn(here.file, there.file)) return { diagnostics: [] };
-  if (elsewhere === "refuse") return { diagnostics: [undecided(before, here.file, usable)] };
-  if (there.file.lineage !== "" && there.file.lineage !== here.file.lineage && !isEmpty(there.file))
-    return { diagnostics: [bothHold(before, usable)] };
-  const force = isEmpty(there.file);
+  const source = await peekState(before);
+  if (source.problem !== undefined) return { diagnostics: [source.problem] };
+  if (isEmpty(source.file) || isAlreadyMigrated(source.file, destination.file)) return { diagnostics: [] };
+  if (elsewhere === "refuse") return { diagnostics: [migrationRequiredError(before, source.file, usable)] };
+  if (
+    destination.file.lineage !== "" &&
+    destination.file.lineage !== source.file.lineage &&
+    !isEmpty(destination.file)
+  )
+    return { diagnostics: [migrationConflictError(before, usable)] };
+  const force = isEmpty(destination.file);
   const pushed = await pushState(
     { path: usable, operation: "init", lockTimeout },
-    stateText(here.file),
+    formatState(source.file),
     force,
   );
   if (hasErrors(pushed)) return { diagnostics: pushed };
-  return { copied: countOf(here.file), diagnostics: [...pushed, ...(await putAside(before))] };
+  return {
+    copied: countInstances(source.file),
+    diagnostics: [...pushed, ...(await archiveOldState(before))],
+  };
 }
 
 const isEmpty = ({ resources, outputs, foreign }: StateFile): boolean =>
   resources.size + outputs.size + foreign.length === 0;
 
 /** Checks whether the destination already has the same or a newer version of the state. */
-const isIn = (state: StateFile, there: StateFile): boolean =>
-  state.lineage === there.lineage && state.serial <= there.serial;
+const isAlreadyMigrated = (state: StateFile, destination: StateFile): boolean =>
+  state.lineage === destination.lineage && state.serial <= destination.serial;
 
 /** Backs up and removes the old local state file, so that it cannot be mistaken for the current state. */
-async function putAside(before: StateBackend): Promise<readonly Diagnostic[]> {
+async function archiveOldState(before: StateBackend): Promise<readonly Diagnostic[]> {
   if (before.isRemote) return [];
   try {
     await before.backUp();
@@ -186,17 +196,17 @@ async function putAside(before: StateBackend): Promise<readonly Diagnostic[]> {
   }
 }
 
-const countOf = ({ resources, foreign }: StateFile): number =>
+const countInstances = ({ resources, foreign }: StateFile): number =>
   [...resources.values()].reduce((sum, { instances }) => sum + instances.size, foreign.length);
 
-const undecided = (before: StateBackend, state: StateFile, usable: StateBackend): Diagnostic =>
+const migrationRequiredError = (before: StateBackend, state: StateFile, usable: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-migration-required",
     "State migration required",
-    `${before.name} contains a state with ${countOf(state)} instances, but the configuration now stores its state at ${usable.name}. Run conn3x init -migrate-state to copy the state, or conn3x init -reconfigure to use the new location without copying.`,
+    `${before.name} contains a state with ${countInstances(state)} instances, but the configuration now stores its state at ${usable.name}. Run conn3x init -migrate-state to copy the state, or conn3x init -reconfigure to use the new location without copying.`,
   );
 
-const bothHold = (before: StateBackend, usable: StateBackend): Diagnostic =>
+const migrationConflictError = (before: StateBackend, usable: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-migration-conflict",
     "Both backends already contain a state",

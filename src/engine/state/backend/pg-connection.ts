@@ -46,36 +46,42 @@ const variables: Readonly<Record<string, string>> = {
 };
 
 /** The parameters that configure the connection. Any other parameter is passed on as a session setting. */
-const ofConnection = new Set([...Object.keys(variables), "fallback_application_name", "client_encoding"]);
+const connectionParameters = new Set([
+  ...Object.keys(variables),
+  "fallback_application_name",
+  "client_encoding",
+]);
 
 /** Parses a connection string and applies defaults from the environment. Returns undefined after reporting an error. */
-export function pgConnection(
+export function parsePgConnection(
   text: string,
   environment: NodeJS.ProcessEnv,
   report: Report,
 ): PgConnection | undefined {
-  const wrong = (detail: string): undefined => {
+  const reportInvalid = (detail: string): undefined => {
     report(errorDiagnostic("invalid-backend-configuration", 'Invalid "pg" backend configuration', detail));
     return undefined;
   };
-  const given = /^postgres(?:ql)?:\/\//.test(text) ? urlParameters(text) : wordParameters(text);
-  if (given === undefined)
-    return wrong(
+  const parameters = /^postgres(?:ql)?:\/\//.test(text)
+    ? parseUrlParameters(text)
+    : parseKeywordParameters(text);
+  if (parameters === undefined)
+    return reportInvalid(
       '"conn_str" is not a valid connection string. Use the form postgres://USER@HOST:PORT/DATABASE or host=… user=… dbname=….',
     );
   const parameter = (name: string): string | undefined =>
-    given.get(name) || (variables[name] && environment[variables[name]]) || undefined;
+    parameters.get(name) || (variables[name] && environment[variables[name]]) || undefined;
   const port = Number(parameter("port") ?? 5432);
   if (!Number.isInteger(port) || port < 1 || port > 65535)
-    return wrong("The database port must be a number from 1 to 65535.");
+    return reportInvalid("The database port must be a number from 1 to 65535.");
   const host = parameter("host") ?? "localhost";
-  const ssl = sslOptions(host, parameter, wrong);
+  const ssl = sslOptions(host, parameter, reportInvalid);
   if (ssl === undefined) return undefined;
   const user = parameter("user") ?? userInfo().username;
-  const session = [...given].filter(([name]) => !ofConnection.has(name));
+  const session = [...parameters].filter(([name]) => !connectionParameters.has(name));
   const options = [
     parameter("options") ?? "",
-    ...session.map(([name, value]) => `-c ${name}=${escaped(value)}`),
+    ...session.map(([name, value]) => `-c ${name}=${escapeOptionValue(value)}`),
   ];
   return {
     host,
@@ -85,15 +91,15 @@ export function pgConnection(
     database: parameter("dbname") ?? user,
     ssl,
     options: options.join(" ").trim() || undefined,
-    applicationName: parameter("application_name") ?? given.get("fallback_application_name") ?? "conn3x",
+    applicationName: parameter("application_name") ?? parameters.get("fallback_application_name") ?? "conn3x",
     connectTimeout: (Number(parameter("connect_timeout")) || 30) * 1000,
   };
 }
 
 /** Escapes backslashes and spaces, because PostgreSQL splits `options` at spaces. */
-const escaped = (value: string): string => value.replace(/[\\ ]/g, "\\$&");
+const escapeOptionValue = (value: string): string => value.replace(/[\\ ]/g, "\\$&");
 
-function urlParameters(text: string): ReadonlyMap<string, string> | undefined {
+function parseUrlParameters(text: string): ReadonlyMap<string, string> | undefined {
   // A socket directory is passed in the query string: postgres:///db?host=/run/postgresql
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined) return undefined;
@@ -116,7 +122,7 @@ function urlParameters(text: string): ReadonlyMap<string, string> | undefined {
  * Parses a connection string such as `host=a password='b c'`, in which a backslash escapes the next character. Returns
  * undefined if the syntax is invalid.
  */
-function wordParameters(text: string): ReadonlyMap<string, string> | undefined {
+function parseKeywordParameters(text: string): ReadonlyMap<string, string> | undefined {
   const word = /\s*([A-Za-z_.]+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s'\\]|\\.)*))(?=\s|$)/sy;
   const found = new Map<string, string>();
   let end = 0;
@@ -130,12 +136,12 @@ function wordParameters(text: string): ReadonlyMap<string, string> | undefined {
 function sslOptions(
   host: string,
   parameter: (name: string) => string | undefined,
-  wrong: (detail: string) => undefined,
+  reportInvalid: (detail: string) => undefined,
 ): PgConnection["ssl"] | undefined {
   const mode = parameter("sslmode") ?? "require";
   if (mode === "disable" || host.startsWith("/")) return false;
   if (!/^(?:require|verify-ca|verify-full)$/.test(mode))
-    return wrong("The sslmode parameter must be disable, require, verify-ca or verify-full.");
+    return reportInvalid("The sslmode parameter must be disable, require, verify-ca or verify-full.");
   const files = { ca: parameter("sslrootcert"), cert: parameter("sslcert"), key: parameter("sslkey") };
   const texts: { ca?: string; cert?: string; key?: string } = {};
   for (const [name, path] of Object.entries(files)) {
@@ -143,7 +149,7 @@ function sslOptions(
     try {
       texts[name as keyof typeof files] = readFileSync(path, "utf8");
     } catch (error) {
-      return wrong(`${path}: ${systemErrorSentence(error)}`);
+      return reportInvalid(`${path}: ${systemErrorSentence(error)}`);
     }
   }
   // As in libpq, `require` verifies the certificate only if a root certificate is configured.

@@ -2,7 +2,7 @@
 import type { QueryResultRow } from "pg";
 import { requestFailures } from "../state-backend.ts";
 import type { PgSession } from "./pg-session.ts";
-import type { HeldElsewhere } from "./state-server.ts";
+import type { LockConflict } from "./state-server.ts";
 
 /**
  * Returns the session that holds an advisory lock, or undefined if the lock is free. Each column is a string, or null
@@ -10,7 +10,10 @@ import type { HeldElsewhere } from "./state-server.ts";
  *
  * @param id the lock ID as a decimal number
  */
-export async function sessionHolding({ ask }: PgSession, id: string): Promise<QueryResultRow | undefined> {
+export async function findLockHolder(
+  { query: ask }: PgSession,
+  id: string,
+): Promise<QueryResultRow | undefined> {
   const statement = `SELECT a.pid::text, a.usename::text AS user, a.application_name AS application, a.client_addr::text AS address, a.backend_start::text AS since
       FROM pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid
       WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1
@@ -25,7 +28,7 @@ export async function sessionHolding({ ask }: PgSession, id: string): Promise<Qu
  *
  * @param name the display name of the state
  */
-export function heldBy(session: QueryResultRow | undefined, name: string): HeldElsewhere {
+export function describeLockHolder(session: QueryResultRow | undefined, name: string): LockConflict {
   if (session === undefined)
     return {
       lines: [`The state at ${name} is locked by another database session.`],

@@ -6,25 +6,29 @@
  */
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
-import { unprotected } from "./connection-problem.ts";
-import { heldBy, sessionHolding } from "./pg-lock-holder.ts";
-import { pgSession } from "./pg-session.ts";
+import { insecureConnectionWarning } from "./connection-problem.ts";
+import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
+import { createPgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
-import { prepareTable, tableOf } from "./pg-table.ts";
-import { remoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
+import { formatTableName, prepareTable } from "./pg-table.ts";
+import { createRemoteBackend, type ServerLock, type StateServer } from "./state-server.ts";
 
 /** The only workspace that the embedded engine supports. */
 const workspace = "default";
 
-export function pgBackend(settings: PgSettings): StateBackend {
+export function createPgBackend(settings: PgSettings): StateBackend {
   const { host, port, database } = settings.connection;
   const where = `${host}:${port}/${database}`;
   const table = `${settings.schema}.${settings.table}`;
-  return remoteBackend("pg", `${where} ${table}`, pgServer(settings, `postgres://${where} (${table})`));
+  return createRemoteBackend(
+    "pg",
+    `${where} ${table}`,
+    createPgServer(settings, `postgres://${where} (${table})`),
+  );
 }
 
-const cautionOf = ({ connection: { host, ssl } }: PgSettings): Diagnostic | undefined =>
-  unprotected(
+const checkConnectionSecurity = ({ connection: { host, ssl } }: PgSettings): Diagnostic | undefined =>
+  insecureConnectionWarning(
     host,
     ssl === false
       ? "The connection to the database is not encrypted (sslmode=disable)"
@@ -34,13 +38,13 @@ const cautionOf = ({ connection: { host, ssl } }: PgSettings): Diagnostic | unde
     "Set sslmode=verify-full in the connection string, and add sslrootcert if you use a private certificate authority.",
   );
 
-function pgServer(settings: PgSettings, name: string): StateServer {
-  const table = tableOf(settings);
-  const session = pgSession(settings.connection, name);
-  const { ask, close } = session;
-  const creation = creationLock(settings.schema, settings.table);
+function createPgServer(settings: PgSettings, name: string): StateServer {
+  const table = formatTableName(settings);
+  const session = createPgSession(settings.connection, name);
+  const { query: ask, close } = session;
+  const creation = computeCreationLockId(settings.schema, settings.table);
 
-  return { name, caution: cautionOf(settings), read, write, lock, forceUnlock, close };
+  return { name, caution: checkConnectionSecurity(settings), read, write, lock, forceUnlock, close };
 
   async function read(): Promise<string | undefined> {
     const title = requestFailures.read;
@@ -48,7 +52,7 @@ function pgServer(settings: PgSettings, name: string): StateServer {
       const [row] = await ask(`SELECT data FROM ${table} WHERE name = $1`, [workspace], title);
       return typeof row?.data === "string" ? row.data : undefined;
     } catch (error) {
-      if (isMissing(error)) return undefined;
+      if (isMissingTableError(error)) return undefined;
       throw error;
     }
   }
@@ -65,8 +69,8 @@ function pgServer(settings: PgSettings, name: string): StateServer {
     const locking = `SELECT id, pg_try_advisory_lock(id) AS own, pg_try_advisory_lock($1) AS creation FROM ${table} WHERE name = $2`;
     const [row] = await ask(locking, [creation, workspace], title);
     if (row === undefined) {
-      const [made] = await ask("SELECT pg_try_advisory_lock($1) AS own", [creation], title);
-      return made?.own === true ? taken(creation) : held(creation);
+      const [tableLock] = await ask("SELECT pg_try_advisory_lock($1) AS own", [creation], title);
+      return tableLock?.own === true ? taken(creation) : held(creation);
     }
     const id = String(row.id);
     // The creation lock is needed only to insert the row. If another session holds it, that session may still be
@@ -88,7 +92,7 @@ function pgServer(settings: PgSettings, name: string): StateServer {
   }
 
   async function held(id: string): Promise<ServerLock> {
-    return { held: heldBy(await sessionHolding(session, id), name) };
+    return { held: describeLockHolder(await findLockHolder(session, id), name) };
   }
 
   async function unlock(id: string, title: DiagnosticTitle): Promise<void> {
@@ -98,7 +102,7 @@ function pgServer(settings: PgSettings, name: string): StateServer {
   async function forceUnlock(): Promise<Diagnostic> {
     const title = requestFailures.forceUnlock;
     const [row] = await ask(`SELECT id FROM ${table} WHERE name = $1`, [workspace], title);
-    const holder = await sessionHolding(session, row === undefined ? creation : String(row.id));
+    const holder = await findLockHolder(session, row === undefined ? creation : String(row.id));
     return holder === undefined
       ? errorDiagnostic("state-not-locked", "The state is not locked", `${name} has no lock to release.`)
       : errorDiagnostic(
@@ -112,7 +116,7 @@ function pgServer(settings: PgSettings, name: string): StateServer {
 /**
  * Checks whether a query failed because the table or schema does not exist, which means that no state is stored yet.
  */
-const isMissing = (error: unknown): boolean =>
+const isMissingTableError = (error: unknown): boolean =>
   error instanceof BackendError &&
   /^(?:42P01|3F000)$/.test(String((error.cause as { readonly code?: string } | undefined)?.code));
 
@@ -122,7 +126,7 @@ const isMissing = (error: unknown): boolean =>
  *
  * @returns a negative decimal number, which cannot collide with the ID of a row
  */
-export const creationLock = (schema: string, table: string): string =>
+export const computeCreationLockId = (schema: string, table: string): string =>
   String(-fnv1(Buffer.from(`${schema}\0${table}`)));
 
 /** Computes the 32-bit FNV-1 hash. Source: IETF draft-eastlake-fnv. */

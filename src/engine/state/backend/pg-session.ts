@@ -4,14 +4,14 @@ import type { Socket } from "node:net";
 import type { Client, QueryResultRow } from "pg";
 import type { DiagnosticTitle } from "../../../diagnostics/diagnostic.ts";
 import { BackendError } from "../state-backend.ts";
-import { connectionProblem } from "./connection-problem.ts";
+import { describeConnectionError } from "./connection-problem.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
 /** The time limit for one query, in milliseconds. */
 const queryTimeout = 60_000;
 
 /** The size limit for a query result in bytes, far above the size of a realistic state. */
-const longestAnswer = 256 * 2 ** 20;
+const maxResponseBytes = 256 * 2 ** 20;
 
 export interface PgSession {
   /**
@@ -20,7 +20,7 @@ export interface PgSession {
    * @param title the code and summary of the error if the statement fails
    * @throws BackendError with the driver's error as its `cause`
    */
-  ask(
+  query(
     statement: string,
     values: readonly string[],
     title: DiagnosticTitle,
@@ -38,14 +38,14 @@ export interface PgSession {
  *
  * @param name the display name of the state, for error messages
  */
-export function pgSession(connection: PgSettings["connection"], name: string): PgSession {
+export function createPgSession(connection: PgSettings["connection"], name: string): PgSession {
   let client: Client | undefined;
   let isLost = false;
   let socket: Socket | undefined;
   /** The number of bytes that were received before the current statement. */
   let before = 0;
 
-  const session: PgSession = { ask, isLocked: false, close };
+  const session: PgSession = { query: ask, isLocked: false, close };
   return session;
 
   async function ask(
@@ -64,7 +64,7 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
       client ??= await connect();
       return (await client.query(statement, [...values])).rows;
     } catch (error) {
-      const failure = new BackendError(title.code, title.summary, `${name}: ${problemText(error)}.`);
+      const failure = new BackendError(title.code, title.summary, `${name}: ${describePgError(error)}.`);
       failure.cause = error;
       throw failure;
     }
@@ -73,7 +73,7 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
   async function connect(): Promise<Client> {
     const { Client } = await import("pg");
     const { Socket } = await import("node:net");
-    socket = limited(new Socket());
+    socket = limitResponseSize(new Socket());
     const opened = new Client({
       stream: () => socket!,
       host: connection.host,
@@ -101,11 +101,11 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
    * Destroys the socket if a response exceeds the size limit. Raw bytes are counted, so the limit also covers the TLS
    * handshake and the login.
    */
-  function limited(opened: Socket): Socket {
+  function limitResponseSize(opened: Socket): Socket {
     before = 0;
     const timer = setInterval(() => {
-      if (opened.bytesRead - before > longestAnswer)
-        opened.destroy(new Error(`the response is larger than ${longestAnswer / 2 ** 20} MiB`));
+      if (opened.bytesRead - before > maxResponseBytes)
+        opened.destroy(new Error(`the response is larger than ${maxResponseBytes / 2 ** 20} MiB`));
     }, 50);
     timer.unref();
     return opened.on("close", () => clearInterval(timer));
@@ -123,12 +123,12 @@ export function pgSession(connection: PgSettings["connection"], name: string): P
  * Describes a database error as a clause. PostgreSQL's messages are safe to quote because they never contain the
  * password.
  */
-function problemText(error: unknown): string {
+function describePgError(error: unknown): string {
   const { message, code } = error as { readonly message?: string; readonly code?: string };
   if (message === "The server does not support SSL connections")
     return "the server does not support TLS. To connect without encryption, set sslmode=disable in the connection string";
   // A five-character code is treated as an SQLSTATE code, and any other as a system error code.
   return code?.length === 5 && message !== undefined
     ? `PostgreSQL reported "${message}"`
-    : connectionProblem(error);
+    : describeConnectionError(error);
 }

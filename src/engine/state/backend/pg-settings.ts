@@ -4,8 +4,8 @@
  */
 import type { Report } from "../../../diagnostics/diagnostic.ts";
 import { boolType, stringType } from "../../../values/type.ts";
-import { type PgConnection, pgConnection } from "./pg-connection.ts";
-import { type BackendSpec, type Settings, textOf } from "./settings.ts";
+import { type PgConnection, parsePgConnection } from "./pg-connection.ts";
+import { type BackendSpec, getStringSetting, type Settings } from "./settings.ts";
 
 export const pgSpec: BackendSpec = {
   conn_str: { type: stringType, variable: "PG_CONN_STR" },
@@ -27,13 +27,13 @@ export interface PgSettings {
 }
 
 /** Validates the settings of the `pg` backend and applies defaults. Returns undefined after reporting an error. */
-export function pgSettings(
+export function parsePgSettings(
   settings: Settings,
   environment: NodeJS.ProcessEnv,
   report: Report,
 ): PgSettings | undefined {
-  const text = (name: string, usual: string) => textOf(settings, name) ?? usual;
-  const connection = pgConnection(text("conn_str", ""), environment, report);
+  const text = (name: string, defaultValue: string) => getStringSetting(settings, name) ?? defaultValue;
+  const connection = parsePgConnection(text("conn_str", ""), environment, report);
   return (
     connection && {
       connection,

@@ -7,7 +7,8 @@ import type { PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
 /** Returns the quoted table name for SQL statements: `"schema"."table"`. */
-export const tableOf = ({ schema, table }: PgSettings): string => `${quoted(schema)}.${quoted(table)}`;
+export const formatTableName = ({ schema, table }: PgSettings): string =>
+  `${quoteIdentifier(schema)}.${quoteIdentifier(table)}`;
 
 /**
  * The sequence for row IDs. All schemas share it, because the IDs are used for advisory locks, which are database-wide.
@@ -21,17 +22,17 @@ const sequence = "public.global_states_id_seq";
  * @throws BackendError
  */
 export async function prepareTable(
-  { ask }: PgSession,
+  { query: ask }: PgSession,
   settings: PgSettings,
   title: DiagnosticTitle,
 ): Promise<void> {
   const { skips, schema, index } = settings;
-  const table = tableOf(settings);
+  const table = formatTableName(settings);
   if (!skips.schema) {
     // Check first, because a user without permission to create schemas may still use an existing schema.
     const existing = "SELECT 1 FROM information_schema.schemata WHERE schema_name = $1";
     const found = await ask(existing, [schema], title);
-    if (found.length === 0) await ask(`CREATE SCHEMA IF NOT EXISTS ${quoted(schema)}`, [], title);
+    if (found.length === 0) await ask(`CREATE SCHEMA IF NOT EXISTS ${quoteIdentifier(schema)}`, [], title);
   }
   if (!skips.table) {
     await ask(`CREATE SEQUENCE IF NOT EXISTS ${sequence} AS bigint`, [], title);
@@ -39,7 +40,7 @@ export async function prepareTable(
     await ask(`CREATE TABLE IF NOT EXISTS ${table} (${columns})`, [], title);
   }
   if (!skips.index)
-    await ask(`CREATE UNIQUE INDEX IF NOT EXISTS ${quoted(index)} ON ${table} (name)`, [], title);
+    await ask(`CREATE UNIQUE INDEX IF NOT EXISTS ${quoteIdentifier(index)} ON ${table} (name)`, [], title);
 }
 
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;

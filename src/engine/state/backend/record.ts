@@ -7,7 +7,7 @@ import { systemErrorSentence, systemErrorText } from "../../../diagnostics/syste
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { rmSync } from "../../../platform/files/write.ts";
-import { textIfThere } from "../state-file-text.ts";
+import { readTextIfExists } from "../state-file-text.ts";
 import type { Settings } from "./settings.ts";
 import { localDirectory } from "./state-server.ts";
 
@@ -24,21 +24,23 @@ const path = `${localDirectory}/backend.json`;
 
 const version = 1;
 
-export type ReadRecord =
+export type ReadRecordResult =
   | { readonly record: BackendRecord | undefined; readonly problem?: undefined }
   | { readonly record?: undefined; readonly problem: Diagnostic };
 
 /** Reads the recorded backend configuration. The record is undefined if the file does not exist. */
-export async function readRecord(): Promise<ReadRecord> {
+export async function readRecord(): Promise<ReadRecordResult> {
   try {
-    const text = await textIfThere(path);
+    const text = await readTextIfExists(path);
     if (text === undefined) return { record: undefined };
     const { version: written, type, block, given } = JSON.parse(text);
     if (written === version && typeof type === "string") return { record: { type, block, given } };
-    return { problem: unreadable("the file was written by a different version of Conn3x") };
+    return { problem: unreadableRecordError("the file was written by a different version of Conn3x") };
   } catch (error) {
     return {
-      problem: unreadable(error instanceof SyntaxError ? "the file is corrupt" : systemErrorText(error)),
+      problem: unreadableRecordError(
+        error instanceof SyntaxError ? "the file is corrupt" : systemErrorText(error),
+      ),
     };
   }
 }
@@ -63,9 +65,9 @@ export async function writeRecord(record: BackendRecord | undefined): Promise<re
   }
 }
 
-const unreadable = (why: string): Diagnostic =>
+const unreadableRecordError = (reason: string): Diagnostic =>
   errorDiagnostic(
     "backend-record-read-failed",
     "Failed to read saved backend settings",
-    `${path}: ${why}. Run conn3x init -reconfigure to recreate the file.`,
+    `${path}: ${reason}. Run conn3x init -reconfigure to recreate the file.`,
   );

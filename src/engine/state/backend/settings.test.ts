@@ -2,24 +2,24 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
-import { httpSettings, httpSpec } from "./http-settings.ts";
-import { pgConnection } from "./pg-connection.ts";
-import { creationLock, fnv1 } from "./pg-server.ts";
-import { blockSettings, type Settings, textSettings, withEnvironment } from "./settings.ts";
+import { httpSpec, parseHttpSettings } from "./http-settings.ts";
+import { parsePgConnection } from "./pg-connection.ts";
+import { computeCreationLockId, fnv1 } from "./pg-server.ts";
+import { parseStringSettings, readBlockSettings, type Settings, withEnvironment } from "./settings.ts";
 
 /** Parses the body of an `http` backend block and returns its settings and error messages. */
 function read(text: string) {
-  const said: string[] = [];
+  const messages: string[] = [];
   const { body } = parseFile(new SourceFile("main.tf", text));
-  const settings = blockSettings({ type: "http", body, range: body }, httpSpec, ({ summary, detail }) =>
-    said.push(`${summary}: ${detail}`),
+  const settings = readBlockSettings({ type: "http", body, range: body }, httpSpec, ({ summary, detail }) =>
+    messages.push(`${summary}: ${detail}`),
   );
-  return { settings, said };
+  return { settings, said: messages };
 }
 
 function http(settings: Settings) {
-  const said: string[] = [];
-  return { made: httpSettings(settings, ({ detail }) => said.push(detail)), said };
+  const messages: string[] = [];
+  return { made: parseHttpSettings(settings, ({ detail }) => messages.push(detail)), said: messages };
 }
 
 test("converts block settings to their types and omits null values", () => {
@@ -43,7 +43,7 @@ test.each([
 });
 
 test("prefers -backend-config to the block, and the block to the environment", () => {
-  const given = textSettings([["username", "given"]], { type: "http", spec: httpSpec }, () => {});
+  const given = parseStringSettings([["username", "given"]], { type: "http", spec: httpSpec }, () => {});
   const settings = { address: "http://a", username: "block", ...given };
   const environment = { TF_HTTP_ADDRESS: "http://b", TF_HTTP_USERNAME: "c", TF_HTTP_RETRY_MAX: "7" };
   expect(withEnvironment(settings, httpSpec, environment, () => {})).toEqual({
@@ -65,9 +65,9 @@ test.each<[Settings, RegExp]>([
   [{ address: "http://a", username: "u", headers: { Authorization: "x" } }, /when "username" is set/],
   [{ address: "http://a", headers: { a: " " } }, /empty/],
 ])("rejects the http settings %j", (settings, expected) => {
-  const { made, said } = http(settings);
+  const { made, said: messages } = http(settings);
   expect(made).toBeUndefined();
-  expect(said).toEqual([expect.stringMatching(expected)]);
+  expect(messages).toEqual([expect.stringMatching(expected)]);
 });
 
 test("uses the same defaults as OpenTofu", () => {
@@ -81,8 +81,8 @@ test("uses the same defaults as OpenTofu", () => {
 });
 
 function connection(text: string, environment: NodeJS.ProcessEnv = {}) {
-  const said: string[] = [];
-  return pgConnection(text, environment, ({ detail }) => said.push(detail)) ?? said;
+  const messages: string[] = [];
+  return parsePgConnection(text, environment, ({ detail }) => messages.push(detail)) ?? messages;
 }
 
 test.each([
@@ -155,5 +155,5 @@ test.each([
 });
 
 test("uses a negative ID for the creation lock", () => {
-  expect(creationLock("terraform_remote_state", "states")).toMatch(/^-\d+$/);
+  expect(computeCreationLockId("terraform_remote_state", "states")).toMatch(/^-\d+$/);
 });

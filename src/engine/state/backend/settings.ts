@@ -31,15 +31,15 @@ export type BackendSpec = Readonly<Record<string, SettingSpec>>;
 export type Settings = Readonly<Record<string, Plain>>;
 
 /** Returns the value of a string setting, or undefined if it is unset or empty. */
-export const textOf = (settings: Settings, name: string): string | undefined =>
+export const getStringSetting = (settings: Settings, name: string): string | undefined =>
   (settings[name] as string | undefined) || undefined;
 
 /** Evaluates the settings in a `backend` block. */
-export function blockSettings({ type, body }: Backend, spec: BackendSpec, report: Report): Settings {
-  return bodySettings(body, { type, spec, scope: createScope({}) }, report);
+export function readBlockSettings({ type, body }: Backend, spec: BackendSpec, report: Report): Settings {
+  return readBodySettings(body, { type, spec, scope: createScope({}) }, report);
 }
 
-interface Reading {
+interface SettingsContext {
   readonly type: string;
   readonly spec: BackendSpec;
   /** An empty scope, because backend settings are needed before any variable can be evaluated. */
@@ -47,18 +47,22 @@ interface Reading {
 }
 
 /** Evaluates the settings in an HCL body. Invalid settings are reported and omitted. */
-export function bodySettings(body: Body, { type, spec, scope }: Reading, report: Report): Settings {
+export function readBodySettings(
+  body: Body,
+  { type, spec, scope }: SettingsContext,
+  report: Report,
+): Settings {
   const settings: Record<string, Plain> = {};
   for (const item of body.items) {
     const name = item.kind === "block" ? item.type : item.name;
     const range = item.kind === "block" ? item.header : item.nameRange;
-    const known = ownSpec(spec, name);
+    const known = findSettingSpec(spec, name);
     if (known === undefined || item.kind === "block") {
       report(
         errorDiagnostic(
           "unsupported-argument",
           `Unsupported backend setting ${quoted(name)}`,
-          noSuch(type, name, spec),
+          describeUnknownSetting(type, name, spec),
           { range },
         ),
       );
@@ -80,7 +84,7 @@ export function bodySettings(body: Body, { type, spec, scope }: Reading, report:
       );
       continue;
     }
-    const plain = plainOf(value, known, (detail) =>
+    const plain = convertSetting(value, known, (detail) =>
       report(
         errorDiagnostic("incorrect-value-type", `Incorrect value type for ${quoted(name)}`, detail, {
           range: item.expression,
@@ -93,19 +97,21 @@ export function bodySettings(body: Body, { type, spec, scope }: Reading, report:
 }
 
 /** Converts the name and value pairs of `-backend-config=NAME=VALUE` options to typed settings. */
-export function textSettings(
+export function parseStringSettings(
   texts: Iterable<readonly [name: string, text: string]>,
-  { type, spec }: Omit<Reading, "scope">,
+  { type, spec }: Omit<SettingsContext, "scope">,
   report: Report,
 ): Settings {
   const settings: Record<string, Plain> = {};
   for (const [name, text] of texts) {
-    const known = ownSpec(spec, name);
-    const wrong = (detail: string): void =>
+    const known = findSettingSpec(spec, name);
+    const reportInvalid = (detail: string): void =>
       report(errorDiagnostic("invalid-backend-config-option", "Invalid -backend-config option", detail));
-    if (known === undefined) wrong(noSuch(type, name, spec));
+    if (known === undefined) reportInvalid(describeUnknownSetting(type, name, spec));
     else {
-      const plain = plainOf(stringValue(text), known, (detail) => wrong(`${quoted(name)}: ${detail}`));
+      const plain = convertSetting(stringValue(text), known, (detail) =>
+        reportInvalid(`${quoted(name)}: ${detail}`),
+      );
       if (plain !== undefined) settings[name] = plain;
     }
   }
@@ -123,7 +129,7 @@ export function withEnvironment(
   for (const [name, { type, variable }] of Object.entries(spec)) {
     const text = variable === undefined ? undefined : environment[variable];
     if (name in settings || text === undefined || text === "") continue;
-    const plain = plainOf(stringValue(text), { type }, (detail) =>
+    const plain = convertSetting(stringValue(text), { type }, (detail) =>
       report(
         errorDiagnostic("invalid-backend-environment-variable", `Invalid value for ${variable}`, detail),
       ),
@@ -133,24 +139,28 @@ export function withEnvironment(
   return filled;
 }
 
-function plainOf(value: Value, { type }: SettingSpec, wrong: (detail: string) => void): Plain | undefined {
+function convertSetting(
+  value: Value,
+  { type }: SettingSpec,
+  reportInvalid: (detail: string) => void,
+): Plain | undefined {
   const converted = convert(unmarkDeep(value).value, type);
   if (isConversionError(converted)) {
-    wrong(`The value must be ${typeWords[type.kind] ?? type.kind}.`);
+    reportInvalid(`The value must be ${typeDescriptions[type.kind] ?? type.kind}.`);
     return undefined;
   }
   return isNull(converted.value) ? null : toPlain(converted.value);
 }
 
-const typeWords: Readonly<Partial<Record<Type["kind"], string>>> = {
+const typeDescriptions: Readonly<Partial<Record<Type["kind"], string>>> = {
   string: "a string",
   number: "a number",
   bool: "true or false",
   map: "a map of strings, set in the backend block or in a -backend-config file",
 };
 
-const ownSpec = (spec: BackendSpec, name: string): SettingSpec | undefined =>
+const findSettingSpec = (spec: BackendSpec, name: string): SettingSpec | undefined =>
   Object.hasOwn(spec, name) ? spec[name] : undefined;
 
-const noSuch = (type: string, name: string, spec: BackendSpec): string =>
+const describeUnknownSetting = (type: string, name: string, spec: BackendSpec): string =>
   `The backend ${quoted(type)} has no setting ${quoted(name)}.${didYouMean(name, Object.keys(spec))}`;

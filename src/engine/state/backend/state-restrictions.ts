@@ -9,7 +9,7 @@ import type { Block } from "../../../lang/hcl/tree.ts";
  *
  * @returns the error, or undefined if the state may be used
  */
-export function stateRestriction(
+export function checkStateRestrictions(
   configuration: Pick<Configuration, "foreign" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {

@@ -9,10 +9,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
-import { wholeText } from "../encoded.ts";
-import { forceUnlockFile, type Lock, type Locked, type LockTerms, lockState } from "../lock.ts";
-import { type LockInfo, lockedProblem, lockInfo } from "../lock-info.ts";
-import { backendProblem, type StateBackend } from "../state-backend.ts";
+import { joinTextParts } from "../encoded.ts";
+import { forceUnlockFile, type Lock, type LockParameters, type LockResult, lockState } from "../lock.ts";
+import { createLockInfo, type LockInfo, stateLockedError } from "../lock-info.ts";
+import { diagnosticFromBackendError, type StateBackend } from "../state-backend.ts";
 import { journalPath } from "../store.ts";
 
 /** The operations that a remote state store must provide. */
@@ -47,10 +47,10 @@ export interface StateServer {
 
 export type ServerLock =
   | { readonly release: () => Promise<void>; readonly held?: undefined }
-  | { readonly release?: undefined; readonly held: HeldElsewhere };
+  | { readonly release?: undefined; readonly held: LockConflict };
 
 /** Describes a state lock that another process holds. */
-export interface HeldElsewhere {
+export interface LockConflict {
   /** The server's description of the lock. */
   readonly lines: readonly string[];
   /** A sentence that explains how to release the lock if its holder has exited. */
@@ -72,34 +72,36 @@ const retryInterval = 1000;
  * @param type the backend type, such as `http`
  * @param identity a string that uniquely identifies the state within that type. Its hash names the journal.
  */
-export function remoteBackend(type: string, identity: string, server: StateServer): StateBackend {
+export function createRemoteBackend(type: string, identity: string, server: StateServer): StateBackend {
   const id = createHash("sha256").update(identity).digest("hex").slice(0, 16);
   /** The base path from which the journal and local lock paths are derived. No file is created at this path. */
-  const here = `${localDirectory}/${type}-${id}`;
+  const localPath = `${localDirectory}/${type}-${id}`;
   const { name } = server;
   return {
     name,
-    journal: journalPath(here),
+    journal: journalPath(localPath),
     foldInterval,
     isRemote: true,
     caution: server.caution,
-    lock: (terms) => lockBoth(here, server, terms),
+    lock: (terms) => acquireLocks(localPath, server, terms),
     async forceUnlock(id) {
       try {
-        return (await forceUnlockFile(here, id)) === undefined ? undefined : await server.forceUnlock(id);
+        return (await forceUnlockFile(localPath, id)) === undefined
+          ? undefined
+          : await server.forceUnlock(id);
       } catch (error) {
-        return backendProblem(error, "state-unlock-failed", "Failed to unlock state", name);
+        return diagnosticFromBackendError(error, "state-unlock-failed", "Failed to unlock state", name);
       }
     },
     async read() {
       return { text: await server.read() };
     },
-    hashOf: contentHash,
+    computeHash: contentHash,
     encode(parts) {
-      const text = wholeText(parts);
+      const text = joinTextParts(parts);
       return { bytes: [Buffer.from(text)], size: Buffer.byteLength(text), hash: contentHash(text) };
     },
-    presentHash: async () => contentHash(await server.read()),
+    readCurrentHash: async () => contentHash(await server.read()),
     backUp: async () => undefined,
     write: ({ bytes }) => server.write(Buffer.concat([...bytes])),
     close: () => server.close(),
@@ -107,46 +109,64 @@ export function remoteBackend(type: string, identity: string, server: StateServe
 }
 
 /** Acquires the local lock, which protects the journal, and then the lock on the server. */
-async function lockBoth(here: string, server: StateServer, terms: LockTerms): Promise<Locked> {
+async function acquireLocks(
+  localPath: string,
+  server: StateServer,
+  terms: LockParameters,
+): Promise<LockResult> {
   try {
-    makeDirectory(dirname(here));
+    makeDirectory(dirname(localPath));
   } catch (error) {
-    return { problem: backendProblem(error, "state-lock-failed", "Failed to lock state", dirname(here)) };
+    return {
+      problem: diagnosticFromBackendError(
+        error,
+        "state-lock-failed",
+        "Failed to lock state",
+        dirname(localPath),
+      ),
+    };
   }
-  const own = await lockState({ ...terms, statePath: here });
-  if (own.lock === undefined) return own;
-  const locked = await lockThere(server, terms, own.lock);
-  if (locked.lock === undefined) await own.lock.release();
+  const localLock = await lockState({ ...terms, statePath: localPath });
+  if (localLock.lock === undefined) return localLock;
+  const locked = await acquireServerLock(server, terms, localLock.lock);
+  if (locked.lock === undefined) await localLock.lock.release();
   return locked;
 }
 
-async function lockThere(server: StateServer, terms: LockTerms, own: Lock): Promise<Locked> {
-  const info = lockInfo(terms.operation, server.name);
+async function acquireServerLock(
+  server: StateServer,
+  terms: LockParameters,
+  localLock: Lock,
+): Promise<LockResult> {
+  const info = createLockInfo(terms.operation, server.name);
   const until = Date.now() + terms.timeout;
   try {
     for (;;) {
       const { release, held } = await server.lock(info);
-      if (release !== undefined) return { lock: { info, release: () => releaseBoth(server, release, own) } };
-      if (Date.now() >= until) return { problem: lockedProblem(held.lines, held.remedy) };
+      if (release !== undefined)
+        return { lock: { info, release: () => releaseLocks(server, release, localLock) } };
+      if (Date.now() >= until) return { problem: stateLockedError(held.lines, held.remedy) };
       await delay(Math.min(retryInterval, Math.max(1, until - Date.now())));
     }
   } catch (error) {
-    return { problem: backendProblem(error, "state-lock-failed", "Failed to lock state", server.name) };
+    return {
+      problem: diagnosticFromBackendError(error, "state-lock-failed", "Failed to lock state", server.name),
+    };
   }
 }
 
-async function releaseBoth(
+async function releaseLocks(
   { name }: StateServer,
   release: () => Promise<void>,
-  own: Lock,
+  localLock: Lock,
 ): Promise<readonly Diagnostic[]> {
   try {
     await release();
     return [];
   } catch (error) {
-    return [backendProblem(error, "state-unlock-failed", "Error releasing the state lock", name)];
+    return [diagnosticFromBackendError(error, "state-unlock-failed", "Error releasing the state lock", name)];
   } finally {
-    await own.release();
+    await localLock.release();
   }
 }
 
@@ -158,24 +178,24 @@ async function releaseBoth(
  */
 function contentHash(text: string | undefined): string {
   if (text === undefined || text.trim() === "") return "none";
-  return createHash("sha256").update(content(text)).digest("hex");
+  return createHash("sha256").update(normalizeState(text)).digest("hex");
 }
 
 /**
  * Returns the state in a canonical form for hashing. Invalid JSON is returned unchanged, because the parser rejects it
  * later.
  */
-function content(text: string): string {
+function normalizeState(text: string): string {
   try {
     const { serial: _, terraform_version: __, ...written } = JSON.parse(text);
-    return JSON.stringify(written, inOrder);
+    return JSON.stringify(written, sortKeys);
   } catch {
     return text;
   }
 }
 
 /** A `JSON.stringify` replacer that sorts the keys of objects. */
-const inOrder = (_name: string, value: unknown): unknown =>
+const sortKeys = (_name: string, value: unknown): unknown =>
   isJsonObject(value)
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value;

@@ -4,10 +4,10 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { quoted } from "../../../diagnostics/quoted.ts";
 import { fileBackend } from "../file-backend.ts";
 import type { StateBackend } from "../state-backend.ts";
-import { isOwnBackend } from "./backends.ts";
-import { configuredBackend, refusedBackend } from "./configured-backend.ts";
-import { hasSettingsBlock, stateRestriction } from "./state-restrictions.ts";
-import { otherWorkspace } from "./workspace.ts";
+import { isSupportedBackend } from "./backends.ts";
+import { createFailingBackend, resolveConfiguredBackend } from "./configured-backend.ts";
+import { checkStateRestrictions, hasSettingsBlock } from "./state-restrictions.ts";
+import { checkDefaultWorkspace } from "./workspace.ts";
 
 /**
  * Returns the backend for the default workspace of the current directory. If it cannot be used, the result is a
@@ -15,30 +15,30 @@ import { otherWorkspace } from "./workspace.ts";
  *
  * @param statePath a state file to use instead of the configured backend and workspace
  */
-export async function usableBackend(
+export async function resolveBackend(
   configuration: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
   statePath?: string,
 ): Promise<StateBackend> {
-  const restriction = stateRestriction(configuration, environment);
-  if (restriction !== undefined) return refusedBackend(restriction);
+  const restriction = checkStateRestrictions(configuration, environment);
+  if (restriction !== undefined) return createFailingBackend(restriction);
   if (statePath !== undefined) return fileBackend(statePath);
-  const problem = otherWorkspace(environment) ?? backendOfOthers(configuration);
-  if (problem !== undefined) return refusedBackend(problem);
-  const { usable, problems } = await configuredBackend(configuration, environment);
-  return usable ?? refusedBackend(problems[0]!);
+  const problem = checkDefaultWorkspace(environment) ?? checkBackendSupport(configuration);
+  if (problem !== undefined) return createFailingBackend(problem);
+  const { usable, problems } = await resolveConfiguredBackend(configuration, environment);
+  return usable ?? createFailingBackend(problems[0]!);
 }
 
 /**
  * Returns an error if only an external engine supports the backend. Falling back to a local file would use the wrong
  * state.
  */
-function backendOfOthers({
+function checkBackendSupport({
   backend,
   foreign,
 }: Pick<Configuration, "backend" | "foreign">): Diagnostic | undefined {
   const isCloud = hasSettingsBlock({ foreign }, "cloud");
-  const isElsewhere = backend !== undefined && !isOwnBackend(backend.type);
+  const isElsewhere = backend !== undefined && !isSupportedBackend(backend.type);
   if (!isCloud && !isElsewhere) return undefined;
   const name = isElsewhere ? `the ${quoted(backend.type)} backend` : "the cloud block";
   return errorDiagnostic(

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { otherWorkspace } from "./workspace.ts";
+import { checkDefaultWorkspace } from "./workspace.ts";
 
 let directory: string;
 beforeEach(() => {
@@ -16,15 +16,15 @@ const choose = (name: string, data = ".terraform"): void => {
 };
 
 test("accepts the default workspace, which is used if none is selected", () => {
-  expect(otherWorkspace({}, directory)).toBe(undefined);
-  expect(otherWorkspace({ TF_WORKSPACE: "" }, directory)).toBe(undefined);
-  expect(otherWorkspace({ TF_WORKSPACE: "default" }, directory)).toBe(undefined);
+  expect(checkDefaultWorkspace({}, directory)).toBe(undefined);
+  expect(checkDefaultWorkspace({ TF_WORKSPACE: "" }, directory)).toBe(undefined);
+  expect(checkDefaultWorkspace({ TF_WORKSPACE: "default" }, directory)).toBe(undefined);
 });
 
 test("prefers TF_WORKSPACE to the workspace selected in the directory", () => {
   choose("staging");
-  expect(otherWorkspace({ TF_WORKSPACE: "default" }, directory)).toBe(undefined);
-  expect(otherWorkspace({ TF_WORKSPACE: "prod" }, directory)).toMatchObject({
+  expect(checkDefaultWorkspace({ TF_WORKSPACE: "default" }, directory)).toBe(undefined);
+  expect(checkDefaultWorkspace({ TF_WORKSPACE: "prod" }, directory)).toMatchObject({
     summary: 'Workspace "prod" requires an external engine',
     detail: expect.stringContaining("-state=terraform.tfstate.d/prod/terraform.tfstate"),
   });
@@ -32,6 +32,6 @@ test("prefers TF_WORKSPACE to the workspace selected in the directory", () => {
 
 test("reads the selected workspace from TF_DATA_DIR", () => {
   choose("staging\n", "data");
-  expect(otherWorkspace({}, directory)).toBe(undefined);
-  expect(otherWorkspace({ TF_DATA_DIR: "data" }, directory)?.summary).toContain('"staging"');
+  expect(checkDefaultWorkspace({}, directory)).toBe(undefined);
+  expect(checkDefaultWorkspace({ TF_DATA_DIR: "data" }, directory)?.summary).toContain('"staging"');
 });

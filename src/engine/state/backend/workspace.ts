@@ -10,10 +10,13 @@ import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 
 /** Returns an error if a workspace other than the default is selected in the directory. */
-export function otherWorkspace(environment: NodeJS.ProcessEnv, directory = "."): Diagnostic | undefined {
+export function checkDefaultWorkspace(
+  environment: NodeJS.ProcessEnv,
+  directory = ".",
+): Diagnostic | undefined {
   const { TF_WORKSPACE: fromEnvironment = "", TF_DATA_DIR: dataDirectory = "" } = environment;
   const file = join(directory, dataDirectory === "" ? ".terraform" : dataDirectory, "environment");
-  const name = fromEnvironment === "" ? chosenIn(file) : fromEnvironment;
+  const name = fromEnvironment === "" ? readWorkspaceFile(file) : fromEnvironment;
   if (name === "" || name === "default") return undefined;
   const chosen = fromEnvironment === "" ? file : "TF_WORKSPACE";
   return errorDiagnostic(
@@ -26,10 +29,10 @@ export function otherWorkspace(environment: NodeJS.ProcessEnv, directory = "."):
 /** Returns the workspace that `tofu workspace show` prints in the current directory. */
 export function selectedWorkspace(environment: NodeJS.ProcessEnv): string {
   const file = join(environment.TF_DATA_DIR || ".terraform", "environment");
-  return environment.TF_WORKSPACE || chosenIn(file) || defaultWorkspace;
+  return environment.TF_WORKSPACE || readWorkspaceFile(file) || defaultWorkspace;
 }
 
-function chosenIn(file: string): string {
+function readWorkspaceFile(file: string): string {
   try {
     return readRegularSync(file).toString("utf8").trim();
   } catch {

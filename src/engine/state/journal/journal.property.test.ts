@@ -26,7 +26,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
 );
 
 /** Returns the expected value of each instance after the operations. */
-function outcome(operations: readonly Operation[]): Record<string, number> {
+function expectedValues(operations: readonly Operation[]): Record<string, number> {
   const found: Record<string, number> = {};
   for (const one of operations) {
     if ("put" in one) found[one.put] = one.n;
@@ -35,7 +35,7 @@ function outcome(operations: readonly Operation[]): Record<string, number> {
   return found;
 }
 
-async function stored(path: string): Promise<Record<string, number>> {
+async function readStoredValues(path: string): Promise<Record<string, number>> {
   const { store, problem } = await openStore(path);
   if (problem !== undefined) throw new Error(problem.detail);
   const instances = store.state.resources.get("conn3x_file.a")?.instances ?? new Map<InstanceKey, never>();
@@ -75,8 +75,8 @@ test("recovers exactly the complete entries of a journal that is truncated at an
           done = Math.max(0, Buffer.from(text).subarray(0, length).toString("utf8").split("\n").length - 2);
         }
         await store.close();
-        expect(await stored(path)).toEqual(outcome(operations));
-        expect(await stored(copy)).toEqual(outcome(operations.slice(0, done)));
+        expect(await readStoredValues(path)).toEqual(expectedValues(operations));
+        expect(await readStoredValues(copy)).toEqual(expectedValues(operations.slice(0, done)));
         expect(existsSync(journalPath(copy))).toBe(false);
       }),
       { numRuns: 60 },

@@ -27,12 +27,12 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { InstanceKey, ResourceName } from "../../../values/address.ts";
 import { JsonScanner } from "../../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
-import { Begun } from "../begun.ts";
+import { UnfinishedChanges } from "../begun.ts";
 import { StateError } from "../expectations.ts";
 import { readInstance, readOutputs } from "../read-state.ts";
 import type { State, StateInstance, StateOutput } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
-import { instanceLine, oneLine, outputsText } from "../write-state.ts";
+import { serializeInstance, serializeOutputs, toSingleLine } from "../write-state.ts";
 import type { JournalEntry } from "./journal-entry.ts";
 
 const journalVersion = 1;
@@ -55,7 +55,7 @@ export const beginLine = (resource: ResourceName, instance: StateInstance): stri
 
 function entryLine(member: string, { module, type, name }: ResourceName, instance: StateInstance): string {
   const moduleMember = module === "" ? "" : `"module":${JSON.stringify(module)},`;
-  return `{"${member}":{${moduleMember}"type":${JSON.stringify(type)},"name":${JSON.stringify(name)},"instance":${instanceLine(instance)}}}\n`;
+  return `{"${member}":{${moduleMember}"type":${JSON.stringify(type)},"name":${JSON.stringify(name)},"instance":${serializeInstance(instance)}}}\n`;
 }
 
 export const removeLine = (resource: string, key: InstanceKey, deposed?: string): string =>
@@ -66,20 +66,20 @@ export const settleLine = (resource: string, key: InstanceKey): string => line({
 export const updateLine = (resource: string, key: InstanceKey): string => line({ update: { resource, key } });
 
 export const outputsLine = (outputs: ReadonlyMap<string, StateOutput>): string =>
-  `{"outputs":${oneLine(outputsText(outputs))}}\n`;
+  `{"outputs":${toSingleLine(serializeOutputs(outputs))}}\n`;
 
 export const foldedLine = (hash: string): string => line({ folded: hash });
 
 const line = (content: object): string => `${JSON.stringify(content)}\n`;
 
-export type ReadJournal =
+export type ReadJournalResult =
   | {
       readonly kind: "fits";
       readonly base: JournalBase;
       /** The entries that change the state, in order. */
       readonly entries: readonly JournalEntry[];
       /** The creates and updates that started but never finished. */
-      readonly begun: Begun;
+      readonly begun: UnfinishedChanges;
     }
   /** The journal extends a different state than the one that is stored. */
   | { readonly kind: "misfit"; readonly base: JournalBase }
@@ -96,19 +96,19 @@ export type ReadJournal =
  * @param text the content of the journal
  * @param hash the hash of the stored state
  */
-export function readJournal(text: string, hash: string): ReadJournal {
+export function readJournal(text: string, hash: string): ReadJournalResult {
   const lines = text.split("\n").slice(0, -1);
   const [first, ...rest] = lines;
-  const begun = new Begun();
+  const begun = new UnfinishedChanges();
   // The process was killed before it finished writing the header, so it had not changed anything.
   if (first === undefined)
     return { kind: "fits", base: { lineage: "", serial: 0, hash }, entries: [], begun };
   const base = readHeader(first);
   if (base === undefined) return { kind: "damaged", why: "its first line is not a journal header", whole: 0 };
-  const start = startFor(hash, base, rest);
+  const start = findReplayStart(hash, base, rest);
   const entries: JournalEntry[] = [];
   for (const [i, text] of rest.entries()) {
-    const entry = tryEntry(text);
+    const entry = tryReadEntry(text);
     if (entry === undefined) return { kind: "damaged", why: `line ${i + 2} cannot be parsed`, whole: i + 1 };
     if (entry === "folded") continue;
     begun.note(entry);
@@ -135,7 +135,7 @@ export function applyEntries(state: State, entries: readonly JournalEntry[]): vo
  * Returns the index of the first line that the state with this hash does not include, or undefined if the journal
  * extends a different state.
  */
-function startFor(hash: string, base: JournalBase, lines: readonly string[]): number | undefined {
+function findReplayStart(hash: string, base: JournalBase, lines: readonly string[]): number | undefined {
   const folded = foldedLine(hash).trimEnd();
   const last = lines.lastIndexOf(folded);
   if (last !== -1) return last + 1;
@@ -150,7 +150,7 @@ function readHeader(text: string): JournalBase | undefined {
   return { lineage, serial, hash: base };
 }
 
-function tryEntry(text: string): JournalEntry | "folded" | undefined {
+function tryReadEntry(text: string): JournalEntry | "folded" | undefined {
   try {
     return readEntry(text);
   } catch (error) {
@@ -165,20 +165,20 @@ function readEntry(text: string): JournalEntry | "folded" | undefined {
   if ("folded" in checked) return "folded";
   for (const kind of ["remove", "settle", "update"] as const) {
     if (!(kind in checked)) continue;
-    const { resource, key, deposed } = (checked as Record<string, Removed>)[kind]!;
+    const { resource, key, deposed } = (checked as Record<string, InstanceReference>)[kind]!;
     return { kind, resource, key, ...(deposed === undefined ? {} : { deposed }) };
   }
-  return readLongEntry(new JsonScanner(text));
+  return scanEntry(new JsonScanner(text));
 }
 
-interface Removed {
+interface InstanceReference {
   readonly resource: string;
   readonly key?: string | number;
   readonly deposed?: string;
 }
 
 /** Parses an entry with the JSON scanner, because `JSON.parse` would lose the precision of large numbers. */
-function readLongEntry(scanner: JsonScanner): JournalEntry | undefined {
+function scanEntry(scanner: JsonScanner): JournalEntry | undefined {
   let entry: JournalEntry | undefined;
   scanner.object((name) => {
     if (name === "outputs") entry = { kind: "outputs", outputs: readOutputs(scanner) };
@@ -215,9 +215,9 @@ function parse(text: string): unknown {
  * Returns the error for a journal that cannot be read to its end. None of its entries are used, because those after the
  * damage may undo those before it.
  */
-export function damagedJournal(
+export function corruptJournalError(
   { journal }: Pick<StateBackend, "journal">,
-  { why, whole }: Extract<ReadJournal, { kind: "damaged" }>,
+  { why, whole }: Extract<ReadJournalResult, { kind: "damaged" }>,
 ): Diagnostic {
   const aside = `${journal}.damaged`;
   const part =

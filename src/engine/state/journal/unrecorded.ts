@@ -10,7 +10,7 @@ import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
 import type { StateInstance } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 
-export interface Change {
+export interface UnrecordedChange {
   /** The address of the instance. */
   readonly address: string;
   /** The instance after the change, or its last version if it was removed. */
@@ -20,11 +20,11 @@ export interface Change {
   readonly line: () => string;
 }
 
-export class Unrecorded {
-  readonly #changes = new Map<string, Change>();
+export class UnrecordedChanges {
+  readonly #changes = new Map<string, UnrecordedChange>();
 
   /** Adds a change that could not be written to the journal. */
-  note(change: Change): void {
+  note(change: UnrecordedChange): void {
     this.#changes.set(change.address, change);
   }
 
@@ -60,7 +60,7 @@ export class Unrecorded {
     if (all.length === 0) return undefined;
     const lines = all.map(
       ({ address, instance, what }) =>
-        `    ${displayName(subjectFromAddress(address))}${on(instance)}: ${what === "made" ? "applied" : what}`,
+        `    ${displayName(subjectFromAddress(address))}${formatHostSuffix(instance)}: ${what === "made" ? "applied" : what}`,
     );
     return errorDiagnostic(
       "changes-not-recorded",
@@ -71,7 +71,7 @@ export class Unrecorded {
 }
 
 /** Returns the instance's SSH address as a suffix such as ` (10.0.1.5)`, or an empty string if it has no address. */
-function on(instance: StateInstance | undefined): string {
+function formatHostSuffix(instance: StateInstance | undefined): string {
   const { ssh } = JSON.parse(instance?.attributes ?? "{}") as { ssh?: { address?: unknown } };
   return typeof ssh?.address === "string" ? ` (${maskIfSecret(ssh.address)})` : "";
 }
