@@ -38,7 +38,7 @@ import { defaultParallelism } from "./run-options.ts";
 import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
 import { normalizeSelection } from "./select/names.ts";
 import { initBackend } from "./state/backend/init-backend.ts";
-import { resolveBackend } from "./state/backend/usable-backend.ts";
+import { resolveBackend } from "./state/backend/resolve-backend.ts";
 import { editState, pushState } from "./state/edit.ts";
 import { type InstanceEdit, prepareMove, prepareRemoval } from "./state/instance-edits.ts";
 import { peekState } from "./state/peek.ts";

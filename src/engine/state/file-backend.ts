@@ -5,7 +5,7 @@
 
 import { createHash } from "node:crypto";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import { encodeText } from "./encoded.ts";
+import { encodeText } from "./encode-text.ts";
 import { forceUnlockFile, lockState } from "./lock.ts";
 import type { StateBackend, StateLocation } from "./state-backend.ts";
 import { hashFileIfExists, readStateFileText, readTextIfExists } from "./state-file-text.ts";

@@ -20,7 +20,6 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { hasProcessExited, readProcessIdentity } from "../../platform/files/process-identity.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { link, open, rename, rm } from "../../platform/files/write.ts";
-import { removeStaleTempFiles } from "./left-behind.ts";
 import {
   createLockInfo,
   formatLockInfo,
@@ -28,6 +27,7 @@ import {
   parseLockInfo,
   stateLockedError,
 } from "./lock-info.ts";
+import { removeStaleTempFiles } from "./stale-temp-files.ts";
 
 /** The delay between attempts to acquire a held lock, in milliseconds. */
 const retryInterval = 250;

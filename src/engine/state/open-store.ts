@@ -1,7 +1,6 @@
 /** @module Opens a state for reading and writing. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { truncate } from "../../platform/files/write.ts";
-import { UnfinishedChanges } from "./begun.ts";
 import { checkObsoleteErroredState } from "./errored-state.ts";
 import { toBackend } from "./file-backend.ts";
 import { applyEntries, corruptJournalError, type JournalBase, readJournal } from "./journal/journal.ts";
@@ -11,6 +10,7 @@ import { diagnosticFromBackendError, type StateBackend, type StateLocation } fro
 import { readTextIfExists } from "./state-file-text.ts";
 import type { StateStore } from "./store.ts";
 import { StoreWriter } from "./store-writer.ts";
+import { UnfinishedChanges } from "./unfinished-changes.ts";
 
 export type OpenedStore =
   | {

@@ -19,7 +19,7 @@ import {
   type InternCache,
   readInternedJson,
   StateError,
-} from "./expectations.ts";
+} from "./expect-json.ts";
 import {
   emptyStateFile,
   type ForeignResource,

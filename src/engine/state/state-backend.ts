@@ -4,7 +4,7 @@
  */
 import { type Diagnostic, type DiagnosticTitle, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import type { EncodedText, TextPart } from "./encoded.ts";
+import type { EncodedText, TextPart } from "./encode-text.ts";
 import type { LockParameters, LockResult } from "./lock.ts";
 import type { StateFileText } from "./state-file-text.ts";
 

@@ -5,7 +5,7 @@ import type { InstanceKey } from "../../values/address.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { dynamicType, numberType, objectOf, stringType } from "../../values/type.ts";
 import { numberValue, unknownValue } from "../../values/value.ts";
-import { encodeText } from "./encoded.ts";
+import { encodeText } from "./encode-text.ts";
 import { escapeLikeGo, indentJson } from "./json-layout.ts";
 import { readState } from "./read-state.ts";
 import { State, type StateFile, type StateInstance, storedProvider } from "./state.ts";

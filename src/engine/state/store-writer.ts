@@ -11,8 +11,7 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
 import { rm } from "../../platform/files/write.ts";
 import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";
-import type { UnfinishedChanges } from "./begun.ts";
-import type { EncodedText } from "./encoded.ts";
+import type { EncodedText } from "./encode-text.ts";
 import { writeErroredState } from "./errored-state.ts";
 import {
   beginLine,
@@ -25,10 +24,11 @@ import {
   updateLine,
 } from "./journal/journal.ts";
 import { JournalFile } from "./journal/journal-file.ts";
-import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded.ts";
+import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded-changes.ts";
 import type { State, StateFile, StateInstance, StateOutput } from "./state.ts";
 import { BackendError, type StateBackend } from "./state-backend.ts";
 import type { StateIdentity, StateStore } from "./store.ts";
+import type { UnfinishedChanges } from "./unfinished-changes.ts";
 import { serializeState } from "./write-state.ts";
 
 /**

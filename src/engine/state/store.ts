@@ -3,8 +3,8 @@
 import { basename, dirname, join } from "node:path";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import type { UnfinishedChanges } from "./begun.ts";
 import type { State, StateFile, StateInstance, StateOutput } from "./state.ts";
+import type { UnfinishedChanges } from "./unfinished-changes.ts";
 
 /** A state and its journal, opened by the run that holds the lock. */
 export interface StateStore {

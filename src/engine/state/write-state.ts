@@ -6,7 +6,7 @@
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
-import { joinTextParts, type TextPart } from "./encoded.ts";
+import { joinTextParts, type TextPart } from "./encode-text.ts";
 import { escapeLikeGo, indentJson, jsonString } from "./json-layout.ts";
 import {
   type ForeignResource,

@@ -9,7 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
-import { joinTextParts } from "../encoded.ts";
+import { joinTextParts } from "../encode-text.ts";
 import { forceUnlockFile, type Lock, type LockParameters, type LockResult, lockState } from "../lock.ts";
 import { createLockInfo, type LockInfo, stateLockedError } from "../lock-info.ts";
 import { diagnosticFromBackendError, type StateBackend } from "../state-backend.ts";

@@ -27,11 +27,11 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { InstanceKey, ResourceName } from "../../../values/address.ts";
 import { JsonScanner } from "../../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
-import { UnfinishedChanges } from "../begun.ts";
-import { StateError } from "../expectations.ts";
+import { StateError } from "../expect-json.ts";
 import { readInstance, readOutputs } from "../read-state.ts";
 import type { State, StateInstance, StateOutput } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
+import { UnfinishedChanges } from "../unfinished-changes.ts";
 import { serializeInstance, serializeOutputs, toSingleLine } from "../write-state.ts";
 import type { JournalEntry } from "./journal-entry.ts";
 

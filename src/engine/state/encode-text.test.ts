@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { encodeText } from "./encoded.ts";
+import { encodeText } from "./encode-text.ts";
 
 describe("encodeText", () => {
   it.each([

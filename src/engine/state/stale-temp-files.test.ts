@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readProcessIdentity } from "../../platform/files/process-identity.ts";
-import { removeStaleTempFiles } from "./left-behind.ts";
 import { lockState } from "./lock.ts";
+import { removeStaleTempFiles } from "./stale-temp-files.ts";
 
 let folder: string;
 let statePath: string;
