@@ -31,7 +31,7 @@ circuit "accounts" {
     }
   }
 
-  # sudo ignores files with a dot in their names.
+  # Dots are replaced because sudo ignores files whose names contain a dot.
   step "sudo" {
     for_each = { for name, person in var.people : name => person if person.sudo != "none" }
     when     = step.user[each.key].when
@@ -55,6 +55,6 @@ circuit "accounts" {
 }
 
 output "names" {
-  description = "All login names, for allow_users of the module sshd."
+  description = "The login names of all accounts. You can pass this list to allow_users in the sshd module."
   value       = keys(var.people)
 }

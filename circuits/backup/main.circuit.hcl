@@ -3,7 +3,8 @@ locals {
   restic    = "/usr/local/sbin/${local.unit}"
   directory = "/etc/${local.unit}"
 
-  # Before 0.16.1 restic takes the login of a REST server only from the URL: the host's shell puts it there.
+  # Before version 0.16.1, restic reads REST server credentials only from the URL. The wrapper script inserts them
+  # into the URL on the host.
   rest_login  = join(":", [for part in ["USERNAME", "PASSWORD"] : replace(urlencode(lookup(var.environment, "RESTIC_REST_${part}", "")), "+", "%20")])
   environment = merge(var.environment, { REST_LOGIN = local.rest_login == ":" ? "" : "${local.rest_login}@" })
   repository  = startswith(var.repository, "rest:") ? replace(var.repository, "://", "://'\"$REST_LOGIN\"'") : var.repository
@@ -15,13 +16,15 @@ locals {
   script = compact([
     "set -e",
     var.before == "" ? "" : "(\n${var.before}\n)",
-    # Only locks of runs that have died.
+    # This removes only stale locks that were left by crashed runs.
     "${local.restic} unlock",
     "${local.restic} backup --tag ${local.unit} --one-file-system --exclude-caches ${join(" ", local.sources)}",
-    # restic skips a missing path and succeeds, and in time the snapshots that have it would be deleted.
+    # restic succeeds even if a path is missing. Fail here, so that pruning does not eventually delete every snapshot
+    # that contains the path.
     "ls -d ${join(" ", local.paths)} >/dev/null",
     # The tag protects the snapshots of other backups in the same repository.
-    # By default restic groups by paths too, and would keep the snapshots of an earlier list forever.
+    # By default, restic also groups snapshots by their paths, so it would keep the snapshots of a previous path list
+    # forever.
     length(var.keep) == 0 ? "" : "${local.restic} forget --prune --tag ${local.unit} --group-by host ${join(" ", local.policy)}",
     var.verify_percent == 0 ? "" : "${local.restic} check --read-data-subset ${var.verify_percent}%",
     var.after,
@@ -68,7 +71,7 @@ circuit "backup" {
     }
   }
 
-  # A password that opens the repository is never replaced by one that does not.
+  # The validation prevents a working password from being replaced by a password that cannot open the repository.
   step "password" {
     file {
       path           = "${local.directory}/password"
@@ -116,11 +119,11 @@ circuit "backup" {
 }
 
 output "command" {
-  description = "Path of a command that is restic with this host's repository and password."
+  description = "The path of the wrapper script that runs restic with the host's repository and password."
   value       = local.restic
 }
 
 output "unit" {
-  description = "The systemd unit that fails when a backup does."
+  description = "The name of the systemd unit that runs the backup. The unit fails if the backup fails."
   value       = "${local.unit}.service"
 }

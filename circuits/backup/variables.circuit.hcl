@@ -1,33 +1,33 @@
 variable "name" {
-  description = "Distinguishes several backups of one host: the command and the timer are restic-NAME."
+  description = "A name that distinguishes multiple backups on the same host. The wrapper script and the timer are named restic-NAME."
   type        = string
   default     = "backup"
   nullable    = false
 
   validation {
     condition     = can(regex("^[a-z0-9][a-z0-9_-]*$", var.name))
-    error_message = "name has lower-case letters, digits, dashes and underscores."
+    error_message = "The name must start with a lower-case letter or a digit, and contain only lower-case letters, digits, hyphens and underscores."
   }
 }
 
 variable "repository" {
-  description = "A directory or any other location that restic knows. Each host has a repository of its own name below it."
+  description = "A directory or any other location that restic supports. Each host uses a separate repository under this location, named after the host."
   type        = string
   nullable    = false
 
   validation {
     condition     = can(regex("^(/|[a-z0-9]+:)[^'\\n]+$", var.repository))
-    error_message = "repository is an absolute path, or begins with a backend such as s3: or sftp:."
+    error_message = "The repository must be an absolute path or start with a backend prefix such as \"s3:\" or \"sftp:\"."
   }
 
   validation {
     condition     = !can(regex("^rest:.*@|://[^/]*:[^/]*@", var.repository))
-    error_message = "A login in repository would be stored in the state. Put it into environment: RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD for rest:."
+    error_message = "Credentials in the repository URL would be stored in the state. Pass them in the environment variable of this module instead. For a REST server, use the keys RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD."
   }
 }
 
 variable "password" {
-  description = "Encrypts the repositories. It is in no plan or state: keep it elsewhere, for nothing can be restored without it."
+  description = "The password that encrypts the repositories. It is not stored in plans or the state. Keep a copy in a safe place, because you cannot restore a backup without it."
   type        = string
   nullable    = false
   sensitive   = true
@@ -35,12 +35,12 @@ variable "password" {
 
   validation {
     condition     = length(var.password) >= 12
-    error_message = "password needs 12 characters or more."
+    error_message = "The password must be at least 12 characters long."
   }
 }
 
 variable "environment" {
-  description = "Credentials of the storage, such as AWS_SECRET_ACCESS_KEY or RESTIC_REST_PASSWORD. They are in no plan or state."
+  description = "Environment variables with the storage credentials, such as AWS_SECRET_ACCESS_KEY or RESTIC_REST_PASSWORD. They are not stored in plans or the state."
   type        = map(string)
   default     = {}
   nullable    = false
@@ -49,69 +49,69 @@ variable "environment" {
 
   validation {
     condition     = alltrue([for name in keys(var.environment) : can(regex("^[A-Za-z_]\\w*$", name))])
-    error_message = "Names of variables have letters, digits and underscores."
+    error_message = "Environment variable names must contain only letters, digits and underscores, and must not start with a digit."
   }
 }
 
 variable "paths" {
-  description = "What is saved. Other file systems below these are not entered."
+  description = "The paths to back up. File systems that are mounted below these paths are skipped."
   type        = list(string)
   nullable    = false
 
   validation {
     condition     = length(var.paths) > 0 && alltrue([for path in var.paths : startswith(path, "/")])
-    error_message = "paths needs one or more absolute paths."
+    error_message = "The paths list must contain at least one path, and all paths must be absolute."
   }
 }
 
 variable "exclude" {
-  description = "Patterns of what is left out."
+  description = "Patterns for files to exclude from the backup."
   type        = list(string)
   default     = []
   nullable    = false
 }
 
 variable "before" {
-  description = "A script that runs first, such as a database dump. If it fails, so does the backup."
+  description = "A shell script that runs before each backup, for example to dump a database. If the script fails, the backup fails."
   type        = string
   default     = ""
   nullable    = false
 }
 
 variable "after" {
-  description = "A script that runs after each successful backup, such as a call to your monitoring."
+  description = "A shell script that runs after each successful backup, for example to notify your monitoring system."
   type        = string
   default     = ""
   nullable    = false
 }
 
 variable "schedule" {
-  description = "When it starts, up to 30 minutes later, as in systemd.time(7)."
+  description = "The start time of the backup, as a systemd.time(7) calendar event. Each run is delayed randomly by up to 30 minutes."
   type        = string
   default     = "01:00"
   nullable    = false
 }
 
 variable "keep" {
-  description = "Snapshots to keep, by period. Empty deletes none, as storage that is append-only needs."
+  description = "The number of snapshots to keep for each period. An empty map disables pruning, which is required for append-only storage."
   type        = map(number)
   default     = { last = 3, daily = 7, weekly = 5, monthly = 12 }
   nullable    = false
 
   validation {
     condition     = alltrue([for period, count in var.keep : contains(["last", "hourly", "daily", "weekly", "monthly", "yearly"], period) && count >= 1])
-    error_message = "keep has counts of 1 or more for last, hourly, daily, weekly, monthly and yearly."
+    error_message = "The keys of keep must be last, hourly, daily, weekly, monthly or yearly, and each count must be at least 1."
   }
 }
 
 variable "verify_percent" {
-  description = "How much of the stored data each run reads back and checks; 0 checks nothing."
+  description = "The percentage of the stored data that each run reads back and verifies. Set it to 0 to disable verification."
   type        = number
   default     = 2
   nullable    = false
 
   validation {
     condition     = var.verify_percent >= 0 && var.verify_percent <= 100
-    error_message = "verify_percent is from 0 to 100."
+    error_message = "The value of verify_percent must be between 0 and 100."
   }
 }

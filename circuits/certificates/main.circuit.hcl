@@ -7,7 +7,7 @@ circuit "certificates" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
@@ -40,7 +40,8 @@ circuit "certificates" {
     }
   }
 
-  # Not a file with a handler: the bundle must also be rebuilt when the module is removed.
+  # This is a custom step instead of a file with a handler, because the CA bundle must also be rebuilt when the module
+  # is removed.
   step "trust" {
     when = var.trust
     custom {
@@ -93,7 +94,7 @@ circuit "certificates" {
     }
   }
 
-  # On a new host the units come later.
+  # Inactive units are skipped, because on a new host the services are installed after this module runs.
   step "reload" {
     for_each = toset(flatten([for certificate in var.certificates : certificate.reload]))
     command {
@@ -105,16 +106,16 @@ circuit "certificates" {
 }
 
 output "files" {
-  description = "By name, the paths of certificate and key, as tls of the modules nginx and haproxy takes them."
+  description = "The certificate and key paths, keyed by certificate name. You can pass an entry to the tls attribute of the nginx or haproxy module."
   value       = { for name in keys(var.certificates) : name => { certificate = "${local.directory}/${name}.crt", key = "${local.directory}/${name}.key" } }
 }
 
 output "authority_file" {
-  description = "Path of the authority's certificate on every host."
+  description = "The path of the CA certificate on each host."
   value       = "${local.directory}/ca.crt"
 }
 
 output "expires" {
-  description = "By HOST/NAME, when the certificate expires."
+  description = "The expiry time of each certificate, keyed by HOST/NAME."
   value       = { for key, signed in conn3x_certificate.certificates__signed : key => signed.not_after }
 }

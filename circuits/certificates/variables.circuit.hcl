@@ -1,57 +1,57 @@
 variable "authority_host" {
-  description = "Name of the circuit's host that holds the authority's key and signs."
+  description = "The name of the host in the circuit that stores the CA key and signs certificates."
   type        = string
   nullable    = false
 }
 
 variable "authority_name" {
-  description = "Name of the authority, in its certificate and in paths."
+  description = "The name of the certificate authority. It is used in the CA certificate and in file paths."
   type        = string
   default     = "internal"
   nullable    = false
 
   validation {
     condition     = can(regex("^[a-z0-9][a-z0-9-]*$", var.authority_name))
-    error_message = "authority_name has lower-case letters, digits and dashes."
+    error_message = "The value of authority_name must contain only lower-case letters, digits and hyphens, and must not start with a hyphen."
   }
 }
 
 variable "certificates" {
-  description = "Certificates that each host gets, by name."
+  description = "The certificates to issue to each host, keyed by name."
   type = map(object({
-    dns_names    = optional(list(string), ["{host}"]) # {host} stands for the host's name
-    ip_addresses = optional(list(string), [])         # {address} for its address
+    dns_names    = optional(list(string), ["{host}"]) # {host} is replaced with the host's name
+    ip_addresses = optional(list(string), [])         # {address} is replaced with the host's address
     usages       = optional(list(string), ["server_auth"])
-    key_group    = optional(string, "root")   # who may read the key
-    reload       = optional(list(string), []) # units that use it
+    key_group    = optional(string, "root")   # group that can read the private key
+    reload       = optional(list(string), []) # systemd units to reload when the certificate changes
   }))
   nullable = false
 
   validation {
     condition     = alltrue([for name in keys(var.certificates) : can(regex("^\\w[\\w.-]*$", name)) && name != "ca"])
-    error_message = "Names of certificates have letters, digits, dots, dashes and underscores; ca is the authority's."
+    error_message = "Certificate names must contain only letters, digits, dots, hyphens and underscores, and must not start with a dot or a hyphen. The name \"ca\" is reserved for the CA certificate."
   }
 
   validation {
     condition     = alltrue([for certificate in var.certificates : length(certificate.dns_names) > 0])
-    error_message = "dns_names needs a name."
+    error_message = "Each certificate must have at least one entry in dns_names."
   }
 }
 
 variable "valid_days" {
-  description = "Lifetime of the hosts' certificates. An apply in its last third renews them."
+  description = "The lifetime of the host certificates in days. An apply renews a certificate during the last third of its lifetime."
   type        = number
   default     = 90
   nullable    = false
 
   validation {
     condition     = var.valid_days >= 3 && var.valid_days <= 825
-    error_message = "valid_days is from 3 to 825: Apple's clients refuse more."
+    error_message = "The value of valid_days must be between 3 and 825. Apple clients reject certificates with a longer lifetime."
   }
 }
 
 variable "trust" {
-  description = "Whether all programs of the hosts trust the authority, for any name."
+  description = "Whether to add the CA to the system trust store of each host. Programs on the host then trust its certificates for any name."
   type        = bool
   default     = true
   nullable    = false

@@ -9,11 +9,11 @@ circuit "chrony" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
-  # Before the package, which starts the daemon.
+  # Write the options first, because installing the package starts the daemon.
   step "options" {
     file {
       path    = "/etc/default/chrony"
@@ -35,7 +35,7 @@ circuit "chrony" {
     }
   }
 
-  # Debian's unit does not start without the right to set the clock.
+  # Debian's unit only starts if it has the capability to set the clock, so this drop-in removes that condition.
   step "without_clock" {
     when = !var.set_clock
     systemd_unit {
@@ -93,6 +93,6 @@ circuit "chrony" {
 }
 
 output "sources" {
-  description = "Its server and pool lines."
+  description = "The server and pool directives in chrony.conf."
   value       = local.sources
 }

@@ -13,7 +13,7 @@ circuit "container_host" {
     }
   }
 
-  # Starts the containers that are not quadlets.
+  # At boot, this service starts the containers that are not quadlets.
   step "at_boot" {
     service {
       name    = "podman-restart"
@@ -73,6 +73,6 @@ circuit "container_host" {
 }
 
 output "volumes" {
-  description = "Names of the volumes."
+  description = "The names of the volumes that the module creates."
   value       = local.volumes
 }

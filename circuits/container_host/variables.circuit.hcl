@@ -1,11 +1,11 @@
 variable "containers" {
-  description = "Containers by name, with the settings of the step container."
+  description = "The containers to run, keyed by name. The attributes correspond to the settings of the container step."
   type = map(object({
     image       = string
     command     = optional(list(string))
     environment = optional(map(string))
     ports       = optional(list(string))     # "127.0.0.1:8080:80"
-    volumes     = optional(list(string), []) # "uploads:/srv/uploads"; named ones are created
+    volumes     = optional(list(string), []) # "uploads:/srv/uploads" (named volumes are created)
     networks    = optional(list(string))
     user        = optional(string)
     options     = optional(list(string), ["--security-opt=no-new-privileges"])
@@ -17,12 +17,12 @@ variable "containers" {
 
   validation {
     condition     = alltrue([for container in var.containers : can(regex("^(localhost|[^/]+[.:][^/]+)/.+:[^/]+$", container.image))])
-    error_message = "An image needs its registry and a tag or digest, such as registry.example.org/shop/web:1.4."
+    error_message = "Each image must include a registry and a tag or digest, such as registry.example.org/shop/web:1.4."
   }
 }
 
 variable "secrets" {
-  description = "By container, variables that are in no plan, state or unit."
+  description = "Secret environment variables, keyed by container name. They are not stored in plans, the state or unit files."
   type        = map(map(string))
   default     = {}
   nullable    = false
@@ -31,12 +31,12 @@ variable "secrets" {
 
   validation {
     condition     = alltrue([for name in keys(var.secrets) : contains(keys(var.containers), name)])
-    error_message = "secrets has a name that is not in containers."
+    error_message = "Each key of secrets must be the name of a container that is defined in containers."
   }
 }
 
 variable "networks" {
-  description = "Networks by name."
+  description = "The container networks to create, keyed by name."
   type = map(object({
     subnets  = optional(list(string))
     internal = optional(bool, false)
@@ -46,13 +46,13 @@ variable "networks" {
 }
 
 variable "quadlets" {
-  description = "Whether each container is a systemd unit, which needs Podman 4.4. Unset: everywhere but on Debian before 13 and Ubuntu before 24.04."
+  description = "Whether to run each container as a systemd unit, which requires Podman 4.4 or later. By default, this is enabled except on Debian before 13 and Ubuntu before 24.04."
   type        = bool
   default     = null
 }
 
 variable "prune_schedule" {
-  description = "When images that no container uses are deleted, as in systemd.time(7). Unset: never."
+  description = "The schedule for deleting unused images, as a systemd.time(7) calendar event. By default, images are never deleted."
   type        = string
   default     = null
 }

@@ -1,7 +1,7 @@
 locals {
   ssh = { ports = var.ssh_ports, protocol = "tcp", from = var.ssh_from }
 
-  # Keyed by what they open: renaming an entry changes nothing, and two entries may overlap.
+  # Rules are keyed by port, protocol and source, so renaming an entry has no effect and entries can overlap.
   rules = merge(flatten([
     for rule in flatten([local.ssh, values(var.allow)]) : [
       for port in rule.ports : {
@@ -50,6 +50,6 @@ circuit "firewall" {
 }
 
 output "open" {
-  description = "What is open, such as \"22/tcp from anywhere\"."
+  description = "The allow rules, each as a string such as \"22/tcp from anywhere\"."
   value       = keys(local.rules)
 }

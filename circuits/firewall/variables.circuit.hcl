@@ -1,5 +1,5 @@
 variable "allow" {
-  description = "What is open besides SSH, by a name of your choice."
+  description = "The ports to open in addition to SSH, keyed by a name of your choice."
   type = map(object({
     ports    = set(string) # 443, or "8000-8100"
     protocol = optional(string, "tcp")
@@ -10,54 +10,54 @@ variable "allow" {
 
   validation {
     condition     = alltrue(flatten([for rule in var.allow : [for port in rule.ports : can(regex("^\\d{1,5}(-\\d{1,5})?$", port))]]))
-    error_message = "A port is a number, or a range such as \"8000-8100\"."
+    error_message = "Each port must be a number or a range such as \"8000-8100\"."
   }
 
   validation {
     condition     = alltrue([for rule in var.allow : contains(["tcp", "udp"], rule.protocol)])
-    error_message = "protocol is tcp or udp."
+    error_message = "The protocol must be \"tcp\" or \"udp\"."
   }
 }
 
 variable "ssh_ports" {
-  description = "The ports of sshd."
+  description = "The ports that the SSH server listens on."
   type        = set(number)
   default     = [22]
   nullable    = false
 
   validation {
     condition     = length(var.ssh_ports) > 0
-    error_message = "ssh_ports needs a port."
+    error_message = "The ssh_ports list must contain at least one port."
   }
 }
 
 variable "ssh_from" {
-  description = "Addresses and networks that may reach sshd."
+  description = "The addresses and networks that are allowed to connect to the SSH server."
   type        = set(string)
   default     = ["anywhere"]
   nullable    = false
 
   validation {
     condition     = length(var.ssh_from) > 0
-    error_message = "ssh_from needs an address, a network or \"anywhere\"."
+    error_message = "The ssh_from list must contain at least one address or network, or \"anywhere\"."
   }
 }
 
 variable "block" {
-  description = "Addresses and networks that reach nothing, unless a rule names them or a part of them."
+  description = "The addresses and networks to block on all ports. An allow rule for the same source or a narrower source takes precedence."
   type        = set(string)
   default     = []
   nullable    = false
 }
 
 variable "backend" {
-  description = "nftables or ufw. It is installed."
+  description = "The firewall to install and configure, either nftables or ufw."
   type        = string
   default     = "nftables"
   nullable    = false
 
   validation {
     condition     = contains(["nftables", "ufw"], var.backend)
-    error_message = "backend is nftables or ufw."
+    error_message = "The backend must be \"nftables\" or \"ufw\"."
   }
 }

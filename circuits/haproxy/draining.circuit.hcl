@@ -1,5 +1,6 @@
 locals {
-  # Commands and columns: https://docs.haproxy.org/2.6/management.html, sections 9.1 and 9.3.
+  # Sections 9.1 and 9.3 of https://docs.haproxy.org/2.6/management.html describe the socket commands and their output
+  # columns.
   server_command = <<-EOT
     #!/bin/sh
     # Managed by Conn3x: changes by hand are reverted.

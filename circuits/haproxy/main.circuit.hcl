@@ -2,7 +2,7 @@ circuit "haproxy" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
@@ -48,7 +48,7 @@ circuit "haproxy" {
     }
   }
 
-  # A reload reports success even if another program has one of the ports.
+  # Check each port, because a reload reports success even if another program is using the port.
   step "listening" {
     for_each   = var.services
     depends_on = [handler.reload]
@@ -61,6 +61,6 @@ circuit "haproxy" {
 }
 
 output "ports" {
-  description = "The TCP ports that it listens on."
+  description = "The TCP ports that HAProxy listens on."
   value       = toset([for service in var.services : service.port])
 }

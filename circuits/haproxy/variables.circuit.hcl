@@ -1,47 +1,47 @@
 variable "services" {
-  description = "What is balanced, by name."
+  description = "The services to load-balance, keyed by name."
   type = map(object({
     port           = number
     servers        = map(string)              # { web1 = "10.0.1.5:8080" }
-    listen         = optional(string, "*")    # {address} stands for the host's
+    listen         = optional(string, "*")    # {address} is replaced with the host's address
     mode           = optional(string, "http") # or tcp
     balance        = optional(string, "roundrobin")
-    check_path     = optional(string, "/") # with tcp, the check is a connection
+    check_path     = optional(string, "/") # in tcp mode, the check only opens a connection
     check_interval = optional(string, "2s")
-    timeout        = optional(string, "60s")                    # of silent clients and servers
-    tls            = optional(object({ certificate = string })) # has the key too, or NAME.key is beside NAME.crt
+    timeout        = optional(string, "60s")                    # inactivity timeout for clients and servers
+    tls            = optional(object({ certificate = string })) # includes the key, or NAME.key is next to NAME.crt
     directives     = optional(list(string), [])
   }))
   nullable = false
 
   validation {
     condition     = length(var.services) > 0 && alltrue([for service in var.services : contains(["http", "tcp"], service.mode)])
-    error_message = "services needs an entry, and mode is http or tcp."
+    error_message = "At least one service is required, and the mode of each service must be \"http\" or \"tcp\"."
   }
 
   validation {
     condition     = alltrue([for name, service in var.services : can([for one in concat([name], keys(service.servers)) : regex("^[\\w.:-]+$", one)])])
-    error_message = "Names of services and servers have letters, digits, dots, colons, dashes and underscores."
+    error_message = "Service and server names must contain only letters, digits, dots, colons, hyphens and underscores."
   }
 
   validation {
     condition     = alltrue([for service in var.services : service.port >= 1 && service.port <= 65535])
-    error_message = "A service's port is from 1 to 65535."
+    error_message = "The port of each service must be between 1 and 65535."
   }
 
   validation {
     condition     = length(distinct([for service in var.services : "${service.listen}:${service.port}"])) == length(var.services)
-    error_message = "Two services have the same port: each would get a part of the other's connections."
+    error_message = "Two services listen on the same address and port, so connections would be split between them. Use a different port for each service."
   }
 
   validation {
     condition     = alltrue(flatten([for service in var.services : [for server in service.servers : can(regex("^\\S+:\\d+( .*)?$", server))]]))
-    error_message = "A server is ADDRESS:PORT, which options of HAProxy may follow."
+    error_message = "Each server must have the form ADDRESS:PORT, optionally followed by HAProxy server options."
   }
 }
 
 variable "max_connections" {
-  description = "Connections of clients at a time. Unset: as many as the limit of open files allows."
+  description = "The maximum number of concurrent client connections. By default, HAProxy derives it from the open file limit."
   type        = number
   default     = null
 }

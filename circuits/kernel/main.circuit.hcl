@@ -4,7 +4,7 @@ locals {
 }
 
 circuit "kernel" {
-  # Before the parameters, some of which exist only with their module.
+  # Load modules first, because some kernel parameters only exist while their module is loaded.
   step "module" {
     for_each = var.modules
     kernel_module {
@@ -29,7 +29,8 @@ circuit "kernel" {
     }
   }
 
-  # The file and GRUB's menu are one object: a menu that lacks the arguments is drift, and removal rebuilds it too.
+  # One step manages both the file and the GRUB menu. Arguments that are missing from the menu therefore count as
+  # drift, and removing the step regenerates the menu.
   step "arguments" {
     when = var.arguments != null
     custom {
@@ -82,6 +83,6 @@ circuit "kernel" {
 }
 
 output "boot_ids" {
-  description = "By host, the boot id after the module's last reboot; null if there was none."
+  description = "The boot ID after the last reboot by this module, keyed by host. The value is null if the module has not rebooted the host."
   value       = { for name, reboot in conn3x_reboot.kernel__reboot : name => reboot.boot_id }
 }

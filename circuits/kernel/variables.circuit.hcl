@@ -1,42 +1,42 @@
 variable "sysctl" {
-  description = "Kernel parameters, set now and at each boot."
+  description = "The kernel parameters to set, both immediately and at every boot."
   type        = map(string)
   default     = {}
   nullable    = false
 }
 
 variable "modules" {
-  description = "Modules to load, each with its options: { br_netfilter = {} }."
+  description = "The kernel modules to load, each with a map of options, for example { br_netfilter = {} }."
   type        = map(map(string))
   default     = {}
   nullable    = false
 }
 
 variable "blocked_modules" {
-  description = "Modules that are unloaded and cannot be loaded."
+  description = "The kernel modules to unload and prevent from loading."
   type        = set(string)
   default     = []
   nullable    = false
 
   validation {
     condition     = length(setintersection(var.blocked_modules, keys(var.modules))) == 0
-    error_message = "A module cannot be both loaded and blocked."
+    error_message = "A kernel module cannot be listed in both modules and blocked_modules."
   }
 }
 
 variable "arguments" {
-  description = "What GRUB adds to the kernel's command line. Unset: the boot loader is left alone."
+  description = "The arguments that GRUB adds to the kernel command line. By default, the boot loader configuration is not changed."
   type        = list(string)
   default     = null
 
   validation {
     condition     = alltrue([for argument in coalesce(var.arguments, []) : can(regex("^\\w[\\w.,:=/@+-]*$", argument))])
-    error_message = "Each argument is NAME or NAME=VALUE, without spaces, quotes and dollar signs."
+    error_message = "Each argument must have the form NAME or NAME=VALUE, and must not contain spaces, quotes or dollar signs."
   }
 }
 
 variable "reboot" {
-  description = "Whether the host reboots when arguments change. False only creates /run/reboot-required."
+  description = "Whether to reboot the host when the arguments change. If false, the module only creates /run/reboot-required."
   type        = bool
   default     = false
   nullable    = false

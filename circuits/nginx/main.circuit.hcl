@@ -2,7 +2,7 @@ circuit "nginx" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
@@ -12,7 +12,8 @@ circuit "nginx" {
     }
   }
 
-  # One file for all sites: nginx can check only a whole configuration, and this one is checked before it replaces the old.
+  # All sites share one file because nginx can only validate a complete configuration. This allows the new file to be
+  # validated before it is installed.
   step "config" {
     file {
       path     = "/etc/nginx/nginx.conf"
@@ -40,7 +41,7 @@ circuit "nginx" {
     }
   }
 
-  # A reload reports success even if another program has one of the ports.
+  # Check each port, because a reload reports success even if another program is using the port.
   step "listening" {
     for_each   = toset([for port in local.ports : tostring(port)])
     depends_on = [handler.reload]
@@ -53,11 +54,11 @@ circuit "nginx" {
 }
 
 output "ports" {
-  description = "The TCP ports that it listens on."
+  description = "The TCP ports that nginx listens on."
   value       = local.ports
 }
 
 output "revision" {
-  description = "By host, a value that is new after each reload."
+  description = "A value that changes whenever nginx is reloaded, keyed by host."
   value       = { for name, reload in conn3x_service_action.nginx__reload : name => reload.revision }
 }

@@ -1,5 +1,5 @@
 variable "sites" {
-  description = "Sites by name. Each serves files from root, or passes requests to proxy. One without names answers all names on its ports. With tls, port redirects to it."
+  description = "The sites to serve, keyed by name. Each site either serves files from root or forwards requests to proxy. A site with no names is the default server for its ports. If tls is set, the HTTP port redirects to HTTPS."
   type = map(object({
     names         = optional(list(string), [])
     port          = optional(number, 80)
@@ -7,7 +7,7 @@ variable "sites" {
     proxy         = optional(string) # http://127.0.0.1:3000
     max_body_size = optional(string, "1m")
     headers       = optional(map(string), {})
-    locations     = optional(map(string), {}) # directives by match: { "= /health" = "return 204;" }
+    locations     = optional(map(string), {}) # directives for each location: { "= /health" = "return 204;" }
     directives    = optional(list(string), [])
     tls = optional(object({
       certificate  = string # paths on the host
@@ -20,27 +20,27 @@ variable "sites" {
 
   validation {
     condition     = alltrue([for name in keys(var.sites) : can(regex("^\\w[\\w.-]*$", name))])
-    error_message = "Names of sites have letters, digits, dots, dashes and underscores: their logs are named after them."
+    error_message = "The keys of sites are used in log file names. They must contain only letters, digits, dots, hyphens and underscores, and must not start with a dot or a hyphen."
   }
 
   validation {
     condition     = alltrue([for site in var.sites : length(compact([site.root, site.proxy, lookup(site.locations, "/", null)])) == 1])
-    error_message = "Each site needs exactly one of root, proxy and a location \"/\"."
+    error_message = "Each site must set exactly one of root, proxy or a \"/\" entry in locations."
   }
 
   validation {
     condition     = alltrue([for site in var.sites : can(regex("^[/$]", coalesce(site.root, "/")))])
-    error_message = "root is an absolute path: nginx would look for any other below its own directory."
+    error_message = "The root of a site must be an absolute path, because nginx resolves relative paths against its own directory."
   }
 
   validation {
     condition     = alltrue([for site in var.sites : can(regex("^(https?://|\\$)", coalesce(site.proxy, "http://")))])
-    error_message = "proxy is a URL, such as http://127.0.0.1:3000."
+    error_message = "The proxy of a site must be a URL, such as http://127.0.0.1:3000."
   }
 
   validation {
     condition     = alltrue([for site in var.sites : site.port != try(site.tls.port, 0) && alltrue([for port in [site.port, try(site.tls.port, 1)] : port >= 1 && port <= 65535])])
-    error_message = "A site's port and tls.port are from 1 to 65535, and differ."
+    error_message = "The port and tls.port of a site must be different numbers between 1 and 65535."
   }
 
   validation {
@@ -53,43 +53,43 @@ variable "sites" {
         ]) : use.address => use.site...
       } : length(distinct(sites)) == 1
     ])
-    error_message = "Two sites have the same name, or none, on the same port: only one of them could answer."
+    error_message = "Two sites on the same port have the same server name, or both have no names. Only one of them would receive requests. Use different names or ports."
   }
 
   validation {
     condition     = length(setintersection([for site in var.sites : site.port], [for site in var.sites : try(site.tls.port, 0)])) == 0
-    error_message = "One site's port is another's tls.port: a port has TLS for all sites or for none."
+    error_message = "The port of one site is the tls.port of another site. A port cannot serve both HTTP and HTTPS."
   }
 }
 
 variable "package" {
-  description = "The package that provides nginx."
+  description = "The name of the nginx package to install."
   type        = string
   default     = "nginx-light"
   nullable    = false
 }
 
 variable "worker_connections" {
-  description = "Connections per worker process. A proxied request takes two."
+  description = "The maximum number of connections per worker process. Each proxied request uses two connections."
   type        = number
   default     = 4096
   nullable    = false
 
   validation {
     condition     = var.worker_connections >= 64
-    error_message = "worker_connections is at least 64."
+    error_message = "The value of worker_connections must be at least 64."
   }
 }
 
 variable "ipv6" {
-  description = "Whether it listens on IPv6 as well."
+  description = "Whether nginx listens on IPv6 in addition to IPv4."
   type        = bool
   default     = true
   nullable    = false
 }
 
 variable "http_directives" {
-  description = "Further directives of the http block, such as upstreams and rate limits."
+  description = "Additional directives for the http block, such as upstreams and rate limits."
   type        = list(string)
   default     = []
   nullable    = false

@@ -14,7 +14,7 @@ circuit "node_exporter" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
@@ -73,11 +73,11 @@ circuit "node_exporter" {
 }
 
 output "port" {
-  description = "Its TCP port."
+  description = "The TCP port that the exporter listens on."
   value       = var.port
 }
 
 output "textfile_directory" {
-  description = "Where it reads further metrics from *.prom files."
+  description = "The directory from which the exporter reads additional metrics in *.prom files."
   value       = local.textfile_directory
 }

@@ -1,64 +1,64 @@
 variable "listen" {
-  description = "The address that it listens on; empty for all, {address} for the host's. It asks for no password: let a firewall choose who reaches it."
+  description = "The address to listen on. Use an empty string for all addresses, or {address} for the host's address. The exporter has no authentication by default, so restrict access with a firewall."
   type        = string
   default     = ""
   nullable    = false
 
   validation {
     condition     = can(regex("^([\\w.-]*|\\{address\\}|\\[[0-9a-fA-F:]+\\])$", var.listen))
-    error_message = "listen is an address without a port; one of IPv6 is in brackets."
+    error_message = "The value of listen must be an address without a port. Enclose an IPv6 address in square brackets."
   }
 }
 
 variable "port" {
-  description = "Its TCP port."
+  description = "The TCP port that the exporter listens on."
   type        = number
   default     = 9100
   nullable    = false
 
   validation {
     condition     = var.port >= 1024 && var.port <= 65535
-    error_message = "port is from 1024 to 65535: the exporter does not run as root."
+    error_message = "The port must be between 1024 and 65535, because the exporter does not run as root."
   }
 }
 
 variable "collectors" {
-  description = "Collectors to turn on (true) or off (false)."
+  description = "The collectors to enable (true) or disable (false)."
   type        = map(bool)
   default     = {}
   nullable    = false
 
   validation {
     condition     = alltrue([for name in keys(var.collectors) : can(regex("^[\\w.-]+$", name))])
-    error_message = "Names of collectors have letters, digits, dots, dashes and underscores."
+    error_message = "Collector names must contain only letters, digits, dots, hyphens and underscores."
   }
 }
 
 variable "arguments" {
-  description = "Further arguments, such as --web.config.file=PATH for TLS and passwords."
+  description = "Additional command-line arguments, such as --web.config.file=PATH to enable TLS and authentication."
   type        = list(string)
   default     = []
   nullable    = false
 
   validation {
     condition     = alltrue([for argument in var.arguments : can(regex("^--[^\\s'\"\\\\]+$", argument))])
-    error_message = "Each argument is --name or --name=value, without spaces, quotes and backslashes."
+    error_message = "Each argument must have the form --name=value or --name, and must not contain spaces, quotes or backslashes."
   }
 }
 
 variable "labels" {
-  description = "Labels of the metric conn3x_host_info, besides host."
+  description = "Labels to add to the conn3x_host_info metric. The host label is always set."
   type        = map(string)
   default     = {}
   nullable    = false
 
   validation {
     condition     = alltrue([for name in keys(var.labels) : can(regex("^[a-zA-Z]\\w*$", name))])
-    error_message = "Names of labels have letters, digits and underscores."
+    error_message = "Label names must start with a letter and contain only letters, digits and underscores."
   }
 
   validation {
     condition     = alltrue([for name, value in var.labels : name != "host" && can(regex("^[^\\n]*$", value))])
-    error_message = "A label has one line, and is not named host."
+    error_message = "Label values must not contain line breaks, and the label name \"host\" is reserved."
   }
 }

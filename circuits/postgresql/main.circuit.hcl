@@ -9,7 +9,7 @@ locals {
     { port = tostring(var.port) },
   )
 
-  # Asks on the port that the server has now, which is not var.port until it has restarted.
+  # Connect to the server's current port. After a port change, it differs from var.port until the server restarts.
   query = "runuser -u postgres -- psql -XAt -p \"$(sed -n 4p ${local.data_directory}/postmaster.pid)\" -c"
 }
 
@@ -17,11 +17,11 @@ circuit "postgresql" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
-  # The package of another version would start an empty cluster beside the one with the data.
+  # Installing a different major version would start an empty cluster next to the cluster that holds the data.
   step "same_version" {
     command {
       run = <<-EOT
@@ -33,7 +33,7 @@ circuit "postgresql" {
         done
       EOT
     }
-    allow_findings = { "reliability/unguarded-command" = "A check that changes nothing. It runs again when the version in its text changes." }
+    allow_findings = { "reliability/unguarded-command" = "This command is a read-only check. It runs again when major_version changes." }
   }
 
   step "package" {
@@ -78,7 +78,8 @@ circuit "postgresql" {
     on_remove = "keep"
   }
 
-  # This unit starts all clusters at boot, and is active whether they run or not.
+  # This unit starts all clusters at boot. It is active even if they are stopped, so the next step manages the
+  # cluster's own unit.
   step "at_boot" {
     service {
       name    = "postgresql"
@@ -100,7 +101,7 @@ circuit "postgresql" {
     }
   }
 
-  # After a reload the server itself knows which settings it could not take on.
+  # After a reload, pg_settings shows which changed settings require a restart.
   step "restart_if_needed" {
     when       = var.restart
     depends_on = [handler.reload]
@@ -142,11 +143,11 @@ circuit "postgresql" {
 }
 
 output "port" {
-  description = "Its TCP port."
+  description = "The TCP port that PostgreSQL listens on."
   value       = var.port
 }
 
 output "unit" {
-  description = "The cluster's systemd unit."
+  description = "The name of the cluster's systemd unit."
   value       = local.unit
 }

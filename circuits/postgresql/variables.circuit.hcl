@@ -1,64 +1,64 @@
 variable "major_version" {
-  description = "The major version. The host's repositories must have it: Debian 12 has 15."
+  description = "The major version of PostgreSQL. It must be available in the host's package repositories. Debian 12 provides version 15."
   type        = number
   nullable    = false
 
   validation {
     condition     = var.major_version >= 13 && floor(var.major_version) == var.major_version
-    error_message = "major_version is a whole number, 13 or more."
+    error_message = "The value of major_version must be a whole number that is 13 or greater."
   }
 }
 
 variable "listen" {
-  description = "Addresses that it listens on; * for all, {address} for the host's."
+  description = "The addresses to listen on. Use * for all addresses, or {address} for the host's address."
   type        = list(string)
   default     = ["localhost"]
   nullable    = false
 
   validation {
     condition     = alltrue([for address in var.listen : can(regex("^(\\*|\\{address\\}|[\\w.:%-]+)$", address))])
-    error_message = "listen has addresses, names, * or {address}."
+    error_message = "Each entry in listen must be an IP address, a host name, \"*\" or \"{address}\"."
   }
 }
 
 variable "port" {
-  description = "Its TCP port."
+  description = "The TCP port that PostgreSQL listens on."
   type        = number
   default     = 5432
   nullable    = false
 
   validation {
     condition     = var.port >= 1024 && var.port <= 65535
-    error_message = "port is from 1024 to 65535: PostgreSQL does not run as root, and would not start again."
+    error_message = "The port must be between 1024 and 65535, because PostgreSQL does not run as root and would fail to start."
   }
 }
 
 variable "settings" {
-  description = "Parameters of postgresql.conf, without quotes."
+  description = "Parameters for postgresql.conf. The module adds the quotes around each value."
   type        = map(string)
   default     = {}
   nullable    = false
 
   validation {
     condition     = length(setintersection([for name in keys(var.settings) : lower(name)], ["port", "listen_addresses", "data_directory", "hba_file"])) == 0
-    error_message = "Use the variables port and listen. data_directory and hba_file cannot be changed."
+    error_message = "The settings map must not contain port, listen_addresses, data_directory or hba_file. Use the port and listen variables for the first two. The other two cannot be changed."
   }
 
   validation {
     condition     = !anytrue([for value in var.settings : can(regex("password\\s*=|://[^/]*:[^/]*@", value))])
-    error_message = "A password in settings would be stored in the state. For primary_conninfo, name a passfile."
+    error_message = "A password in settings would be stored in the state. In primary_conninfo, use the passfile parameter instead."
   }
 }
 
 variable "restart" {
-  description = "Whether it is restarted when a setting needs that. With false such settings wait; after a new port, roles and databases fail until you have restarted it."
+  description = "Whether to restart PostgreSQL when a changed setting requires it. If false, such settings take effect at the next manual restart. After a port change, the role and database steps fail until that restart."
   type        = bool
   default     = true
   nullable    = false
 }
 
 variable "access" {
-  description = "Who may connect over the network with a password, in addition to the host itself."
+  description = "Rules that allow password logins over the network. Connections from the host itself are always allowed."
   type = list(object({
     database = string
     role     = string
@@ -70,24 +70,24 @@ variable "access" {
 
   validation {
     condition     = alltrue([for rule in var.access : can(cidrhost(rule.from, 0))])
-    error_message = "from is a network, such as 10.0.1.0/24 or 10.0.1.5/32."
+    error_message = "The from attribute must be a network in CIDR notation, such as 10.0.1.0/24 or 10.0.1.5/32."
   }
 
   validation {
     condition     = alltrue([for rule in var.access : can(regex("^[\\w.-]+ \\+?[\\w.-]+$", "${rule.database} ${rule.role}"))])
-    error_message = "database and role are one name each, or all."
+    error_message = "The database and role attributes must each be a single name or \"all\"."
   }
 }
 
 variable "roles" {
-  description = "Roles by name."
+  description = "The database roles to create, keyed by name."
   type = map(object({
     login            = optional(bool, true)
     superuser        = optional(bool, false)
     create_database  = optional(bool, false)
     replication      = optional(bool, false)
     connection_limit = optional(number, -1)
-    member_of        = optional(list(string), []) # roles that exist already, such as pg_monitor
+    member_of        = optional(list(string), []) # existing roles, such as pg_monitor
     settings         = optional(map(string), {})
   }))
   default  = {}
@@ -95,12 +95,12 @@ variable "roles" {
 
   validation {
     condition     = !contains(keys(var.roles), "postgres")
-    error_message = "The role postgres is the one that manages the others: leave it out."
+    error_message = "Remove postgres from roles. The module uses that role to manage the other roles."
   }
 }
 
 variable "passwords" {
-  description = "Passwords by role. They are in no plan or state."
+  description = "Passwords, keyed by role name. They are not stored in plans or the state."
   type        = map(string)
   default     = {}
   nullable    = false
@@ -109,12 +109,12 @@ variable "passwords" {
 
   validation {
     condition     = alltrue([for role in keys(var.passwords) : contains(keys(var.roles), role)])
-    error_message = "passwords has a name that is not in roles."
+    error_message = "Each key of passwords must be the name of a role that is defined in roles."
   }
 }
 
 variable "databases" {
-  description = "Databases by name."
+  description = "The databases to create, keyed by name."
   type = map(object({
     owner      = string
     encoding   = optional(string, "UTF8")

@@ -9,7 +9,8 @@ locals {
   secret_directives = ["masterauth", "tls-key-file-pass", "tls-client-key-file-pass"]
   secret_settings   = merge(var.secret_settings, { requirepass = var.password })
 
-  # Defines `client`, which logs in as the host's files say: the password is in no argument list.
+  # Defines the shell function `client`. It reads the connection settings from the configuration files on the host, so
+  # the password never appears on a command line.
   client = <<-EOT
     setting() {
       cat /etc/redis/redis.conf /etc/redis/conn3x*.conf 2>/dev/null |
@@ -24,7 +25,7 @@ circuit "redis" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
@@ -34,7 +35,8 @@ circuit "redis" {
     }
   }
 
-  # Clients join the group for the socket, and could then replace the configuration.
+  # Clients join the redis group to access the socket. Remove the group's write permission so that they cannot replace
+  # the configuration.
   step "directory" {
     directory {
       path = "/etc/redis"
@@ -42,7 +44,7 @@ circuit "redis" {
     }
   }
 
-  # Without it, each upgrade of the package makes the directory writable for the group again.
+  # Without this override, every package upgrade would make the directory group-writable again.
   step "directory_override" {
     custom {
       name   = "dpkg-statoverride /etc/redis"
@@ -52,7 +54,8 @@ circuit "redis" {
     }
   }
 
-  # Restarted with appendonly and no log yet, Redis ignores its snapshot and comes up empty: the running server writes one first.
+  # If Redis restarts with appendonly enabled but no append-only file, it ignores its snapshot and starts empty. This
+  # step makes the running server write the file first.
   # https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/
   step "first_log" {
     when = var.append_only
@@ -66,10 +69,11 @@ circuit "redis" {
         client info persistence | grep -q '^aof_last_bgrewrite_status:ok'
       EOT
     }
-    allow_findings = { "reliability/unguarded-command" = "It is needed once, when append_only is turned on, and is harmless again." }
+    allow_findings = { "reliability/unguarded-command" = "This command is only needed when append_only is first enabled, and it is safe to repeat." }
   }
 
-  # Redis has no option to check a file. Without a port it ends after reading it, before it touches any data.
+  # Redis has no option for validating a configuration file. With all listeners disabled, it reads the file and exits
+  # before it accesses any data.
   step "settings" {
     file {
       path     = "/etc/redis/conn3x.conf"
@@ -136,6 +140,6 @@ circuit "redis" {
 }
 
 output "port" {
-  description = "Its TCP port."
+  description = "The TCP port that Redis listens on."
   value       = var.port
 }

@@ -17,7 +17,8 @@ locals {
     ClientAliveInterval          = "60"
     LogLevel                     = "VERBOSE"
 
-    # Taken from the defaults instead of listed, so that better algorithms arrive with OpenSSH's updates.
+    # Remove weak algorithms from the defaults instead of using a fixed list, so that OpenSSH updates can add better
+    # algorithms.
     KexAlgorithms = "-*-sha1,diffie-hellman-group14-*"
     MACs          = "-*sha1*,umac-64*"
   }, var.settings)
@@ -26,7 +27,7 @@ locals {
 }
 
 circuit "sshd" {
-  # Exceptions first: the run's own login may be one of them.
+  # Apply the Match blocks first, because the login that Conn3x uses may depend on one of these exceptions.
   step "match" {
     for_each = var.matches
     sshd {
@@ -45,6 +46,6 @@ circuit "sshd" {
 }
 
 output "settings" {
-  description = "All keywords that it sets, with their values."
+  description = "The sshd_config keywords that the module sets, with their values."
   value       = local.effective
 }

@@ -1,67 +1,67 @@
 variable "ports" {
-  description = "Ports that it listens on. None: those that it has."
+  description = "The ports that the SSH server listens on. If the list is empty, the current ports are kept."
   type        = list(number)
   default     = []
   nullable    = false
 
   validation {
     condition     = alltrue([for port in var.ports : port >= 1 && port <= 65535])
-    error_message = "Ports are from 1 to 65535."
+    error_message = "Each port must be between 1 and 65535."
   }
 }
 
 variable "root_login" {
-  description = "PermitRootLogin: no, prohibit-password or forced-commands-only."
+  description = "The value of PermitRootLogin: no, prohibit-password or forced-commands-only."
   type        = string
   default     = "no"
   nullable    = false
 
   validation {
     condition     = contains(["no", "prohibit-password", "forced-commands-only"], var.root_login)
-    error_message = "root_login is no, prohibit-password or forced-commands-only."
+    error_message = "The value of root_login must be \"no\", \"prohibit-password\" or \"forced-commands-only\"."
   }
 }
 
 variable "allow_users" {
-  description = "The only users who may log in. None: all."
+  description = "The users who are allowed to log in. If the list is empty, all users are allowed."
   type        = list(string)
   default     = []
   nullable    = false
 
   validation {
     condition     = !contains(var.allow_users, "")
-    error_message = "allow_users has an empty name, which by itself would allow everybody."
+    error_message = "The allow_users list must not contain an empty string. A list with only an empty string would allow all users."
   }
 }
 
 variable "allow_groups" {
-  description = "The only groups whose members may log in. None: all. With allow_users, a login must satisfy both."
+  description = "The groups whose members are allowed to log in. If the list is empty, all groups are allowed. If allow_users is also set, a user must match both lists."
   type        = list(string)
   default     = []
   nullable    = false
 
   validation {
     condition     = !contains(var.allow_groups, "")
-    error_message = "allow_groups has an empty name, which by itself would allow everybody."
+    error_message = "The allow_groups list must not contain an empty string. A list with only an empty string would allow all groups."
   }
 }
 
 variable "forwarding" {
-  description = "Whether ports, sockets and agents may be forwarded. A jump host needs it."
+  description = "Whether to allow port, socket and agent forwarding. Enable this on jump hosts."
   type        = bool
   default     = false
   nullable    = false
 }
 
 variable "settings" {
-  description = "Keywords of sshd_config(5), which add to the module's or replace them. Null leaves one unset."
+  description = "Keywords from sshd_config(5) that extend or override the module's settings. Set a keyword to null to omit it."
   type        = map(string)
   default     = {}
   nullable    = false
 }
 
 variable "matches" {
-  description = "Exceptions for some connections, by a name of your choice."
+  description = "Match blocks that override settings for specific connections, keyed by a name of your choice."
   type = map(object({
     match    = string # Group sftp
     settings = map(string)

@@ -2,7 +2,7 @@ circuit "unattended_upgrades" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
@@ -12,7 +12,7 @@ circuit "unattended_upgrades" {
     }
   }
 
-  # A syntax error here would stop every use of apt.
+  # The file is validated because a syntax error in it would break every apt command.
   step "config" {
     file {
       path     = "/etc/apt/apt.conf.d/52conn3x-upgrades"
@@ -57,7 +57,8 @@ circuit "unattended_upgrades" {
     }
   }
 
-  # Automatic-Reboot knows no weekdays, and takes all hosts down in the same minute.
+  # The module uses its own timer because Automatic-Reboot does not support weekdays and reboots all hosts at the same
+  # time.
   step "reboot_window" {
     for_each = try({
       first = [
@@ -83,6 +84,6 @@ circuit "unattended_upgrades" {
 }
 
 output "reboot_windows" {
-  description = "By host that has one, the start of its window."
+  description = "The start of the reboot window, keyed by host. Hosts without a window are omitted."
   value       = { for key, timer in conn3x_timer.unattended_upgrades__reboot_window : dirname(key) => timer.on_calendar }
 }

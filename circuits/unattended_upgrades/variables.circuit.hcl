@@ -1,48 +1,48 @@
 variable "origins" {
-  description = "Patterns of further repositories to upgrade from, such as \"site=apt.postgresql.org\". The distribution's security updates are always taken."
+  description = "Patterns for additional repositories to install upgrades from, such as \"site=apt.postgresql.org\". The distribution's security updates are always installed."
   type        = list(string)
   default     = []
   nullable    = false
 
   validation {
     condition     = alltrue([for origin in var.origins : can(regex("^\\w+=[^\"\\n]*$", origin))])
-    error_message = "An origin is a pattern such as \"origin=Debian,label=Debian\"."
+    error_message = "Each origin must be a pattern such as \"origin=Debian,label=Debian\"."
   }
 }
 
 variable "exclude" {
-  description = "Regular expressions for the beginnings of names of packages that are never upgraded."
+  description = "Regular expressions for packages that are never upgraded automatically. Each expression is matched against the start of the package name."
   type        = list(string)
   default     = []
   nullable    = false
 
   validation {
     condition     = alltrue([for pattern in var.exclude : can(regex("^[^*+?\"\\n][^\"\\n]*$", pattern))])
-    error_message = "exclude has regular expressions without quotes: \".*-dev\", not \"*-dev\". An empty one would exclude every package."
+    error_message = "Each entry in exclude must be a regular expression without double quotes. For example, use \".*-dev\" instead of \"*-dev\". An empty string is not allowed, because it would exclude every package."
   }
 }
 
 variable "schedule" {
-  description = "When upgrades start, give or take 15 minutes, as in systemd.time(7)."
+  description = "The start time of the upgrades, as a systemd.time(7) calendar event. Each run is delayed randomly by up to 15 minutes."
   type        = string
   default     = "02:00"
   nullable    = false
 }
 
 variable "mail" {
-  description = "Who gets a mail when an upgrade fails. The host needs a mailer."
+  description = "The email address to notify when an upgrade fails. The host must be able to send email."
   type        = string
   default     = ""
   nullable    = false
 
   validation {
     condition     = can(regex("^[^\"\\n]*$", var.mail))
-    error_message = "mail is an address, without quotes."
+    error_message = "The value of mail must be an email address without double quotes."
   }
 }
 
 variable "reboot_windows" {
-  description = "When a host reboots if an upgrade asks for it. The first entry that names the host or one of its groups counts; without one it never does."
+  description = "The time windows in which a host reboots if an upgrade requires it. Each host uses the first entry that matches its name or one of its groups. A host with no matching entry is never rebooted."
   type = list(object({
     start   = string # "Sun 04:00", in the host's time zone
     minutes = optional(number, 60)
@@ -53,6 +53,6 @@ variable "reboot_windows" {
 
   validation {
     condition     = alltrue([for window in var.reboot_windows : window.minutes >= 1 && window.minutes <= 1440])
-    error_message = "A window lasts from 1 to 1440 minutes."
+    error_message = "The length of a reboot window must be between 1 and 1440 minutes."
   }
 }

@@ -2,7 +2,7 @@ circuit "users_baseline" {
   step "supported" {
     assert {
       condition = host.facts.os.family == "debian"
-      message   = "This module is for Debian and its derivatives."
+      message   = "This module only supports Debian and Debian-based distributions."
     }
   }
 
@@ -36,7 +36,7 @@ circuit "users_baseline" {
     }
   }
 
-  # Without umask_override, what administrators install through sudo would be unreadable for services.
+  # Without umask_override, services would be unable to read files that administrators create with sudo.
   step "sudo" {
     sudoers {
       name     = "10-baseline"
@@ -72,6 +72,6 @@ circuit "users_baseline" {
 }
 
 output "su_group" {
-  description = "The group whose members may use su."
+  description = "The group whose members are allowed to use su."
   value       = var.su_group
 }

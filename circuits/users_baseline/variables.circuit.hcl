@@ -1,72 +1,72 @@
 variable "umask" {
-  description = "The umask of login shells."
+  description = "The umask for login shells."
   type        = string
   default     = "027"
   nullable    = false
 
   validation {
     condition     = can(regex("^0[0-7]{2}$", var.umask))
-    error_message = "umask has three octal digits in quotes, such as \"027\"."
+    error_message = "The umask must be a quoted string of three octal digits that starts with 0, such as \"027\"."
   }
 }
 
 variable "home_mode" {
-  description = "Permissions of homes that useradd creates from now on."
+  description = "The permissions of new home directories that useradd creates."
   type        = string
   default     = "0700"
   nullable    = false
 
   validation {
     condition     = can(regex("^07[0145]{2}$", var.home_mode))
-    error_message = "home_mode is a mode such as \"0700\" or \"0750\". sshd refuses keys in a home that others can write to."
+    error_message = "The value of home_mode must be a mode such as \"0700\" or \"0750\". Only the owner may have write access, because sshd otherwise rejects the user's keys."
   }
 }
 
 variable "idle_minutes" {
-  description = "Minutes after which an idle login shell ends; 0 for never."
+  description = "The number of minutes after which an idle login shell exits. Set it to 0 to disable the timeout."
   type        = number
   default     = 0
   nullable    = false
 
   validation {
     condition     = var.idle_minutes >= 0
-    error_message = "idle_minutes is 0 or more."
+    error_message = "The value of idle_minutes must not be negative."
   }
 }
 
 variable "max_processes" {
-  description = "Processes and threads that the logins of a user other than root may have."
+  description = "The maximum number of processes and threads in the login sessions of each user. The limit does not apply to root."
   type        = number
   default     = 4096
   nullable    = false
 
   validation {
     condition     = var.max_processes >= 100
-    error_message = "max_processes is at least 100."
+    error_message = "The value of max_processes must be at least 100."
   }
 }
 
 variable "cron_users" {
-  description = "Who may use crontab, besides root."
+  description = "The users who are allowed to use crontab, in addition to root."
   type        = set(string)
   default     = []
   nullable    = false
 }
 
 variable "su_group" {
-  description = "The group whose members may use su."
+  description = "The group whose members are allowed to use su."
   type        = string
   default     = "sudo"
   nullable    = false
 
   validation {
     condition     = can(regex("^[\\w.-]+$", var.su_group))
-    error_message = "su_group is the name of a group."
+    error_message = "The value of su_group must be a valid group name."
   }
 }
 
 variable "lock_root" {
-  description = "Whether root's password is locked. The console's emergency shell then refuses root. False leaves it as it is."
+  description = "Whether to lock the root password. Locking it also prevents root from logging in to the emergency shell on the console. If false, the password is not changed."
   type        = bool
   default     = false
   nullable    = false
