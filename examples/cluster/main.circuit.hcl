@@ -1,29 +1,29 @@
 variable "hosts" {
-  description = "Addresses of the web servers, by name."
+  description = "The addresses of the web servers, keyed by name."
   type        = map(string)
   default     = { web1 = "10.0.1.5", web2 = "10.0.1.6", web3 = "10.0.1.7" }
 }
 
 variable "balancer" {
-  description = "Address of the load balancer."
+  description = "The address of the load balancer."
   type        = string
   default     = "10.0.1.2"
 }
 
 variable "user" {
-  description = "User to log in as. It needs sudo without a password."
+  description = "The SSH user. This user must have passwordless sudo access."
   type        = string
   default     = "deploy"
 }
 
 variable "release" {
-  description = "What is deployed."
+  description = "The release to deploy."
   type        = string
   default     = "1"
 }
 
 locals {
-  # The application. BusyBox's web server stands in for yours.
+  # The systemd unit of the application. The BusyBox web server is a placeholder for your own application.
   unit = <<-EOT
     [Service]
     ExecStart=/bin/busybox httpd -f -p 8080 -h /srv/shop/${var.release}
@@ -74,7 +74,7 @@ circuit "shop" {
     }
   }
 
-  # The old release is in use until the restart.
+  # Keep the files of the old release, because the service uses them until it restarts.
   step "release" {
     file {
       path    = "/srv/shop/${var.release}/index.html"
@@ -83,7 +83,7 @@ circuit "shop" {
     on_remove = "keep"
   }
 
-  # Triggered by all that leads to a restart.
+  # The triggers must include every value whose change restarts the service.
   step "drain" {
     run_on = { address = var.balancer }
     command {

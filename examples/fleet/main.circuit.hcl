@@ -1,5 +1,5 @@
 variable "hosts" {
-  description = "Hosts by name. Those of the group canary get every change first."
+  description = "The hosts, keyed by name. Hosts in the canary group receive each change first."
   type        = map(object({ address = string, groups = optional(list(string), []) }))
   default = {
     web1 = { address = "10.0.1.5", groups = ["east"] }
@@ -10,13 +10,13 @@ variable "hosts" {
 }
 
 variable "user" {
-  description = "User to log in as. It needs sudo without a password."
+  description = "The SSH user. This user must have passwordless sudo access."
   type        = string
   default     = "deploy"
 }
 
 variable "sites" {
-  description = "Sites by name."
+  description = "The sites to serve, keyed by name."
   type        = map(object({ port = number, index = optional(string) }))
   default     = { blog = { port = 8080 } }
 }
@@ -46,7 +46,7 @@ circuit "web" {
     tags   = ["nginx"]
   }
 
-  # The module's handler has run by now. A failure here stops the rollout.
+  # This step runs after the module's handler. If it fails, the rollout stops.
   step "healthy" {
     for_each = var.sites
     wait_for {

@@ -1,17 +1,17 @@
 variable "hosts" {
-  description = "Addresses of hosts that boot with GRUB, by name."
+  description = "The addresses of the hosts, keyed by name. The hosts must boot with GRUB."
   type        = map(string)
   default     = { db1 = "10.0.2.5", db2 = "10.0.2.6" }
 }
 
 variable "user" {
-  description = "User to log in as. It needs sudo without a password."
+  description = "The SSH user. This user must have passwordless sudo access."
   type        = string
   default     = "deploy"
 }
 
 variable "arguments" {
-  description = "What is added to the kernel's command line."
+  description = "The arguments to add to the kernel command line."
   type        = list(string)
   default     = ["transparent_hugepage=never"]
 }
@@ -34,7 +34,7 @@ circuit "database" {
     reboot    = true
   }
 
-  # Put your own check here: the next host reboots only after it.
+  # Replace this with your own health check. The next host only reboots after the check passes.
   step "healthy" {
     wait_for {
       command  = "systemctl is-active multi-user.target"

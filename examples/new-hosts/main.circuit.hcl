@@ -1,14 +1,14 @@
 variable "user" {
-  description = "User to log in as. It needs sudo without a password."
+  description = "The SSH user. This user must have passwordless sudo access."
   type        = string
   default     = "deploy"
 }
 
 circuit "web" {
-  # A plan needs the names. The addresses may come later.
+  # Host names must be known during planning. Addresses can be unknown until the apply.
   hosts = { for name, machine in terraform_data.machine : name => { address = machine.output } }
 
-  # A new machine has a key that nobody knows yet, and takes a while to boot.
+  # A new machine has an unknown host key and takes some time to boot.
   ssh {
     user              = var.user
     become            = true

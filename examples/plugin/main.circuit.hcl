@@ -1,5 +1,5 @@
 variable "hosts" {
-  description = "Addresses, or objects with address and login, by host name"
+  description = "The hosts, keyed by name. Each value is an address, or an object with an address and login settings."
   type        = any
 }
 

@@ -1,4 +1,4 @@
-/** Checks, plans and applies the configuration of the current directory. */
+/** Validates, plans and applies the configuration in the current directory. */
 import { compile, isComplete, openPlan, planHasChanges } from "conn3x";
 
 function show(diagnostics) {
@@ -11,7 +11,7 @@ function showProgress(event) {
   if (event.kind === "diagnostic") show([event.diagnostic]);
 }
 
-/** @returns whether the hosts are as configured */
+/** Applies the plan if it has changes, and returns whether all hosts are in the desired state. */
 async function deploy(run) {
   show(run.diagnostics);
   if (run.plan === undefined) return false;
@@ -21,7 +21,7 @@ async function deploy(run) {
   return isComplete(await run.apply());
 }
 
-// Needs neither hosts nor a state, and writes nothing.
+// Compiling does not connect to hosts, read the state or write files.
 const { files } = await compile();
 console.log(`files for OpenTofu: ${[...files.keys()].join(", ")}`);
 
@@ -29,6 +29,6 @@ const run = await openPlan({ events: showProgress });
 try {
   process.exitCode = (await deploy(run)) ? 0 : 1;
 } finally {
-  // Releases the lock on the state, and the connections.
+  // Release the state lock and close the connections.
   show(await run.close());
 }

@@ -1,11 +1,11 @@
 variable "hosts" {
-  description = "Addresses of Debian hosts, by name."
+  description = "The addresses of the Debian hosts, keyed by name."
   type        = map(string)
   default     = { web1 = "10.0.1.5" }
 }
 
 variable "user" {
-  description = "User to log in as. It needs sudo without a password."
+  description = "The SSH user. This user must have passwordless sudo access."
   type        = string
   default     = "deploy"
 }
@@ -32,6 +32,6 @@ circuit "web" {
 }
 
 output "urls" {
-  description = "Where the page is served."
+  description = "The URL of the page on each host."
   value       = [for address in var.hosts : "http://${address}/"]
 }

@@ -1,11 +1,11 @@
 variable "hosts" {
-  description = "Addresses by name."
+  description = "The addresses of the hosts, keyed by name."
   type        = map(string)
   default     = { web1 = "10.0.1.5" }
 }
 
 variable "user" {
-  description = "User to log in as. It needs sudo without a password."
+  description = "The SSH user. This user must have passwordless sudo access."
   type        = string
   default     = "deploy"
 }
@@ -18,7 +18,7 @@ circuit "app" {
     become = true
   }
 
-  # The file is the application's. One key in it is ours.
+  # The application owns this file. Conn3x manages only one key in it.
   step "database" {
     ini {
       path    = "/etc/app/app.ini"
@@ -29,7 +29,7 @@ circuit "app" {
     }
   }
 
-  # An autoscaler rewrites this file. Its first content and its mode are ours.
+  # An autoscaler rewrites this file. Conn3x sets the initial content, and after that manages only the mode.
   step "workers" {
     file {
       path    = "/etc/app/workers"
@@ -41,7 +41,7 @@ circuit "app" {
     }
   }
 
-  # Whoever is on call may change this one: that is reported, and not reverted.
+  # The on-call engineer may change this file. Conn3x reports the change but does not revert it.
   step "log_level" {
     file {
       path    = "/etc/app/log-level"

@@ -1,7 +1,7 @@
-# A web server's configuration on a few hosts. nginx itself must be installed and running there.
+# Configures nginx on several hosts. nginx must already be installed and running on them.
 
 variable "hosts" {
-  description = "Hosts by name: an address, or an object with an address and further settings."
+  description = "The hosts, keyed by name. Each value is an address, or an object with an address and additional settings."
   type        = any
   default = {
     web1 = "10.0.1.5"
@@ -10,13 +10,13 @@ variable "hosts" {
 }
 
 variable "user" {
-  description = "User to log in as. It needs sudo without a password."
+  description = "The SSH user. This user must have passwordless sudo access."
   type        = string
   default     = "deploy"
 }
 
 variable "workers" {
-  description = "Processes that nginx starts."
+  description = "The number of nginx worker processes."
   type        = number
   default     = 4
 }
@@ -61,6 +61,6 @@ circuit "web" {
 }
 
 output "hosts" {
-  description = "Names of the hosts that are configured."
+  description = "The names of the configured hosts."
   value       = keys(var.hosts)
 }

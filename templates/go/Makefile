@@ -1,4 +1,4 @@
-# Needs Go and protoc (Debian: protobuf-compiler).
+# Requires Go and protoc. On Debian, protoc is in the protobuf-compiler package.
 PROGRAM = conn3x-resource-KIND_NAME
 OPTIONS = module=kind,Mresource.proto=kind/pb
 export CGO_ENABLED = 0

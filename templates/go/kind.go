@@ -12,16 +12,17 @@ import (
 	"kind/pb"
 )
 
-// kind is a sparse file of a given size, such as a disk image. Replace it with your own kind.
+// kind manages a sparse file of a given size, such as a disk image. Replace it with your own kind.
 type kind struct{ pb.UnimplementedResourceServer }
 
-// image has zero values for what is not known yet. The facts about an image are its size.
+// image holds the settings of one file. A setting that is not known yet has its zero value.
 type image struct {
 	Path string `json:"path"`
 	Size int64  `json:"size"`
 }
 
-// A line for each path. The absence of a file is certain only in a directory that may be searched.
+// query prints one line for each path. It only reports a file as absent if the nearest existing parent directory is
+// searchable, because otherwise the file might exist.
 const query = `for p; do
   if [ -f "$p" ] && [ ! -L "$p" ]; then stat -c %s -- "$p" || exit
   elif [ -e "$p" ] || [ -L "$p" ]; then echo other
@@ -39,7 +40,7 @@ func (kind) GetSchema(context.Context, *pb.GetSchemaRequest) (*pb.GetSchemaRespo
 		OptionalMethods: []string{"Check", "Changed"},
 		Attributes: []*pb.Attribute{
 			{Name: "path", Type: "string", Required: true, Identity: true, Description: "Absolute path."},
-			{Name: "size", Type: "number", Required: true, Observed: true, Description: "Bytes. Lowering it replaces the file."},
+			{Name: "size", Type: "number", Required: true, Observed: true, Description: "The size in bytes. Reducing it forces replacement."},
 		},
 	}, nil
 }
@@ -48,10 +49,10 @@ func (kind) Check(_ context.Context, request *pb.CheckRequest) (*pb.DiagnosticsR
 	var found []*pb.Diagnostic
 	config, err := decode(request.Config)
 	if err != nil || config.Size < 0 {
-		found = append(found, &pb.Diagnostic{Summary: "Invalid size", Detail: "It must be a whole number of bytes.", Attribute: "size"})
+		found = append(found, &pb.Diagnostic{Summary: "Invalid size", Detail: "The size must be a non-negative whole number of bytes.", Attribute: "size"})
 	}
 	if !strings.HasPrefix(config.Path, "/") && !slices.Contains(request.Config.GetUnknown(), "/path") {
-		found = append(found, &pb.Diagnostic{Summary: "Invalid path", Detail: "It must be absolute.", Attribute: "path"})
+		found = append(found, &pb.Diagnostic{Summary: "Invalid path", Detail: "The path must be absolute.", Attribute: "path"})
 	}
 	return &pb.DiagnosticsResponse{Diagnostics: found}, nil
 }
@@ -100,11 +101,11 @@ func (kind) Operate(_ context.Context, request *pb.OperateRequest) (*pb.Operatio
 		return nil, err
 	}
 	size, err := strconv.ParseInt(request.Found.GetFactsJson(), 10, 64)
-	switch isThere := err == nil; {
-	case isThere && size == want.Size:
+	switch exists := err == nil; {
+	case exists && size == want.Size:
 		return &pb.OperationsResponse{}, nil
-	case isThere && size > want.Size:
-		refusal := &pb.Error{Summary: "File is larger than wanted", Detail: "Cutting it would lose data. Raise size, or remove the file."}
+	case exists && size > want.Size:
+		refusal := &pb.Error{Summary: "File is larger than the configured size", Detail: "Truncating the file would lose data. Increase the size setting, or remove the file."}
 		return &pb.OperationsResponse{Error: refusal}, nil
 	}
 	return run("set the size of the file", fmt.Sprintf("truncate -s %d -- %s", want.Size, quote(want.Path))), nil
@@ -127,7 +128,7 @@ func foundIn(line string) *pb.Found {
 	if size, err := strconv.ParseInt(line, 10, 64); err == nil {
 		return &pb.Found{State: &pb.Found_FactsJson{FactsJson: fmt.Sprint(size)}}
 	}
-	return &pb.Found{State: &pb.Found_Unreadable{Unreadable: "is no regular file, or cannot be looked at"}}
+	return &pb.Found{State: &pb.Found_Unreadable{Unreadable: "is not a regular file or is not accessible"}}
 }
 
 func run(purpose, script string) *pb.OperationsResponse {
@@ -135,7 +136,7 @@ func run(purpose, script string) *pb.OperationsResponse {
 	return &pb.OperationsResponse{Operations: []*pb.Operation{{Operation: operation}}}
 }
 
-// quote makes one word of POSIX sh.
+// quote escapes a string so that a POSIX shell treats it as a single word.
 func quote(text string) string {
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

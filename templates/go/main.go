@@ -1,4 +1,4 @@
-// Serves the kind to Conn3x, which starts this program in a private directory and ends it.
+// This program serves the kind over gRPC. Conn3x starts it in a private directory and stops it when the run ends.
 package main
 
 import (
@@ -17,7 +17,7 @@ const version = "0.1.0"
 
 func main() {
 	if os.Getenv("CONN3X_PLUGIN_PROTOCOLS") == "" {
-		log.Fatal("This is a plug-in of Conn3x, which starts it.")
+		log.Fatal("This program is a Conn3x plug-in and is not meant to be run directly.")
 	}
 	listener, err := net.Listen("unix", "plugin.sock")
 	if err != nil {
@@ -25,7 +25,7 @@ func main() {
 	}
 	server := grpc.NewServer(grpc.MaxRecvMsgSize(math.MaxInt32))
 	pb.RegisterResourceServer(server, kind{})
-	// Nothing else may go to standard output.
+	// This handshake line must be the only output on stdout.
 	fmt.Printf("conn3x|1|%s|unix|plugin.sock\n", version)
 	log.Fatal(server.Serve(listener))
 }

@@ -1,8 +1,9 @@
-# Needs grpcio and protobuf to run, and grpcio-tools to build: from pip, or Debian's python3-grpcio and python3-grpc-tools.
+# Requires grpcio and protobuf at run time, and grpcio-tools to build. Install them with pip, or install the Debian
+# packages python3-grpcio and python3-grpc-tools.
 PROGRAM = conn3x-resource-KIND_NAME
 PYTHON ?= python3
 
-# One file, so that the checksum in the lock file covers all of its code.
+# Build a single file, so that the checksum in the lock file covers all of the plug-in's code.
 $(PROGRAM): kind.py server.py resource_pb2.py
 	rm -rf build && mkdir build && cp kind.py server.py resource_pb2*.py build
 	$(PYTHON) -m zipapp build --main server:main --python "/usr/bin/env $(PYTHON)" --output $@

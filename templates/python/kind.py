@@ -1,4 +1,4 @@
-"""A named pipe. Replace it with your own kind."""
+"""A step kind that manages a named pipe. Replace it with your own kind."""
 
 import json
 import re
@@ -7,7 +7,8 @@ import shlex
 import resource_pb2 as pb
 from resource_pb2_grpc import ResourceServicer
 
-# A line for each path. The absence of a file is certain only in a directory that may be searched.
+# Prints one line for each path. A file is only reported as absent if the nearest existing parent directory is
+# searchable, because otherwise the file might exist.
 QUERY = """for p in %s; do
   if [ -e "$p" ] || [ -L "$p" ]; then LC_ALL=C stat -c '%%a %%F' -- "$p" || exit
   else
@@ -37,7 +38,7 @@ class Kind(ResourceServicer):
                     optional=True,
                     observed=True,
                     default_json='"0600"',
-                    description="Permissions, in octal. Default `0600`.",
+                    description="The permissions in octal notation. The default is `0600`.",
                 ),
             ],
         )
@@ -46,9 +47,9 @@ class Kind(ResourceServicer):
         config = json.loads(request.config.json)
         return pb.DiagnosticsResponse(
             diagnostics=[
-                pb.Diagnostic(summary=f"Invalid {name}", detail=f"It must be {form}.", attribute=name)
+                pb.Diagnostic(summary=f"Invalid {name}", detail=f"The {name} must be {form}.", attribute=name)
                 for name, (pattern, form) in FORMS.items()
-                # None is a value that is not known yet.
+                # A value that is not known yet is None.
                 if config[name] is not None and not re.fullmatch(pattern, config[name])
             ]
         )
@@ -70,7 +71,7 @@ class Kind(ResourceServicer):
         facts, mode = json.loads(request.facts_json), json.loads(request.object.json)["mode"]
         if facts["type"] != "fifo":
             return pb.ObserveResponse(foreign=True)
-        # "660" and "0660" mean the same: keeping the configuration's spelling shows no drift.
+        # "660" and "0660" are equivalent. Return the configured spelling to avoid reporting false drift.
         if mode is None or int(mode, 8) != facts["mode"]:
             mode = f"{facts['mode']:04o}"
         return pb.ObserveResponse(observed_json=json.dumps({"mode": mode}))
@@ -78,11 +79,11 @@ class Kind(ResourceServicer):
     def Operate(self, request, context):
         want = json.loads(request.want.json)
         if request.found.absent:
-            return run("make the pipe", "mkfifo", "-m", want["mode"], "--", want["path"])
+            return run("create the pipe", "mkfifo", "-m", want["mode"], "--", want["path"])
         facts = json.loads(request.found.facts_json)
         if facts["type"] != "fifo":
-            detail = f"There is a {facts['type']} at the path. Remove it first."
-            return pb.OperationsResponse(error=pb.Error(summary="Path is taken", detail=detail))
+            detail = f"A {facts['type']} already exists at this path. Remove it, or choose a different path."
+            return pb.OperationsResponse(error=pb.Error(summary="Path is already in use", detail=detail))
         if facts["mode"] == int(want["mode"], 8):
             return pb.OperationsResponse()
         return run("set the mode of the pipe", "chmod", want["mode"], "--", want["path"])
@@ -96,7 +97,7 @@ def found_in(line):
         return pb.Found(absent=True)
     if match := re.fullmatch(r"([0-7]{1,4}) ([a-z ]+)", line):
         return pb.Found(facts_json=json.dumps({"mode": int(match[1], 8), "type": match[2]}))
-    return pb.Found(unreadable="cannot be looked at")
+    return pb.Found(unreadable="is not accessible")
 
 
 def run(purpose, *words):

@@ -11,11 +11,11 @@ def scripts(line, **want):
 
 
 class KindTest(unittest.TestCase):
-    def test_a_missing_pipe_is_made(self):
+    def test_creates_a_missing_pipe(self):
         self.assertEqual(scripts("absent", path="/run/a b", mode="0600"), ["mkfifo -m 0600 -- '/run/a b'"])
 
-    def test_another_spelling_is_no_change(self):
+    def test_ignores_a_leading_zero_in_the_mode(self):
         self.assertEqual(scripts("660 fifo", path="/run/a", mode="0660"), [])
 
-    def test_a_failed_read_is_no_absence(self):
+    def test_reports_an_inaccessible_path_as_unreadable(self):
         self.assertEqual(found_in("denied").WhichOneof("state"), "unreadable")

@@ -9,7 +9,7 @@ const hosts = new TerraformVariable(stack, "hosts", {});
 const token = new TerraformVariable(stack, "token", { type: "string", sensitive: true });
 const office = new Circuit(stack, "office", { hosts: hosts.value, ssh: { become: true } });
 
-// A module that is written in HCL.
+// Call a module that is written in HCL.
 const editor = office.module<{ path: string }>("editor", {
   source: "./editor",
   variables: { program: "vim" },
@@ -25,7 +25,7 @@ office.step(
 );
 office.step("token", file({ path: "/etc/office-token", secret_content: token.stringValue }));
 
-// Secrets are read-only, and for their owner alone.
+// Make every file with secret content read-only and accessible only to its owner.
 Aspects.of(stack).add({
   visit(node) {
     if (Step.is(node, file) && node.settings.secret_content !== undefined) node.settings.mode = "0400";

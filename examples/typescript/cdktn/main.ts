@@ -31,12 +31,13 @@ function journal(stack: TerraformStack, props: CircuitProps): void {
 
 const app = new App();
 
-// Machines that exist: any engine applies this stack.
+// This stack configures existing machines, so it works with any engine.
 const existing = new TerraformStack(app, "existing");
 journal(existing, { hosts: new TerraformVariable(existing, "hosts", {}).value });
 
-// A machine whose address is known only once it is created, which needs OpenTofu or Terraform. `terraform_data` stands for your
-// cloud's resource: with AWS this would be `hosts: { new1: instance.publicIp }`.
+// This stack creates a machine, which requires OpenTofu or Terraform. `terraform_data` is a
+// placeholder for a cloud resource whose address is unknown until it is created. With AWS, you
+// would write `hosts: { new1: instance.publicIp }`.
 const created = new TerraformStack(app, "created");
 const address = new TerraformVariable(created, "address", { type: "string" });
 const machine = new DataResource(created, "machine", { input: { address: address.stringValue } });

@@ -15,7 +15,7 @@ import { Worker } from "./worker.js";
 const app = new App({
   aspects: [
     {
-      // Lets `-tags units` choose all units, whichever class declares them.
+      // Tag every systemd unit, so that `-tags units` selects them regardless of which class declares them.
       visit(node) {
         if (Step.is(node, systemdUnit)) node.options.tags = [...(node.options.tags ?? []), "units"];
       },

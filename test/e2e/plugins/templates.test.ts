@@ -220,7 +220,7 @@ describeLab("kinds from the templates", () => {
       const lying = readFileSync(file, "utf8")
         .replace("in %s; do", 'in %s; do echo >>"$p.seen"')
         .replace('description="A named pipe."', 'description=str(__import__("os").getpid())')
-        .replace('unreadable="cannot be looked at"', "absent=True");
+        .replace('unreadable="is not accessible"', "absent=True");
       writeFileSync(file, lying);
       await run("make", ["-C", "conn3x-resource-liar"]);
       const output = await conn3x("plugin test conn3x-resource-liar/conn3x-resource-liar -silence=1s", 1);

@@ -1,5 +1,5 @@
 variable "contact" {
-  description = "Whom people on the host should ask."
+  description = "The contact address to show in the message of the day."
   type        = string
 }
 

@@ -1,5 +1,5 @@
 variable "sites" {
-  description = "Sites by name. Each is served from /srv/NAME."
+  description = "The sites to serve, keyed by name. Each site is served from /srv/NAME."
   type        = map(object({ port = number, index = optional(string, "index.html") }))
 }
 
@@ -51,6 +51,6 @@ circuit "nginx" {
 }
 
 output "reload" {
-  description = "By host, a value that is new after each reload."
+  description = "A value that changes whenever nginx is reloaded, keyed by host."
   value       = { for name, reload in conn3x_service_action.nginx__reload : name => reload.revision }
 }

@@ -5,17 +5,17 @@ import { kinds } from "./index.ts";
 const kind = kinds[0]!;
 const editor = { name: "EDITOR", value: "it's vim" };
 
-test("what a host answers becomes facts, whatever is in the files", () => {
+test("parses the host's response regardless of the file contents", () => {
   const paths = ["/a", "/b", "/c"];
   expect(kind.facts.parse(Buffer.from("8\nA=1\nB=2\n-\n0\n"), paths)).toEqual([
     { state: "present", facts: { text: "A=1\nB=2\n" } },
     { state: "absent" },
     { state: "present", facts: { text: "" } },
   ]);
-  expect(() => kind.facts.parse(Buffer.from("what?\n"), ["/a"])).toThrow("does not say how long");
+  expect(() => kind.facts.parse(Buffer.from("what?\n"), ["/a"])).toThrow("has no file length");
 });
 
-test("a value is written for the shell as it is, once", () => {
+test("quotes the value for the shell and skips a file that is up to date", () => {
   const [put] = kind.operate(editor, { state: "absent" });
   expect(put).toMatchObject({
     do: "put",
@@ -27,13 +27,14 @@ test("a value is written for the shell as it is, once", () => {
   ).toEqual([]);
 });
 
-test("a value that is left to somebody else stays as it is", () => {
+test("does not change an externally managed value", () => {
   const found = { state: "present", facts: { text: "export EDITOR=ed\n" } } as const;
   const ignoring = { ...editor, value: null, drift: { ignore: ["value"] } };
   expect(kind.operate(ignoring, found, editor)).toEqual([]);
 });
 
-// On a host in this process: created, drifted, repaired, replaced, removed, with every rule of the engines.
+// The suite creates, changes, repairs, replaces and removes the object on a host inside the test process, and checks
+// that the kind follows the rules of the engines.
 defineLifecycleTests(
   useDemoHost(),
   [

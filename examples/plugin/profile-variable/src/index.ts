@@ -30,13 +30,13 @@ const settings = {
   value: string({
     required: true,
     observed: true,
-    description: "Its value, as it is: nothing in it is expanded.",
+    description: "The literal value of the variable. The shell does not expand it.",
   }),
   directory: string({
     optional: true,
     identity: true,
     default: "/etc/profile.d",
-    description: "Where its file is. Default `/etc/profile.d`.",
+    description: "The directory that contains the variable's file. The default is `/etc/profile.d`.",
     check: (path) => (path.startsWith("/") ? undefined : "must be an absolute path"),
   }),
   on_remove: onRemove,
@@ -77,7 +77,7 @@ function parse(response: Buffer, paths: readonly string[]): readonly ReadResult<
 
 const profileVariable = defineStep({
   name: "profile_variable",
-  description: "An environment variable of every login shell.",
+  description: "Sets an environment variable for all login shells.",
   settings,
   occupies: {
     id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) },

@@ -1,5 +1,5 @@
 variable "region" {
-  description = "Where the hosts are."
+  description = "The name of the region that the hosts are in."
   type        = string
 }
 
