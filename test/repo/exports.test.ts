@@ -19,7 +19,7 @@ const forTests = [
   "lockPath",
   "foldInterval",
   "fnv1",
-  "creationLock",
+  "computeCreationLockId",
   "isSecretName",
   "clearSecretRegistry",
   "factsScript",

@@ -105,23 +105,23 @@ const circuits: fc.Arbitrary<Circuit> = fc
   .map(({ at, ...drawn }) => ({ ...drawn, triggeredBy: at % drawn.steps.length }));
 
 type Edit =
-  | { readonly what: "content"; readonly step: number; readonly to: string }
-  | { readonly what: "onRemove"; readonly step: number; readonly to: string }
-  | { readonly what: "when"; readonly step: number }
-  | { readonly what: "action" | "user" }
+  | { readonly kind: "content"; readonly step: number; readonly to: string }
+  | { readonly kind: "onRemove"; readonly step: number; readonly to: string }
+  | { readonly kind: "when"; readonly step: number }
+  | { readonly kind: "action" | "user" }
   /** An object is changed directly on a host. */
-  | { readonly what: "drift"; readonly host: number; readonly thing: number; readonly to: string };
+  | { readonly kind: "drift"; readonly host: number; readonly thing: number; readonly to: string };
 
 const editArbitrary: fc.Arbitrary<Edit> = fc.oneof(
-  fc.record({ what: fc.constant("content" as const), step: fc.nat(2), to: word }),
+  fc.record({ kind: fc.constant("content" as const), step: fc.nat(2), to: word }),
   fc.record({
-    what: fc.constant("onRemove" as const),
+    kind: fc.constant("onRemove" as const),
     step: fc.nat(2),
     to: fc.constantFrom("keep", "delete"),
   }),
-  fc.record({ what: fc.constant("when" as const), step: fc.nat(2) }),
-  fc.record({ what: fc.constantFrom("action" as const, "user" as const) }),
-  fc.record({ what: fc.constant("drift" as const), host: fc.nat(2), thing: fc.nat(9), to: word }),
+  fc.record({ kind: fc.constant("when" as const), step: fc.nat(2) }),
+  fc.record({ kind: fc.constantFrom("action" as const, "user" as const) }),
+  fc.record({ kind: fc.constant("drift" as const), host: fc.nat(2), thing: fc.nat(9), to: word }),
 );
 /** Generates rounds of edits. Each round is followed by an apply. */
 const editRounds = fc.array(fc.array(editArbitrary, { maxLength: 3 }), { minLength: 1, maxLength: 4 });
@@ -157,12 +157,12 @@ async function withFleet(circuit: Circuit, work: (fleet: Fleet) => Promise<void>
 function applyEdit(fleet: Fleet, one: Edit): void {
   const { circuit, settings } = fleet;
   const { hosts, steps } = circuit;
-  switch (one.what) {
+  switch (one.kind) {
     case "content":
     case "onRemove":
       fleet.settings = {
         ...settings,
-        [one.what]: settings[one.what].with(one.step % steps.length, one.to),
+        [one.kind]: settings[one.kind].with(one.step % steps.length, one.to),
       };
       return;
     case "when": {
@@ -317,7 +317,7 @@ test("C12: reads no host without a refresh, and keeps the stored state of an unr
     fc.asyncProperty(circuits, fc.array(editArbitrary, { maxLength: 4 }), (circuit, drawn) =>
       withFleet(circuit, async (fleet) => {
         await apply(fleet);
-        for (const one of drawn) if (one.what === "drift") applyEdit(fleet, one);
+        for (const one of drawn) if (one.kind === "drift") applyEdit(fleet, one);
         const unrefreshed = await start(fleet, false);
         expect([unrefreshed.diagnostics, fleet.reads]).toEqual([[], []]);
         expect(new Set(Object.values(summarizeActions(unrefreshed.plan!)))).toEqual(new Set(["none"]));

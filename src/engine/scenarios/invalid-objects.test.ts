@@ -22,22 +22,22 @@ const resource = (name: string, count: number): string =>
 function spyOnValidation(refused: string): {
   readonly provider: Provider;
   readonly first: string[];
-  asked: boolean;
+  hasPlanned: boolean;
 } {
   const provider = fakeProvider(engine.hosts);
   const watch = {
     first: [] as string[],
-    asked: false,
+    hasPlanned: false,
     provider: {
       ...provider,
       validateResourceConfig: (...[type, config]: Parameters<Provider["validateResourceConfig"]>) => {
         const path = String(getFields(config)!.get("path")!.data);
-        if (!watch.asked) watch.first.push(path);
+        if (!watch.hasPlanned) watch.first.push(path);
         const bad = path === refused ? [errorDiagnostic("test-problem", "Bad path", path)] : [];
         return [...provider.validateResourceConfig(type, config), ...bad];
       },
       planResource: (request) => {
-        watch.asked = true;
+        watch.hasPlanned = true;
         return provider.planResource(request);
       },
     } satisfies Provider,
@@ -53,7 +53,7 @@ test("divides a budget of 100 early validations among the resources", async () =
     ...Array.from({ length: 3 }, (_, i) => `/a/${i}`),
     ...Array.from({ length: 50 }, (_, i) => `/b/${i}`),
   ]);
-  expect(watch.asked).toBe(true);
+  expect(watch.hasPlanned).toBe(true);
 });
 
 test("validates at least two instances of each resource early, and plans nothing if one is invalid", async () => {
@@ -65,7 +65,7 @@ test("validates at least two instances of each resource early, and plans nothing
   expect(watch.first.slice(0, names.length * 2)).toEqual(
     names.flatMap((name) => [`/${name}/0`, `/${name}/1`]),
   );
-  expect(watch.asked).toBe(false);
+  expect(watch.hasPlanned).toBe(false);
 });
 
 test("validates an object only once unless it refers to another resource", async () => {

@@ -96,7 +96,7 @@ export class StoreWriter implements StateStore {
     if (instance.deposed === undefined) this.begun.end(resourceAddress({ module, type, name }), instance.key);
     const address = instanceAddress(resourceAddress({ module, type, name }), instance.key);
     const line = () => putLine({ module, type, name }, instance);
-    this.#change(line, { address, instance, what: "made", line });
+    this.#change(line, { address, instance, action: "applied", line });
   }
 
   remove(resource: string, key: InstanceKey, deposed?: string): void {
@@ -104,7 +104,7 @@ export class StoreWriter implements StateStore {
     this.state.remove(resource, key, deposed);
     if (deposed === undefined) this.begun.end(resource, key);
     const line = () => removeLine(resource, key, deposed);
-    this.#change(line, { address: instanceAddress(resource, key), instance, what: "removed", line });
+    this.#change(line, { address: instanceAddress(resource, key), instance, action: "removed", line });
   }
 
   setOutputs(outputs: ReadonlyMap<string, StateOutput>): void {

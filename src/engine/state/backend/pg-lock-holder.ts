@@ -10,16 +10,13 @@ import type { LockConflict } from "./state-server.ts";
  *
  * @param id the lock ID as a decimal number
  */
-export async function findLockHolder(
-  { query: ask }: PgSession,
-  id: string,
-): Promise<QueryResultRow | undefined> {
+export async function findLockHolder({ query }: PgSession, id: string): Promise<QueryResultRow | undefined> {
   const statement = `SELECT a.pid::text, a.usename::text AS user, a.application_name AS application, a.client_addr::text AS address, a.backend_start::text AS since
       FROM pg_locks l JOIN pg_stat_activity a ON a.pid = l.pid
       WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 1
         AND l.database = (SELECT oid FROM pg_database WHERE datname = current_database())
         AND ((l.classid::bigint << 32) | l.objid::bigint) = $1`;
-  const [row] = await ask(statement, [id], requestFailures.lock);
+  const [row] = await query(statement, [id], requestFailures.lock);
   return row;
 }
 

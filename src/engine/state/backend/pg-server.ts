@@ -41,7 +41,7 @@ const checkConnectionSecurity = ({ connection: { host, ssl } }: PgSettings): Dia
 function createPgServer(settings: PgSettings, name: string): StateServer {
   const table = formatTableName(settings);
   const session = createPgSession(settings.connection, name);
-  const { query: ask, close } = session;
+  const { query, close } = session;
   const creation = computeCreationLockId(settings.schema, settings.table);
 
   return { name, caution: checkConnectionSecurity(settings), read, write, lock, forceUnlock, close };
@@ -49,7 +49,7 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
   async function read(): Promise<string | undefined> {
     const title = requestFailures.read;
     try {
-      const [row] = await ask(`SELECT data FROM ${table} WHERE name = $1`, [workspace], title);
+      const [row] = await query(`SELECT data FROM ${table} WHERE name = $1`, [workspace], title);
       return typeof row?.data === "string" ? row.data : undefined;
     } catch (error) {
       if (isMissingTableError(error)) return undefined;
@@ -60,16 +60,16 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
   async function write(content: Uint8Array): Promise<void> {
     const text = Buffer.from(content).toString("utf8");
     const statement = `INSERT INTO ${table} AS stored (name, data) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET data = $2 WHERE stored.name = $1`;
-    await ask(statement, [workspace, text], requestFailures.write);
+    await query(statement, [workspace, text], requestFailures.write);
   }
 
   async function lock(): Promise<ServerLock> {
     const title = requestFailures.lock;
     await prepareTable(session, settings, title);
     const locking = `SELECT id, pg_try_advisory_lock(id) AS own, pg_try_advisory_lock($1) AS creation FROM ${table} WHERE name = $2`;
-    const [row] = await ask(locking, [creation, workspace], title);
+    const [row] = await query(locking, [creation, workspace], title);
     if (row === undefined) {
-      const [tableLock] = await ask("SELECT pg_try_advisory_lock($1) AS own", [creation], title);
+      const [tableLock] = await query("SELECT pg_try_advisory_lock($1) AS own", [creation], title);
       return tableLock?.own === true ? taken(creation) : held(creation);
     }
     const id = String(row.id);
@@ -96,12 +96,12 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
   }
 
   async function unlock(id: string, title: DiagnosticTitle): Promise<void> {
-    await ask("SELECT pg_advisory_unlock($1)", [id], title);
+    await query("SELECT pg_advisory_unlock($1)", [id], title);
   }
 
   async function forceUnlock(): Promise<Diagnostic> {
     const title = requestFailures.forceUnlock;
-    const [row] = await ask(`SELECT id FROM ${table} WHERE name = $1`, [workspace], title);
+    const [row] = await query(`SELECT id FROM ${table} WHERE name = $1`, [workspace], title);
     const holder = await findLockHolder(session, row === undefined ? creation : String(row.id));
     return holder === undefined
       ? errorDiagnostic("state-not-locked", "The state is not locked", `${name} has no lock to release.`)

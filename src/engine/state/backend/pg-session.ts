@@ -45,10 +45,10 @@ export function createPgSession(connection: PgSettings["connection"], name: stri
   /** The number of bytes that were received before the current statement. */
   let before = 0;
 
-  const session: PgSession = { query: ask, isLocked: false, close };
+  const session: PgSession = { query, isLocked: false, close };
   return session;
 
-  async function ask(
+  async function query(
     statement: string,
     values: readonly string[],
     title: DiagnosticTitle,

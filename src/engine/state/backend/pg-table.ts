@@ -22,7 +22,7 @@ const sequence = "public.global_states_id_seq";
  * @throws BackendError
  */
 export async function prepareTable(
-  { query: ask }: PgSession,
+  { query }: PgSession,
   settings: PgSettings,
   title: DiagnosticTitle,
 ): Promise<void> {
@@ -31,16 +31,16 @@ export async function prepareTable(
   if (!skips.schema) {
     // Check first, because a user without permission to create schemas may still use an existing schema.
     const existing = "SELECT 1 FROM information_schema.schemata WHERE schema_name = $1";
-    const found = await ask(existing, [schema], title);
-    if (found.length === 0) await ask(`CREATE SCHEMA IF NOT EXISTS ${quoteIdentifier(schema)}`, [], title);
+    const found = await query(existing, [schema], title);
+    if (found.length === 0) await query(`CREATE SCHEMA IF NOT EXISTS ${quoteIdentifier(schema)}`, [], title);
   }
   if (!skips.table) {
-    await ask(`CREATE SEQUENCE IF NOT EXISTS ${sequence} AS bigint`, [], title);
+    await query(`CREATE SEQUENCE IF NOT EXISTS ${sequence} AS bigint`, [], title);
     const columns = `id bigint NOT NULL DEFAULT nextval('${sequence}') PRIMARY KEY, name text UNIQUE, data text`;
-    await ask(`CREATE TABLE IF NOT EXISTS ${table} (${columns})`, [], title);
+    await query(`CREATE TABLE IF NOT EXISTS ${table} (${columns})`, [], title);
   }
   if (!skips.index)
-    await ask(`CREATE UNIQUE INDEX IF NOT EXISTS ${quoteIdentifier(index)} ON ${table} (name)`, [], title);
+    await query(`CREATE UNIQUE INDEX IF NOT EXISTS ${quoteIdentifier(index)} ON ${table} (name)`, [], title);
 }
 
 const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;

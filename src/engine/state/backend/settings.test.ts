@@ -14,12 +14,12 @@ function read(text: string) {
   const settings = readBlockSettings({ type: "http", body, range: body }, httpSpec, ({ summary, detail }) =>
     messages.push(`${summary}: ${detail}`),
   );
-  return { settings, said: messages };
+  return { settings, messages };
 }
 
 function http(settings: Settings) {
   const messages: string[] = [];
-  return { made: parseHttpSettings(settings, ({ detail }) => messages.push(detail)), said: messages };
+  return { parsed: parseHttpSettings(settings, ({ detail }) => messages.push(detail)), messages };
 }
 
 test("converts block settings to their types and omits null values", () => {
@@ -29,7 +29,7 @@ test("converts block settings to their types and omits null values", () => {
     ),
   ).toEqual({
     settings: { address: "http://a", retry_max: 4, skip_cert_verification: true, headers: { a: "1" } },
-    said: [],
+    messages: [],
   });
 });
 
@@ -39,7 +39,7 @@ test.each([
   ["retry_max = []", /The value must be a number/],
   ["headers {\n}", /Unsupported backend setting/],
 ])("rejects the block content %s", (text, expected) => {
-  expect(read(`${text}\n`).said).toEqual([expect.stringMatching(expected)]);
+  expect(read(`${text}\n`).messages).toEqual([expect.stringMatching(expected)]);
 });
 
 test("prefers -backend-config to the block, and the block to the environment", () => {
@@ -65,14 +65,18 @@ test.each<[Settings, RegExp]>([
   [{ address: "http://a", username: "u", headers: { Authorization: "x" } }, /when "username" is set/],
   [{ address: "http://a", headers: { a: " " } }, /empty/],
 ])("rejects the http settings %j", (settings, expected) => {
-  const { made, said: messages } = http(settings);
-  expect(made).toBeUndefined();
+  const { parsed, messages } = http(settings);
+  expect(parsed).toBeUndefined();
   expect(messages).toEqual([expect.stringMatching(expected)]);
 });
 
 test("uses the same defaults as OpenTofu", () => {
-  const { made } = http({ address: "http://a/b", lock_address: "http://a/l", unlock_address: "http://a/u" });
-  expect(made).toMatchObject({
+  const { parsed } = http({
+    address: "http://a/b",
+    lock_address: "http://a/l",
+    unlock_address: "http://a/u",
+  });
+  expect(parsed).toMatchObject({
     updateMethod: "POST",
     lock: { method: "LOCK" },
     unlock: { method: "UNLOCK" },

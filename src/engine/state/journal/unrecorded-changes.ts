@@ -15,7 +15,7 @@ export interface UnrecordedChange {
   readonly address: string;
   /** The instance after the change, or its last version if it was removed. */
   readonly instance: StateInstance | undefined;
-  readonly what: "made" | "removed";
+  readonly action: "applied" | "removed";
   /** Returns the journal line for the change. */
   readonly line: () => string;
 }
@@ -59,8 +59,8 @@ export class UnrecordedChanges {
     const all = [...this.#changes.values()];
     if (all.length === 0) return undefined;
     const lines = all.map(
-      ({ address, instance, what }) =>
-        `    ${displayName(subjectFromAddress(address))}${formatHostSuffix(instance)}: ${what === "made" ? "applied" : what}`,
+      ({ address, instance, action }) =>
+        `    ${displayName(subjectFromAddress(address))}${formatHostSuffix(instance)}: ${action}`,
     );
     return errorDiagnostic(
       "changes-not-recorded",
