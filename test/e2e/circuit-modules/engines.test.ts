@@ -1,5 +1,6 @@
 /**
- * Modules in circuits, three levels deep, on real hosts: every engine has to do what is written here, and to leave the same state.
+ * Tests circuit modules, nested three levels deep, on real hosts. Every engine must behave the same and write the same
+ * state.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +22,7 @@ describeLab("modules in circuits", { timeout: 300_000 }, () => {
   const onHosts = (script: string) => Promise.all(lab.hosts.map((host) => host.must(script)));
   const lines = async (script: string) =>
     (await onHosts(script)).map((text) => text.trim().replaceAll("\n", " "));
-  /** The handlers that have run since this was asked last. */
+  /** Returns the handlers that ran on each host since the previous call. */
   const events = () => lines("cat /run/events; : > /run/events");
   const files = () => lines("find /srv -maxdepth 1 -type f -printf '%f\\n' | sort");
 
@@ -67,7 +68,7 @@ circuit "web" {
 }
 `;
 
-  /** By test, what the embedded engine has stored. */
+  /** The instances that the embedded engine stored, keyed by test title. */
   const stored = new Map<string, unknown>();
 
   describe.each(engines)("$name", ({ options }) => {
@@ -96,7 +97,7 @@ circuit "web" {
       return output;
     };
 
-    test("a rollout takes one host through everything before the next", async () => {
+    test("a rollout completes all steps and handlers on one host before it starts the next", async () => {
       const output = await apply(circuit({ more: "rollout {\n batch = 1\n }" }));
       expect(output).toContain('app / site["blog"] / page / file["blog"]');
       expect(await lines("cat /srv/config /srv/blog.html /srv/note")).toEqual([
@@ -111,11 +112,11 @@ circuit "web" {
       expect(await events()).toEqual(["restart purge", "restart purge"]);
     });
 
-    test("nothing is left to do", async () => {
+    test("the next plan has no changes", async () => {
       await run(0, circuit({}), "plan", "-detailed-exitcode", ...options);
     });
 
-    test("drift three levels down is put back, with the handlers of that host", async () => {
+    test("reverts drift in a deeply nested module and runs the handlers on that host only", async () => {
       await lab.hosts[1].must("echo edited > /srv/blog.html");
       expect(await apply(circuit({}))).toMatch(
         /! purge\s.*\sb\s+will run because app \/ site\["blog"\] \/ page \/ file will change/,
@@ -126,20 +127,20 @@ circuit "web" {
 
     const sites = '["shop"]';
 
-    test("a module is added, and keys of another come and go", async () => {
+    test("adds a module and replaces the for_each keys of another module", async () => {
       const more = `module "once" {\n source = "./modules/page"\n names = ["once"]\n run_once = true\n depends_on = [handler.purge]\n }`;
       await apply(circuit({ sites, more }));
       expect(await files()).toEqual(["config note once.html shop.html", "config note shop.html"]);
       expect(await events()).toEqual(["restart purge", "restart purge"]);
     });
 
-    test("the module is removed, and so is a host", async () => {
+    test("deletes the files of a removed module and a removed host", async () => {
       await apply(circuit({ sites, hosts: `a = ${host(0)}` }));
       expect(await files()).toEqual(["config note shop.html", ""]);
       expect(await events()).toEqual(["", ""]);
     });
 
-    test("a host is added whose address is known only after apply", async () => {
+    test("adds a host whose address is known only after apply", async () => {
       const source = `resource "conn3x_command" "address" {\n run = "echo ${lab.hosts[1].address}"\n ssh {\n address = "localhost"\n transport = "local"\n }\n}\n`;
       const hosts = `a = ${host(0)}, b = ${host(1, "trimspace(conn3x_command.address.stdout)")}`;
       await apply(source + circuit({ sites, hosts }));
@@ -147,15 +148,15 @@ circuit "web" {
       expect(await events()).toEqual(["", "restart purge"]);
     });
 
-    test("when turns false on one host", async () => {
+    test("deletes a module's files from a host where its when condition becomes false", async () => {
       await apply(circuit({ sites, without: "b" }));
       expect(await files()).toEqual(["config note shop.html", "note"]);
       expect(await events()).toEqual(["", "purge"]);
     });
 
-    // The embedded engine fetches nothing.
+    // The embedded engine does not download modules.
     if (options.length > 0)
-      test("the same module, published as JSON and fetched, changes nothing", async () => {
+      test("plans no changes when the same module is published as JSON and downloaded", async () => {
         const published = join(directory, ".published");
         cpSync(join(import.meta.dirname, "modules"), published, { recursive: true });
         expect(await conn3x(join(published, "app"), "compile", "-format=json")).toMatchObject({ status: 0 });
@@ -163,7 +164,7 @@ circuit "web" {
         await run(0, text, "plan", "-detailed-exitcode", ...options);
       });
 
-    test("a module with hosts of its own moves into a circuit without a change on them", async () => {
+    test("moves a module that declares its own hosts into a circuit without changing the hosts", async () => {
       rmSync(join(directory, "terraform.tfstate"));
       const own = `hosts = { a = ${host(0)} }\n ssh {\n user = "root"\n private_key_file = "${lab.lab.keyFile}"\n }`;
       const app = join(directory, "modules/app/app.circuit.hcl");
@@ -181,7 +182,7 @@ circuit "web" {
       expect(await events()).toEqual(["", ""]);
     });
 
-    test("a login secret that is passed to a module with hosts of its own is refused", async () => {
+    test("rejects a login secret that is passed to a module that declares its own hosts", async () => {
       mkdirSync(join(directory, "old"));
       writeFileSync(
         join(directory, "old/old.circuit.hcl"),
@@ -193,7 +194,9 @@ circuit "web" {
   });
 });
 
-/** By address, what does not differ from one run to the next. */
+/**
+ * Returns the attributes of each instance in a state file, keyed by address, without the values that vary between runs.
+ */
 function instancesIn(text: string): unknown {
   const { resources } = JSON.parse(text.replace(/"[0-9a-f]{16}"/g, '"revision"')) as StoredState;
   return Object.fromEntries(

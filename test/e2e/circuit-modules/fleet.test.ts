@@ -1,5 +1,6 @@
 /**
- * `examples/fleet` and the pages about modules on real hosts, by what the hosts show. The hosts share this machine's clock.
+ * Runs `examples/fleet` and the documentation pages about modules on real hosts. The hosts share this machine's clock,
+ * so their timestamps are comparable.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +15,10 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
   let root: string;
   let example: string;
 
-  /** An empty configuration with what a reader has in `~/.ssh`. */
+  /**
+   * Creates a configuration directory whose provider block supplies the SSH settings that a user would have in
+   * `~/.ssh`.
+   */
   function workplace(name: string): string {
     const directory = join(root, name);
     mkdirSync(directory);
@@ -59,7 +63,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     expect(await lab.hosts[2]!.must("cat /var/log/nginx/access.log")).toContain('"GET / HTTP/1.1" 403');
   });
 
-  test("the next run goes on there, and takes each host through everything before the next", async () => {
+  test("the next run resumes on the canary and completes each host before it starts the next", async () => {
     const before = await firstStep();
     await run(0, "apply", "-auto-approve");
     const [begun, checked] = [await firstStep(), await onHosts("stat -c %.9Y /var/log/nginx/access.log")];
@@ -71,7 +75,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     await run(0, "plan", "-detailed-exitcode");
   });
 
-  test("a step in a module is chosen by its path, and a module by its tag", async () => {
+  test("selects a step in a module by its path, and a module by its tag", async () => {
     const edited = "/etc/motd /etc/nginx/sites-enabled/blog /srv/blog/index.html";
     const canary = lab.hosts[2]!;
     const left = () => canary.must(`grep -l edited ${edited}`);

@@ -1,5 +1,6 @@
 /**
- * @module Takes several ready-made circuits on one host through their life together, each called as its page shows.
+ * @module Lifecycle tests for several ready-made circuits that share one host. Each circuit is called with the example
+ * in its README.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,17 +11,18 @@ import type { HostsOfFile } from "../../support/lab/for-tests.ts";
 import { upgradePackages } from "./package-upgrade.ts";
 import { repository, type Workplace, workplace } from "./workplace.ts";
 
-/** Scripts for the host, each with what it prints on both streams. */
+/** Maps shell scripts to their expected output on the host (stdout and stderr combined). */
 export type Checks = Readonly<Record<string, string | RegExp>>;
 
-/** Passages of the page's call, each with what replaces it. */
+/** Maps substrings of the module call in a README to their replacements. */
 export type Edits = Readonly<Record<string, string>>;
 
+/** The changes and expected results for each phase of one circuit's lifecycle test. */
 export interface Story {
-  /** The source packages of what it configures. */
+  /** The Debian source packages of the software that the circuit configures. */
   readonly packages: readonly string[];
   readonly works: Checks;
-  /** A script after which `works` does not hold. */
+  /** A script that causes drift, so that the checks in `works` fail. */
   readonly drift: string;
   readonly upgrade: Edits;
   readonly upgraded: Checks;
@@ -56,8 +58,10 @@ ${calls}
 `;
 
 /**
- * @param stories by circuit, in the order of the calls
- * @param forLab replaces in the calls what the lab does not have
+ * Registers the hooks that create and delete a test directory, and returns helpers that configure and check the
+ * circuits.
+ * @param stories the scenario for each circuit name, in call order
+ * @param forLab rewrites parts of the module calls that cannot work in the lab
  */
 export function storyStage(
   lab: HostsOfFile<1>,
@@ -73,7 +77,7 @@ export function storyStage(
   async function check(checks: Checks): Promise<void> {
     for (const [script, expected] of Object.entries(checks)) {
       const output = async () => (await lab.hosts[0].exec(`exec 2>&1; cd /; ${script}`)).stdout.trim();
-      // A daemon takes a reload on after the command has returned.
+      // A daemon may finish reloading after the reload command has returned.
       await expect
         .poll(output, { message: script, timeout: 60_000, interval: 1000 })
         .toEqual(typeof expected === "string" ? expected : expect.stringMatching(expected));
@@ -84,7 +88,7 @@ export function storyStage(
     check,
     place: () => place,
     host: () => lab.hosts[0],
-    /** @param edits by circuit */
+    /** Writes a configuration that calls the named circuits. `edits` is keyed by circuit name. */
     configure(edits: Readonly<Record<string, Edits>> = {}, names = Object.keys(stories)): Workplace {
       const calls = names.map((name) => callOf(name, edits[name])).join("\n");
       place.write("main.circuit.hcl", configuration(lab.hosts[0].address, forLab(calls)));
@@ -100,12 +104,12 @@ type Stage = ReturnType<typeof storyStage>;
 
 export const exhaustive = { tags: ["exhaustive"] };
 
-/** These tests leave the host as the pages configure it. */
+/** Registers the tests for the first apply and for drift repair. They leave the host configured as in the READMEs. */
 export function applyAndRepair({ stories, configure, checkAll, place, host }: Stage): void {
   const names = Object.keys(stories);
   const packages = Object.values(stories).flatMap((story) => story.packages);
 
-  test("one apply sets them up without a warning, and no secret is shown or stored", async () => {
+  test("sets up all circuits in one apply without warnings, and neither prints nor stores secrets", async () => {
     const output = await configure().apply();
     expect(output + place().read("terraform.tfstate")).not.toContain("HUSH");
     expect(output).not.toContain("Warning:");
@@ -113,29 +117,31 @@ export function applyAndRepair({ stories, configure, checkAll, place, host }: St
     await place().expectSettled();
   });
 
-  test("the drift of each is seen and repaired", async () => {
+  test("detects and repairs drift in each circuit", async () => {
     for (const { drift } of Object.values(stories)) await host().must(drift);
     const output = await place().apply();
     for (const name of names) expect(output).toContain(`${name} / `);
     await checkAll("works");
   });
 
-  test("an upgrade of their packages leaves them working, with nothing to do", exhaustive, async () => {
+  test("keeps working and plans no changes after a package upgrade", exhaustive, async () => {
     await upgradePackages(host(), packages, "confold");
     await checkAll("works");
     await place().expectSettled();
   });
 
-  test("an upgrade that overwrites their configuration files is repaired", exhaustive, async () => {
+  test("restores configuration files that a package upgrade overwrote", exhaustive, async () => {
     await upgradePackages(host(), packages, "confnew");
     expect(await place().apply()).toContain("will be reverted");
     await checkAll("works");
     await place().expectSettled();
   });
 
-  test.each(names)("the transcript of %s", exhaustive, (name) => place().follow(`circuits/${name}`));
+  test.each(names)("the README transcript of %s matches the real output", exhaustive, (name) =>
+    place().follow(`circuits/${name}`),
+  );
 
-  test.each(titled(findEngines()))("%s finds nothing to do", exhaustive, async (_, { program }) => {
+  test.each(titled(findEngines()))("%s plans no changes", exhaustive, async (_, { program }) => {
     await place().expectSettled(`-engine=${program}`);
   });
 }
@@ -148,7 +154,7 @@ export function upgradeAndRemove({ stories, configure, checkAll, place }: Stage)
     await place().expectSettled();
   });
 
-  test("removing them does what their pages say", async () => {
+  test("removing the circuits has the effect that their READMEs describe", async () => {
     await configure({}, []).apply();
     await checkAll("removed");
   });

@@ -1,6 +1,7 @@
 /**
- * @module Upgrades Debian's packages on a lab host, whose repository has one version of each: they are packed again as a newer
- * one, in which every configuration file has changed. Their own scripts run, and restart what they restart.
+ * @module Simulates an upgrade of Debian packages on a lab host. The lab repository has only one version of each
+ * package, so the packages are rebuilt with a higher version and modified configuration files. Their real maintainer
+ * scripts run and may restart services.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -21,8 +22,10 @@ async function installedFrom(host: LabHost, sources: readonly string[]) {
 }
 
 /**
- * @param sources names of source packages: the packages of one often need each other's exact version
- * @param conffiles whether dpkg keeps the configuration files that were edited on the host, or installs the new ones
+ * Rebuilds the installed packages with a higher version and installs them.
+ * @param sources source package names, because binary packages from one source often depend on each other's exact
+ *   version
+ * @param conffiles whether dpkg keeps locally edited configuration files or installs the new ones
  */
 export async function upgradePackages(
   host: LabHost,
@@ -35,7 +38,7 @@ export async function upgradePackages(
   const suffix = `+lab${round}`;
   const exactVersions = packages.map(({ original }) => `s/(= ${original})/(= ${original}${suffix})/g`);
   for (const { name, file } of packages) {
-    // What the base was made from is not in the hosts' repository.
+    // The packages of the base image are not in the hosts' repository.
     const ofBase = join(cacheDirectory(), "debs", file);
     if (existsSync(ofBase)) await host.must(`cat >/srv/lab-apt/${file}`, readFileSync(ofBase));
     await host.must(`set -e; mkdir -p /srv/upgrade; cd /srv/upgrade

@@ -1,4 +1,7 @@
-/** `container_host` with quadlets. Debian 12's Podman has none, so conda-forge's takes its place: `.ci/run --all` fetches it. */
+/**
+ * Tests `container_host` with quadlets. Podman in Debian 12 does not support them, so the test uses the conda-forge
+ * build, which `.ci/run --all` downloads.
+ */
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -10,10 +13,13 @@ import { labScript } from "./workplace.ts";
 const podman = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "podman");
 const files = ["bin/podman", "libexec/podman/quadlet", "bin/crun", "lib/libcrun.so.0", "lib/libseccomp.so.2"];
 
-/** The path that is built into conda-forge's generator is not the host's. */
+/**
+ * A wrapper for the generator, because the Podman path that is compiled into the conda-forge build does not exist on
+ * the host.
+ */
 const generator = '#!/bin/sh\nPODMAN=/usr/bin/podman exec /usr/libexec/podman/quadlet "$@"\n';
 
-/** What systemd or the generator would expand, split or unquote. */
+/** A string with characters that systemd or the generator would expand, split or unquote. */
 const awkward = `100% $HOME "a b" 'c' \\n é`;
 
 const settings = {
@@ -21,7 +27,7 @@ const settings = {
     networks = { backend = {} }
     secrets  = { app = { TOKEN = var.backup_password } }
     containers`,
-  // A lab host has no control groups to hand on.
+  // A lab host cannot delegate control groups.
   ports: `options = ["--cgroups=disabled"]
     networks    = ["backend"]
     environment = { TEXT = ${JSON.stringify(awkward)} }
@@ -50,13 +56,13 @@ describeLab("container_host with quadlets", { timeout: 600_000, ...exhaustive },
       "lib/systemd/system-generators/podman-system-generator": generator,
     };
     await host().must(`engines=podman\n${labScript("container-engines.sh")}`);
-    // This build looks for its settings below its own prefix.
+    // This build reads its configuration from its own installation prefix.
     await host().must("ln -s /etc /usr/etc");
     for (const [path, content] of Object.entries(programs))
       await host().must(`cat >/run/program && install -D /run/program /usr/${path}`, content);
   }, 500_000);
 
-  test("systemd runs it with its settings as they are written, and its secret in no unit", async () => {
+  test("runs the container under systemd with its settings intact and keeps the secret out of the unit", async () => {
     const output = await apply();
     await host().must("podman exec app /bin/busybox sh -c 'echo kept >/data/file'");
     await check({
@@ -72,26 +78,26 @@ describeLab("container_host with quadlets", { timeout: 600_000, ...exhaustive },
   test.each([
     "systemctl stop app",
     "sed -i s/3000/3001/ /etc/containers/systemd/app.container; systemctl daemon-reload; systemctl restart app",
-  ])("it is repaired after %s", async (drift) => {
+  ])("repairs the container after %s", async (drift) => {
     await host().must(drift);
     await apply();
     await check(runsAsUnit);
   });
 
-  test("it starts at boot", async () => {
+  test("starts the container at boot", async () => {
     await host().reboot();
     await check(runsAsUnit);
     await place().expectSettled();
   });
 
-  test("it becomes a plain container, and a quadlet of a new image, with the same volume", async () => {
+  test("keeps the volume when switching to a plain container and back to a quadlet with a new image", async () => {
     await apply({ "quadlets = true": "quadlets = false" });
     await check({ ...answers, "systemctl is-active app": "inactive" });
     await apply({ "web:1": "web:2" });
     await check({ ...runsAsUnit, [variable("VERSION")]: "2" });
   });
 
-  test("removing it leaves only the volume", async () => {
+  test("leaves only the volume when the module is removed", async () => {
     await configure({}, []).apply();
     await check({
       "ls /etc/containers/systemd; podman --log-level=error ps -aq; podman --log-level=error volume ls -q":

@@ -1,11 +1,15 @@
 /**
- * @module Enough of restic's REST backend (version 2) to create a repository and open it, in memory and behind a login.
+ * @module A minimal in-memory restic REST backend (version 2) with basic authentication. It supports creating and
+ * opening a repository.
  */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { buffer } from "node:stream/consumers";
 
-/** Listens on a free port of the address. @param login `USER:PASSWORD` */
+/**
+ * Starts the server on a free port of the given address.
+ * @param login the credentials as `USER:PASSWORD`
+ */
 export async function startRestServer(address: string, login: string): Promise<Server> {
   const files = new Map<string, Buffer>();
   const server = createServer(async (request, response) => {

@@ -1,4 +1,7 @@
-/** The ready-made circuits that run a service. Installing these takes its time; nginx and HAProxy also run in test/e2e/examples. */
+/**
+ * Tests the ready-made circuits that run a service. Installing them is slow. test/e2e/examples also covers nginx and
+ * HAProxy.
+ */
 import type { AddressInfo } from "node:net";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
@@ -148,7 +151,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     },
   );
 
-  test("drift that a stopped PostgreSQL hid is not taken for success", async () => {
+  test("fails the apply on drift that was hidden while PostgreSQL was stopped", async () => {
     await host().must(
       "runuser -u postgres -- psql -c 'ALTER ROLE shop SUPERUSER' && systemctl stop postgresql@15-main",
     );
@@ -159,7 +162,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     await check(stories.postgresql!.works);
   });
 
-  test("the passwords for other servers reach Redis and restic, and no output or state", async () => {
+  test("passes remote server passwords to Redis and restic without printing or storing them", async () => {
     const server = await startRestServer(host().address.replace(/\d+$/, "1"), `al:${secrets.odd_password}`);
     onTestFinished(() => void server.close());
     const { address, port } = server.address() as AddressInfo;
@@ -177,7 +180,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     await configure().apply("-step=redis,backup");
   });
 
-  test("PostgreSQL is not restarted for a setting that a reload takes on", async () => {
+  test("does not restart PostgreSQL for a setting that only needs a reload", async () => {
     const started = (await host().must(sql("SELECT pg_postmaster_start_time()"))).trim();
     await configure({ postgresql: { "8MB": "9MB" } }).apply("-step=postgresql");
     await check({
@@ -194,7 +197,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     await check({ [`${servedCertificate} -noout -checkend ${89 * 86_400}`]: "Certificate will not expire" });
   });
 
-  test("{address} makes them listen on the host's own address only", async () => {
+  test("{address} makes the services listen only on the host's address", async () => {
     const step = "-step=haproxy,node_exporter,postgresql,redis";
     await configure({
       haproxy: { check_path: 'listen = "{address}"\ncheck_path' },
@@ -210,7 +213,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     await configure().apply(step);
   });
 
-  test("HAProxy does not drain its last server, or one that it lacks", async () => {
+  test("HAProxy refuses to drain its last server or an unknown server", async () => {
     await check({
       "haproxy-server ready shop/web2 && haproxy-server drain shop/web1 && haproxy-server drain shop/web2":
         "shop/web2 is the last server that is up.",
@@ -218,7 +221,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     });
   });
 
-  test("a server whose port changes while it is drained comes back with the new one", async () => {
+  test("a server whose port changes while it is drained uses the new port afterwards", async () => {
     await configure({ haproxy: { "127.0.0.2:8080": "127.0.0.2:1" } }).apply("-step=haproxy");
     await host().must("haproxy-server drain shop/web2");
     await configure().apply("-step=haproxy");
@@ -234,7 +237,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     ["redis", { max_memory: "settings = { colour = 1 }\nmax_memory" }, "Bad directive"],
     ["node_exporter", { processes: "proceses" }, "unknown long flag"],
     ["backup", { "var.backup_password": '"not the one that opens it"' }, "failed validation"],
-  ])("%s refuses %j, and goes on working", async (name, edits, reason) => {
+  ])("%s rejects %j and keeps running", async (name, edits, reason) => {
     const output = await configure({ [name]: edits }).run(1, "apply", "-auto-approve", `-step=${name}`);
     expect(output.replace(/[\s│]+/g, " ")).toContain(reason);
     await check(stories[name]!.works);

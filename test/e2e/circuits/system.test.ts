@@ -1,4 +1,4 @@
-/** The ready-made circuits that set up the host itself. */
+/** Tests the ready-made circuits that configure the operating system. */
 import type { Socket } from "node:dgram";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
@@ -10,7 +10,10 @@ const login = (user: string, command: string, key = user) =>
   `ssh -i /root/${key} -o BatchMode=yes -o StrictHostKeyChecking=no -o LogLevel=error ${user}@127.0.0.1 '${command}'`;
 const refused = /Permission denied \(publickey\)/;
 
-/** From a network namespace in the host, which its firewall takes for another machine. */
+/**
+ * Returns a script that connects to the port from a separate network namespace, which the firewall treats as another
+ * machine.
+ */
 const reach = (port: number) =>
   `ip netns exec outside busybox nc -w 1 198.51.100.1 ${port} -e true && echo open`;
 
@@ -118,7 +121,7 @@ const stories: Readonly<Record<string, Story>> = {
 describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
   let timeServer: Socket;
-  // The host's clock is this machine's.
+  // The host shares this machine's clock, so chrony must not set it.
   const stage = storyStage(lab, stories, (calls) => {
     const { address, port } = timeServer.address();
     return calls.replace(
@@ -139,7 +142,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
 
   applyAndRepair(stage);
 
-  test("sshd undoes what would lock the run out", async () => {
+  test("rolls back an sshd change that would lock Conn3x out", async () => {
     const output = await configure({ sshd: { '["deploy"]': "[]" } }).run(
       1,
       "apply",
@@ -150,7 +153,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
     await check({ "sshd -T | grep 'allowusers deploy'": "allowusers deploy" });
   });
 
-  test("the firewall closes SSH to others only once the controller has a rule", exhaustive, async () => {
+  test("the firewall restricts SSH only after a rule allows the controller", exhaustive, async () => {
     const allow = `ssh_from = ["${timeServer.address().address}"]\nallow`;
     const output = await configure({ firewall: { allow } }).run(
       1,
@@ -168,7 +171,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
 
   upgradeAndRemove(stage);
 
-  test("a window reboots the host only if that is required", exhaustive, async () => {
+  test("reboots the host in the reboot window only if a reboot is required", exhaustive, async () => {
     await configure({}, ["unattended_upgrades"]).apply();
     const before = await host().bootId();
     await host().must(

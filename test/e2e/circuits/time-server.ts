@@ -1,12 +1,10 @@
-/**
- * @module An SNTP server (RFC 4330) of stratum 1 with this machine's time.
- */
+/** @module A stratum 1 SNTP server (RFC 4330) that serves this machine's time. */
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 
 const millisecondsFrom1900To1970 = 2_208_988_800_000n;
 
-/** Listens on a free port of the address. */
+/** Starts the server on a free port of the given address. */
 export async function startTimeServer(address: string): Promise<Socket> {
   const socket = createSocket("udp4", (request, client) => {
     const reply = Buffer.alloc(48);

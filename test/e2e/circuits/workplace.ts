@@ -1,5 +1,6 @@
 /**
- * @module A directory in which the built command reaches lab hosts, as it reaches a reader's by what is in `~/.ssh`.
+ * @module A configuration directory for running the built CLI against lab hosts. Its provider block supplies the SSH
+ * settings that a user would have in `~/.ssh`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -10,7 +11,7 @@ import { conn3x } from "../conn3x.ts";
 
 export const repository = join(import.meta.dirname, "../../..");
 
-/** A script of `test/support/lab` that prepares a host. */
+/** Returns the contents of a host setup script in `test/support/lab`. */
 export const labScript = (name: string): string =>
   readFileSync(join(repository, "test/support/lab", name), "utf8");
 
@@ -21,7 +22,7 @@ export function workplace(directory: string, lab: Lab, variables: object = {}) {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);
   }
-  /** Expects the exit status. @returns the output */
+  /** Runs conn3x, asserts its exit status and returns its output. */
   async function run(status: number, ...args: readonly string[]): Promise<string> {
     const outcome = await conn3x(directory, ...args);
     expect(outcome.status, outcome.output).toBe(status);
@@ -37,7 +38,7 @@ export function workplace(directory: string, lab: Lab, variables: object = {}) {
     read: (name: string) => readFileSync(join(directory, name), "utf8"),
     apply: (...args: readonly string[]) => run(0, "apply", "-auto-approve", ...args),
     expectSettled: (...args: readonly string[]) => run(0, "plan", "-detailed-exitcode", ...args),
-    /** Runs the transcript of the README in a folder of the repository. */
+    /** Runs the commands in the README of a repository folder and compares their output with the transcript. */
     async follow(folder: string, ours = (text: string) => text): Promise<void> {
       const reader = { directory, ours, run: (args: readonly string[]) => run(0, ...args) };
       expect(await followPage(`../${folder}/README.md`, reader)).toBeGreaterThan(0);

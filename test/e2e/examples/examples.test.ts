@@ -1,4 +1,4 @@
-/** The examples on real hosts, as their pages say. `fleet` is in circuit-modules/fleet.test.ts. */
+/** Runs the examples on real hosts as their READMEs describe. circuit-modules/fleet.test.ts covers `fleet`. */
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,7 +26,7 @@ describeLab("examples", { timeout: 600_000 }, () => {
     return workplace(directory, lab.lab, variables);
   }
 
-  test("quickstart serves its page; a copy of the module changes nothing; web takes that nginx over", async () => {
+  test("quickstart serves its page, plans no changes with a copied module, and web adopts its nginx", async () => {
     const { address } = lab.hosts[0]!;
     const place = example("quickstart", { hosts: hosts(1) });
     await place.follow("examples/quickstart");
@@ -42,7 +42,7 @@ describeLab("examples", { timeout: 600_000 }, () => {
     await expect(page(address)).rejects.toThrow();
   });
 
-  test("cluster drains one host at a time, and loses no request", async () => {
+  test("cluster drains one host at a time without dropping a request", async () => {
     const balancer = lab.hosts[3]!;
     const place = example("cluster", { hosts: hosts(3), balancer: balancer.address });
     await place.apply();
@@ -66,7 +66,7 @@ describeLab("examples", { timeout: 600_000 }, () => {
     await expect.poll(() => page(balancer.address), { timeout: 60_000 }).toBe("shop 2 on web3");
   });
 
-  test("shared-settings reverts only what is ours", async () => {
+  test("shared-settings reverts only the settings that Conn3x manages", async () => {
     await example("shared-settings", { hosts: hosts(1) }).follow("examples/shared-settings");
   });
 
@@ -86,19 +86,19 @@ describeLab("examples", { timeout: 600_000 }, () => {
   });
 
   describe.each(titled(findEngines()))("%s", (_, engine) => {
-    test("new-hosts plans without addresses, and sets the hosts up in the same apply", async () => {
+    test("new-hosts plans with unknown addresses and configures the hosts in the same apply", async () => {
       await onHosts(2, "rm -f /etc/peers");
       await example("new-hosts", { hosts: hosts(2) }).apply(`-engine=${engine.program}`);
       expect(await onHosts(2, "cat /etc/peers")).toEqual([`web2 ${hosts(2).web2}`, `web1 ${hosts(2).web1}`]);
     });
 
-    test("plain-opentofu is applied by the engine alone, with its ready-made circuit", async () => {
+    test("plain-opentofu and its ready-made circuit can be applied without the Conn3x CLI", async () => {
       await onHosts(1, "rm -f /etc/motd /etc/cron.allow");
       const place = example("plain-opentofu", { hosts: hosts(1) });
       await place.run(0, "compile");
       const provider = { directory: join(repository, "dist/provider") };
       const workspace = openWorkspace({ engine, files: {}, directory: place.directory, provider });
-      // With an override for the provider, only modules are left for `init` to do.
+      // The provider has a development override, so `get` can replace `init`: only the modules need installing.
       expect(await workspace.run(["get"])).toMatchObject({ status: 0, stderr: "" });
       expect(await workspace.apply()).toMatchObject({ status: 0, stderr: "" });
       expect(await onHosts(1, "cat /etc/motd /etc/cron.allow")).toEqual([
@@ -108,7 +108,7 @@ describeLab("examples", { timeout: 600_000 }, () => {
     });
   });
 
-  test("kernel-reboot boots with an argument, and without it again", async () => {
+  test("kernel-reboot adds a kernel argument and removes it, rebooting each time", async () => {
     await onHosts(1, labScript("grub.sh"));
     const place = example("kernel-reboot", { hosts: hosts(1) });
     await place.apply();

@@ -1,4 +1,7 @@
-/** The contract of the kinds about accounts and OpenSSH. They change how the host is logged in to, so it is one of their own. */
+/**
+ * Contract tests for the account and OpenSSH kinds. They change how the host is accessed, so they need a dedicated
+ * host.
+ */
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 

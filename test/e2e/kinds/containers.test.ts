@@ -1,4 +1,4 @@
-/** Containers, networks and volumes with Debian's Podman and Docker. */
+/** Tests containers, networks and volumes with Debian's Podman and Docker. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -32,7 +32,7 @@ describeLab("containers", () => {
     const served = (path: string) => must(`busybox wget -qO- http://127.0.0.1:808${n}${path}`);
     const idOf = (name: string) => must(`${engine} container inspect --format '{{.Id}}' ${name}`);
 
-    test("a service with everything: edits, drift, a start that fails, removal", async () => {
+    test("manages a fully configured container through edits, drift, a failed start and removal", async () => {
       await settled("container_network", {
         engine,
         name: "front",
@@ -57,7 +57,7 @@ describeLab("containers", () => {
       expect(await served("/name")).toBe(host().name);
       expect(await must(`${engine} exec site /bin/busybox env`)).toContain("KEY=HUSH\nHUSH\n");
       expect(JSON.stringify(object(first)) + Buffer.from(first.private)).not.toContain("HUSH");
-      // Podman records its arguments: the secret is there once, among the variables.
+      // Podman records its command line, so a single match proves that the secret appears only in the environment.
       expect(await must(`${engine} container inspect site | grep -c HUSH-1`)).toBe("1");
       await must(`${engine} exec site /bin/busybox sh -c 'echo kept >/data/file; : >/pages/file'`);
       await refused(
@@ -160,7 +160,7 @@ describeLab("containers", () => {
       await must(`! ${engine} ${kind.replace("container_", "")} inspect replaceable`);
     });
 
-    test("one made by hand is taken over as it is; a moved tag, an option and a trigger create it anew", async () => {
+    test("adopts a manually created container, and recreates it when its tag, options or triggers change", async () => {
       await must(
         `${engine} tag localhost/web:1 moving; ${engine} create --name found -e A=b -p 127.0.0.1:90-91:90-91/udp -v /etc/:/e:ro moving`,
       );
@@ -186,7 +186,7 @@ describeLab("containers", () => {
       await must(`${engine} container inspect found | grep 'ReadonlyRootfs": true'`);
     });
 
-    test("a replacement that was killed between its renames keeps the anonymous volumes", async () => {
+    test("keeps anonymous volumes when a replacement was killed between its two renames", async () => {
       const volumeOf = (name: string) =>
         must(`${engine} container inspect --format '{{(index .Mounts 0).Name}}' ${name}`);
       await must(`for age in old new; do ${engine} create --name killed.conn3x-$age ${base.image}; done`);
@@ -196,18 +196,18 @@ describeLab("containers", () => {
       expect(await must(`${engine} ps -a --filter name=killed --format '{{.Names}}'`)).toBe("killed");
     });
 
-    test("the plan names what is missing", async () => {
+    test("the plan reports a missing network and a missing bind mount source", async () => {
       await must(`${engine} network create intranet`);
       await refused("container", { ...base, name: "new", networks: ["intrnet"] }, 'Did you mean "intranet"?');
       await refused(
         "container",
         { ...base, name: "new", volumes: ["/etc/nothing.conf:/a"] },
-        'no file or directory "/etc/nothing.conf"',
+        'The file or directory "/etc/nothing.conf" in volumes does not exist',
       );
     });
   });
 
-  test("Debian 12's Podman knows no quadlets, and of two engines none is guessed", async () => {
+  test("rejects quadlets on Debian 12's Podman, and requires engine if both engines are installed", async () => {
     await refused("container", { name: "new", image: "web", quadlet: true }, "Podman 4.4");
     await refused("container", { name: "new", image: "web" }, "Set engine");
   });
@@ -220,7 +220,7 @@ describeLab("containers", () => {
     expect(await must("podman container inspect crlf")).toContain('"TEXT=a\\r\\nb"');
   });
 
-  test("a daemon that is down has lost no container", async () => {
+  test("keeps a container in the state while the Docker daemon is stopped", async () => {
     const stored = await made("container", {
       engine: "docker",
       name: "asleep",
@@ -235,7 +235,7 @@ describeLab("containers", () => {
     expect(read.state).toEqual(stored.state);
   });
 
-  test("the examples, on a host with Podman alone", async () => {
+  test("applies the documented examples on a host that has only Podman", async () => {
     await must("rm /usr/sbin/dockerd; podman tag localhost/web:1 registry.example.org/shop/web:1.4");
     const steps = ["_network", "_volume", ""].map((name) => kinds.get(`conn3x_container${name}`)!.example);
     const { run } = circuitStage(lab, steps.join("\n"));

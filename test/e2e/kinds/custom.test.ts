@@ -1,4 +1,4 @@
-/** `custom`, `custom_facts`, `http_request` and `assert` on a real host. */
+/** Tests `custom`, `custom_facts`, `http_request` and `assert` on a real host. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
@@ -23,7 +23,7 @@ const api = `server {
   location /picky { if ($request_method = GET) { return 404; } return 422 "bad token $http_authorization"; }
 }`;
 
-describeLab("kinds that read by scripts", () => {
+describeLab("script-based kinds", () => {
   const { lab, host, made, apply, again, driver, problem, object, planProblems, cat } = kindStage();
   beforeAll(async () => {
     await host().must(`mkdir -p /etc/nginx/conf.d; echo '${api}' >/etc/nginx/conf.d/api.conf
@@ -32,7 +32,7 @@ describeLab("kinds that read by scripts", () => {
 
   labContractSuite(lab, import.meta.filename);
 
-  test("the worked cases whose tools the host has: apply, drift, repair, destroy", async () => {
+  test("applies, repairs and destroys the guide's examples whose tools are installed", async () => {
     const examples = ["custom_facts", "http_request"].map((name) => kinds.get(`conn3x_${name}`)!.example);
     const token = 'variable "token" {\n  sensitive = true\n  default = "HUSH-token"\n}';
     const { run, state } = circuitStage(lab, [...workedCases.slice(0, 6), ...examples].join("\n"), token);
@@ -58,7 +58,7 @@ describeLab("kinds that read by scripts", () => {
     );
   }, 120_000);
 
-  test("a false assertion is announced by the plan, and stops the host at its step", async () => {
+  test("a false assertion produces a warning in the plan and stops the apply at its step", async () => {
     const touch = (name: string) => `step "${name}" {\n  command { run = "touch /run/${name}" }\n}\n`;
     const check =
       'step "fit" {\n  assert {\n    condition = host.facts.cpus > 9999\n    message = "Too small."\n  }\n}\n';
@@ -80,19 +80,19 @@ describeLab("kinds that read by scripts", () => {
       want: "on",
     });
 
-    test("a read that fails is not absence", async () => {
+    test("does not treat a failed read as a missing object", async () => {
       expect(await planProblems("custom", { ...file("a"), read: "no-such-tool" })).toMatchObject([
         { detail: expect.stringMatching(/status 127.*no-such-tool: not found/) },
       ]);
     });
 
-    test("a script without effect fails, with what was read", async () => {
+    test("fails and shows the read output if the create script has no effect", async () => {
       expect(problem(await apply("custom", { ...file("b"), read: "echo off" }))).toContain(
         'It printed "off"',
       );
     });
 
-    test("a read that hangs, or kills its shell, does not take the others along", async () => {
+    test("a read that hangs or kills its shell does not affect other reads", async () => {
       const stored = [];
       for (const [name, mischief] of Object.entries({ c: "sleep 999", d: "kill $$", e: "exec </dev/zero" })) {
         const read = `if [ -e mischief ]; then ${mischief}; fi; cat ${name}`;
@@ -107,7 +107,7 @@ describeLab("kinds that read by scripts", () => {
       ]);
     }, 60_000);
 
-    test("what a user's read leaves running cannot write into the answer of another object", async () => {
+    test("a background process from a user's read cannot write into the response for another object", async () => {
       const read = "(sleep 0.2; echo forged) 2>&- &";
       const theirs = await made("custom", { name: "theirs", user: "plain", read, create: "true" });
       const ours = await made("custom", { ...file("g"), read: "sleep 0.4; cat g" });
@@ -115,14 +115,14 @@ describeLab("kinds that read by scripts", () => {
       expect(object(reads[1]!).want).toBe("on");
     });
 
-    test("a state too large for the environment arrives on standard input; a sensitive one is not stored", async () => {
+    test("passes a large value on standard input and does not store a sensitive one", async () => {
       const stored = await made("custom", { ...file("f"), want: "x".repeat(200_000), sensitive: true });
       await host().must("echo HUSH >/run/f");
       expect(object(await driver("custom").read(stored)).want).toBe("(not shown: it is sensitive)");
     });
   });
 
-  test("custom_facts that are no JSON keep the stored ones, with a warning", async () => {
+  test("custom_facts warns and keeps the stored facts if the output is not JSON", async () => {
     await host().must("echo 9007199254740993 >/run/fact");
     const stored = await made("custom_facts", { read: "cat /run/fact" });
     await host().must(": >/run/fact");
@@ -131,7 +131,7 @@ describeLab("kinds that read by scripts", () => {
     expect(read.diagnostics).toMatchObject([{ detail: expect.stringContaining("not a single JSON value") }]);
   });
 
-  test("custom_facts hold no secret, in a key or a number either", async () => {
+  test("custom_facts redacts secrets even in keys and numbers", async () => {
     const stored = await made("custom_facts", {
       read: `printf '{"tokens": {"%s": 1, "%s": 2}, "pin": %s}' "$TOKEN" "$PIN" "$PIN"`,
       secret_environment: { TOKEN: "HUSH-token", PIN: "90817263" },
@@ -146,7 +146,7 @@ describeLab("kinds that read by scripts", () => {
   describe("http_request", () => {
     const at = (path: string) => ({ url: `http://localhost:8080/${path}`, body: '{"on":true}' });
 
-    test("writes only what differs, and keeps what the server added", async () => {
+    test("writes only if the object differs, and keeps fields that the server added", async () => {
       await host().must(`echo '{"id": 3, "on": false}' >/srv/api/flags/kept`);
       const settings = { ...at("flags/kept"), unix_socket: "/run/api.sock" };
       expect(await again("http_request", settings, await made("http_request", settings))).toBe("none");
@@ -155,7 +155,7 @@ describeLab("kinds that read by scripts", () => {
       expect(await host().must("grep -c '^unix.*PUT /flags/kept' /run/api.log")).toBe("1\n");
     });
 
-    test("takes a token from a file on the host, which is in no state", async () => {
+    test("reads a token from a file on the host and keeps it out of the state", async () => {
       const settings = { ...at("flags/guarded"), headers_file: "/run/headers" };
       expect(JSON.stringify(await planProblems("http_request", settings))).toContain(
         "headers_file cannot be read",
@@ -170,7 +170,7 @@ describeLab("kinds that read by scripts", () => {
       expect(JSON.stringify([file, flag].map(object))).not.toContain("HUSH");
     });
 
-    test("does not send a file that a user's link leads to", async () => {
+    test("does not send a file that a user's symbolic link points to", async () => {
       await host().must("su plain -c 'ln -s /etc/shadow ~/headers'");
       const settings = { ...at("flags/linked"), headers_file: "/home/plain/headers" };
       expect(JSON.stringify(await planProblems("http_request", settings))).toContain(
@@ -189,7 +189,7 @@ describeLab("kinds that read by scripts", () => {
       );
     });
 
-    test("finds the object in a wrapper", async () => {
+    test("selects the object from a wrapped response", async () => {
       await host().must(`echo '{"data": [{"on": true}]}' >/srv/api/flags/wrapped`);
       const { decision } = await made("http_request", { ...at("flags/wrapped"), select: "data[0]" });
       expect(decision.found).toBe("as_wanted");
@@ -198,13 +198,13 @@ describeLab("kinds that read by scripts", () => {
     test.each([
       ["locked", 401],
       ["moved", 302],
-    ])("/%s is not absent", async (path, status) => {
+    ])("does not treat the response for /%s as a missing object", async (path, status) => {
       expect(await planProblems("http_request", at(path))).toMatchObject([
         { detail: expect.stringContaining(`HTTP status ${status}`) },
       ]);
     });
 
-    test("a refusal shows the response without the token", async () => {
+    test("shows the response to a rejected request with the token redacted", async () => {
       const refused = await apply("http_request", {
         ...at("picky"),
         secret_headers: { Authorization: 'Bearer HUSH"to\\ken' },

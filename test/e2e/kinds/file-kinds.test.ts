@@ -1,4 +1,4 @@
-/** The contracts of the kinds that write files, on a host whose shell and tools are busybox's. */
+/** Runs the contract tests of the file kinds on a host that uses BusyBox for its shell and tools. */
 import { beforeAll, describe, expect } from "vitest";
 import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "../../contract/kinds.ts";
@@ -15,7 +15,7 @@ describeLab("files with busybox", () => {
     );
   });
   const stage = labContractSuite(lab, import.meta.filename);
-  describe("of the kinds that other suites run with dash", () =>
+  describe("kinds that other suites test with dash", () =>
     defineContractTests(
       stage,
       lifeCases.filter(({ type }) => /^conn3x_(file|directory|link|line)$/.test(type)),

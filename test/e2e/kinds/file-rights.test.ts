@@ -1,4 +1,4 @@
-/** `acl` and `capabilities` with the real tools. */
+/** Tests `acl` and `capabilities` with the real tools. */
 import { beforeAll, describe, expect, test } from "vitest";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -12,7 +12,7 @@ describeLab("access control lists and capabilities", () => {
 
   labContractSuite(lab, import.meta.filename);
 
-  test("recursion reaches all of a user's tree, sees what is new in it, and follows no link", async () => {
+  test("recursion covers a user's whole tree, detects new files and does not follow links", async () => {
     await sh(
       "su - plain -c 'mkdir -p web/sub; cd web/sub; touch text run; chmod +x run; ln -s /etc/shadow link; ln -s /root dir'",
     );
@@ -28,7 +28,7 @@ describeLab("access control lists and capabilities", () => {
     expect(await sh(entries)).toBe("");
   });
 
-  test("with triggers, what an earlier step adds gets the entry in the same run", async () => {
+  test("with triggers, applies the entry to files that an earlier step adds in the same run", async () => {
     await sh("mkdir /srv/growing");
     const settings = { path: "/srv/growing", entry: "group:adm", permissions: "rX", recurse: true };
     const planned = await driver("acl").read(await made("acl", { ...settings, triggers: { site: "1" } }));
@@ -44,7 +44,10 @@ describeLab("access control lists and capabilities", () => {
   });
 
   describe("an entry gives no other user or group access", () => {
-    /** What the kernel lets each user do with the file: `mail` has an entry, `backup` is in the owning group. */
+    /**
+     * Returns each user's effective permissions on the file. `mail` has an ACL entry, and `backup` is in the owning
+     * group.
+     */
     const access = (path: string) =>
       sh(`for user in plain mail backup; do printf "$user:"; for right in r w x; do
 setpriv --reuid $user --regid $user --clear-groups test -$right ${path} && printf $right; done; printf ' '; done`);
@@ -128,23 +131,26 @@ setpriv --reuid $user --regid $user --clear-groups test -$right ${path} && print
     expect(await sh("cd /srv/share/sub; touch new; su plain -c 'echo >new' && stat -c %a new")).toBe("660");
   });
 
-  test.each(["ln -s", "ln"])("a user who plants a link (%s) gets no entry on its target", async (link) => {
-    await sh(
-      `cd ~plain; rm -rf trap; install -d -o plain trap; install -m 600 /dev/null /home/secret; ${link} /home/secret trap/file`,
-    );
-    const entry = { entry: "user:plain", permissions: "rw" };
-    expect(problem(await apply("acl", { ...entry, path: "/home/plain/trap/file" }))).toContain("link");
-    await apply("acl", { ...entry, path: "/home/plain/trap", recurse: true });
-    expect(await sh("getfacl -s /home/secret")).toBe("");
-  });
+  test.each(["ln -s", "ln"])(
+    "does not add an entry to the target of a link that a user created with %s",
+    async (link) => {
+      await sh(
+        `cd ~plain; rm -rf trap; install -d -o plain trap; install -m 600 /dev/null /home/secret; ${link} /home/secret trap/file`,
+      );
+      const entry = { entry: "user:plain", permissions: "rw" };
+      expect(problem(await apply("acl", { ...entry, path: "/home/plain/trap/file" }))).toContain("link");
+      await apply("acl", { ...entry, path: "/home/plain/trap", recurse: true });
+      expect(await sh("getfacl -s /home/secret")).toBe("");
+    },
+  );
 
-  test("a plan names the user that is meant", async () => {
+  test("the plan suggests a similar user name", async () => {
     expect(await planProblems("acl", { path: "/srv", entry: "user:plian", permissions: "r" })).toMatchObject([
       { detail: expect.stringContaining('Did you mean "plain"') },
     ]);
   });
 
-  test("capabilities go through root's link, take effect, and one more is drift", async () => {
+  test("sets capabilities through a root-owned link and detects an extra capability as drift", async () => {
     await sh("cp /bin/cat /srv/reader; ln -s reader /srv/link");
     const settings = { path: "/srv/link", capabilities: ["dac_read_search"] };
     const stored = await made("capabilities", settings);
@@ -152,7 +158,7 @@ setpriv --reuid $user --regid $user --clear-groups test -$right ${path} && print
     expect(await again("capabilities", settings, stored)).toBe("update");
   });
 
-  test("a program that a user can replace gets none", async () => {
+  test("refuses to set capabilities on a program that a user can replace", async () => {
     await sh("install -o plain /bin/cat /srv/theirs");
     expect(problem(await apply("capabilities", { path: "/srv/theirs", capabilities: ["setuid"] }))).toContain(
       "users other than root",

@@ -1,4 +1,4 @@
-/** `firewall_rule` with the real nftables, ufw and firewalld. What a rule does is found out by connecting. */
+/** Tests `firewall_rule` with the real nftables, ufw and firewalld. Each rule is verified by opening a connection. */
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -52,7 +52,7 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
 
   labContractSuite(lab, import.meta.filename);
 
-  test("a plan counts on earlier steps: the port that they open, and the one that sshd moves to", async () => {
+  test("the lockout check accounts for ports that earlier steps open or move sshd to", async () => {
     const closing = { backend: "nftables", action: "deny" };
     await planProblems(kind, { backend: "nftables", port: "2222" });
     expect(await planProblems(kind, closing)).toHaveLength(1);
@@ -64,12 +64,12 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
     "with $backend",
     { timeout: 300_000 },
     ({ backend, start, tamper, reload, stop }) => {
-      // The others are what the host is found to use.
+      // ufw and firewalld are detected automatically.
       const on = backend === "nftables" ? { backend } : {};
       beforeAll(() => sh(start), 120_000);
       afterAll(() => sh(stop), 120_000);
 
-      test("closing everything before SSH is allowed is announced, and undone", async () => {
+      test("warns about and rolls back a rule that blocks all traffic before SSH is allowed", async () => {
         const closing = { ...on, action: "reject" };
         expect(await planProblems(kind, closing)).toMatchObject([
           { severity: "warning", detail: expect.stringMatching(/logs in on port 22 from 10\./) },
@@ -80,7 +80,7 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
         expect(await open()).toEqual([true, true]);
       });
 
-      test("rules take effect, move, drift and last; the more specific one wins", async () => {
+      test("applies, updates, repairs and persists rules, and gives specific rules precedence", async () => {
         await made(kind, { ...on, port: "22" });
         const first = await made(kind, { ...on, port: "2202" });
         await made(kind, { ...on, action: "reject" });
@@ -103,7 +103,7 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
     },
   );
 
-  test("nftables leaves other tables alone, says when one overrides it, and outlasts a reboot", {
+  test("nftables keeps other tables, warns if one overrides a rule, and persists across reboots", {
     timeout: 180_000,
   }, async () => {
     await sh(

@@ -1,4 +1,7 @@
-/** A file with more names than one: a plan says so, and what becomes of the other names is the circuit's to say. */
+/**
+ * Tests files with several hard links. The plan warns about them, and `unsafe_write` decides whether the links are
+ * preserved.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +12,7 @@ import { fleetBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
-describeLab("a file with two names", () => {
+describeLab("a file with two hard links", () => {
   const lab = labHosts(1);
   let directory: string;
   beforeEach(async () => {
@@ -28,7 +31,7 @@ describeLab("a file with two names", () => {
   test.each([
     ["file", 'content = "new\\n"'],
     ["line", 'regexp = "old"\n line = "new"'],
-  ])("loses one to a new file, which a plan tells (%s)", async (kind, settings) => {
+  ])("warns in the plan that replacing the file breaks the link (%s)", async (kind, settings) => {
     write(`${kind} {\n path = "/srv/n/a"\n ${settings}\n }`);
     const plan = await program.run(directory, ["plan"]);
     expect(flat(plan.output)).toContain("/srv/n/a is one of 2 hard links to the same file");
@@ -39,7 +42,7 @@ describeLab("a file with two names", () => {
   test.each([
     ["file", 'content = "new\\n"'],
     ["line", 'regexp = "old"\n line = "new"'],
-  ])("keeps both with unsafe_write (%s)", async (kind, settings) => {
+  ])("keeps both links with unsafe_write (%s)", async (kind, settings) => {
     write(`${kind} {\n path = "/srv/n/a"\n ${settings}\n unsafe_write = true\n }`);
     const { status, output } = await program.run(directory, ["apply", "-auto-approve"]);
     expect(status, output).toBe(0);

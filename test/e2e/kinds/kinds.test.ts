@@ -1,6 +1,4 @@
-/**
- * What kinds do on a real host in the cases that go wrong in the field, seen by somebody who looks at the host itself.
- */
+/** Tests situations that commonly cause failures in production. The results are verified directly on a real host. */
 import { createHash, randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +18,7 @@ describeLab("kinds", () => {
   afterAll(() => rmSync(local, { recursive: true, force: true }));
 
   describe("file", () => {
-    test("comes from a local file, and only its hash is stored", async () => {
+    test("uploads a local file and stores only its hash", async () => {
       const source = join(local, "source");
       writeFileSync(source, Buffer.alloc(300_000, "x"));
       const first = await made("file", { path: "/srv/source", source });
@@ -39,7 +37,7 @@ describeLab("kinds", () => {
       expect((await made("file", { path: "/srv/source", source }, quiet)).decision.action).toBe("none");
     });
 
-    test("takes its place only when it passes its validation, and the old one is kept", async () => {
+    test("replaces the file only if validation passes, and keeps a backup", async () => {
       const settings = { path: "/etc/sudoers.d/web", mode: "0440", validate: "visudo -cf %s", backup: true };
       const first = await made("file", { ...settings, content: "deploy ALL=(ALL) NOPASSWD: ALL\n" });
       const refused = await apply("file", { ...settings, content: "deploy ALL=(ALL\n" }, first);
@@ -52,9 +50,9 @@ describeLab("kinds", () => {
     });
 
     test.each([
-      ["writes through a link that is followed", true, "symbolic link", "new\n"],
+      ["writes through a link with follow = true", true, "symbolic link", "new\n"],
       ["replaces a link", false, "regular file", "old\n"],
-      ["replaces a link unless told otherwise", null, "regular file", "old\n"],
+      ["replaces a link by default", null, "regular file", "old\n"],
     ])("%s", async (_, follow, kind, target) => {
       await host().must(
         "mkdir -p /srv/links && cd /srv/links && rm -f * && echo old >target && ln -s target link",
@@ -69,7 +67,7 @@ describeLab("kinds", () => {
       ).toBe("none");
     });
 
-    test("is made where a link leads nowhere", async () => {
+    test("creates the target of a dangling link", async () => {
       await host().must("cd /srv/links && rm -f * && ln -s target link");
       const file = await made("file", { path: "/srv/links/link", content: "new\n", follow: true });
       expect(await cat("/srv/links/target")).toBe("new\n");
@@ -80,7 +78,7 @@ describeLab("kinds", () => {
     test.each([
       ["mkdir", "a directory"],
       ["mkfifo", "not a regular file"],
-    ])("a plan tells what is in its place: %s", async (make, what) => {
+    ])("the plan warns if %s has created another file type at the path", async (make, what) => {
       await host().must(`rm -rf /srv/place; ${make} /srv/place`);
       const settings = { path: "/srv/place", content: "" };
       expect(await planProblems("file", settings)).toMatchObject([
@@ -90,7 +88,7 @@ describeLab("kinds", () => {
       await host().must("rm -r /srv/place");
     });
 
-    test("was there before, where a link leads to it", async () => {
+    test("keeps an existing link target when the step is removed", async () => {
       await host().must("cd /srv/links && rm -f * && echo old >target && ln -s target link");
       const file = await made("file", { path: "/srv/links/link", content: "new\n", follow: true });
       await driver("file").apply(file, undefined);
@@ -99,9 +97,9 @@ describeLab("kinds", () => {
   });
 
   test.each([
-    ["made for the line", "rm -f /srv/made-file", ""],
-    ["empty before", ": >/srv/made-file", "/srv/made-file\n"],
-  ])("a file that was %s, when the line goes", async (_, before, left) => {
+    ["deletes a file that the step created", "rm -f /srv/made-file", ""],
+    ["keeps a file that was already empty", ": >/srv/made-file", "/srv/made-file\n"],
+  ])("removing a line step %s", async (_, before, left) => {
     await host().must(before);
     const line = await made("line", { path: "/srv/made-file", line: "a", create: true });
     const edited = await made("line", { path: "/srv/made-file", line: "b", create: true }, line);
@@ -111,8 +109,8 @@ describeLab("kinds", () => {
 
   describe("directory", () => {
     test.each([
-      ["below it", "/srv/mounts/in"],
-      ["at it", "/srv/mounts"],
+      ["inside the directory", "/srv/mounts/in"],
+      ["on the directory itself", "/srv/mounts"],
     ])("deletes nothing through a mount %s", async (_, point) => {
       await host().must("rm -rf /srv/mounts /srv/data; mkdir /srv/data && echo precious >/srv/data/file");
       const directory = await made("directory", { path: "/srv/mounts", on_remove: "delete" });
@@ -125,7 +123,7 @@ describeLab("kinds", () => {
       expect(await host().must("ls -d /srv/mounts /srv/data 2>/dev/null || true")).toBe("/srv/data\n");
     });
 
-    test("that became a link is gone; one that was a link before is not", async () => {
+    test("treats a directory that became a link as missing, and adopts the link with follow = true", async () => {
       const settings = { path: "/srv/dir/in", mode: "0750" };
       const first = await made("directory", settings);
       await host().must("cd /srv/dir && mv in moved && ln -s moved in");
@@ -142,10 +140,10 @@ describeLab("kinds", () => {
       expect(await host().must("ls /srv/dir; rm -r /srv/dir")).toBe("in\nmoved\n");
     });
 
-    test("is not left behind without its owner", async () => {
+    test("leaves no directory behind if its owner does not exist", async () => {
       const settings = { ssh: ssh(), path: "/srv/dir/in", owner: "leaving" };
       expect(await planProblems("directory", settings)).toMatchObject([{ summary: "Unknown user" }]);
-      // What the plan finds may be gone when its turn comes.
+      // A user that exists during the plan may be deleted before the apply.
       await host().must("useradd leaving");
       const objects = schemaType(provider().schema.resources.get("conn3x_directory")!);
       const planned = await driver("directory").plan(undefined, settings);
@@ -165,7 +163,7 @@ describeLab("kinds", () => {
     });
   });
 
-  test("lines of one file, side by side", async () => {
+  test("writes several lines to one file concurrently", async () => {
     await host().must("printf 'UseDNS no' >/srv/lines");
     const lines = Array.from({ length: 8 }, (_, i) => `line ${i}`);
     await Promise.all(lines.map((line) => made("line", { path: "/srv/lines", line })));
@@ -173,7 +171,7 @@ describeLab("kinds", () => {
   });
 
   describe("service", () => {
-    test("a typo fails a plan of a host where nothing else is to change, and no other", async () => {
+    test("a misspelled name fails the plan only if nothing else on the host will change", async () => {
       const settings = { name: "lab-webb", running: true };
       expect(await planProblems("service", settings)).toMatchObject([
         { severity: "error", summary: "Service not found" },
@@ -183,7 +181,7 @@ describeLab("kinds", () => {
       expect(problem(await apply("service", settings))).toContain("The service lab-webb does not exist");
     });
 
-    test("starts by the unit file as it is now", async () => {
+    test("starts the service with the current unit file", async () => {
       const unit = (text: string) =>
         `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'echo ${text} >/run/made'\n`;
       const path = "/etc/systemd/system/made.service";
@@ -196,7 +194,7 @@ describeLab("kinds", () => {
       expect(await cat("/run/made")).toBe("two\n");
     });
 
-    test("says why it could not, and where to look", async () => {
+    test("reports a failed start and suggests a journalctl command", async () => {
       const applied = await apply("service", {
         name: "lab-worker",
         running: true,
@@ -212,16 +210,23 @@ describeLab("kinds", () => {
       ["simple", "Restart=on-failure\\n", "/bin/sh -c 'sleep 0.3; exit 1'", false],
       ["simple", "", "/bin/sleep 600", true],
       ["oneshot", "", "/bin/true", true],
-    ])("a handler tells of a service that dies at once: %s %s%s", async (type, restart, start, lives) => {
-      const unit = `[Service]\\nType=${type}\\n${restart}ExecStart=${start}\\n`;
-      await host().must(`printf "${unit}" >/etc/systemd/system/dying.service`);
-      const handled = await apply("service_action", { name: "dying", action: "restart", triggers: [start] });
-      if (lives) expect(handled.diagnostics).toEqual([]);
-      else expect(problem(handled)).toMatch(/dying failed within a second[\s\S]*journalctl -u dying/);
-      await host().must("systemctl stop dying; systemctl reset-failed dying 2>/dev/null || true");
-    });
+    ])(
+      "a handler detects whether the service fails right after a restart: %s %s%s",
+      async (type, restart, start, lives) => {
+        const unit = `[Service]\\nType=${type}\\n${restart}ExecStart=${start}\\n`;
+        await host().must(`printf "${unit}" >/etc/systemd/system/dying.service`);
+        const handled = await apply("service_action", {
+          name: "dying",
+          action: "restart",
+          triggers: [start],
+        });
+        if (lives) expect(handled.diagnostics).toEqual([]);
+        else expect(problem(handled)).toMatch(/dying failed within a second[\s\S]*journalctl -u dying/);
+        await host().must("systemctl stop dying; systemctl reset-failed dying 2>/dev/null || true");
+      },
+    );
 
-    test("masks and unmasks, and the second time does nothing", async () => {
+    test("masks a service idempotently and unmasks it", async () => {
       const masked = { name: "cron", running: false, masked: true };
       const first = await made("service", masked);
       const again = await made("service", masked, await driver("service").read(first));
@@ -232,7 +237,7 @@ describeLab("kinds", () => {
       );
     });
 
-    test("an init script that was just put there", async () => {
+    test("starts and enables a newly installed init script", async () => {
       const content =
         "#!/bin/sh\n### BEGIN INIT INFO\n# Provides: old\n# Required-Start:\n# Required-Stop:\n# Default-Start: 2 3 4 5\n# Default-Stop: 0 1 6\n### END INIT INFO\n" +
         "case $1 in start) touch /run/old ;; stop) rm -f /run/old ;; esac\n";
@@ -247,13 +252,13 @@ describeLab("kinds", () => {
   });
 
   describe("package", () => {
-    test("a name that fits others is not taken for a pattern", async () => {
+    test("does not treat a package name as a pattern", async () => {
       const applied = await apply("package", { name: "conn3x-dem." });
       expect(problem(applied)).toContain("the host's package lists do not contain conn3x-dem.");
       expect((await host().exec("dpkg -s conn3x-demo")).status).not.toBe(0);
     });
 
-    test("waits for whoever works on packages, and names him when it takes too long", async () => {
+    test("waits for the package manager lock and reports its holder on timeout", async () => {
       const busy = host().exec("apt-get -o DPkg::Pre-Invoke::='sleep 6' -qy install tree");
       await new Promise((resolve) => setTimeout(resolve, 1500));
       const impatient = await apply("package", { name: "conn3x-lib", lock_timeout: 1 });
@@ -264,12 +269,12 @@ describeLab("kinds", () => {
       expect((await busy).status).toBe(0);
     });
 
-    test("says at once that it takes root", async () => {
+    test("fails immediately without root privileges", async () => {
       const applied = await apply("package", { name: "curl", ssh: ssh({ become: false }) });
       expect(problem(applied)).toContain("managing packages requires root");
     });
 
-    test("finishes what was interrupted", async () => {
+    test("completes an interrupted installation", async () => {
       await host().must(
         "cd /tmp && cp /srv/lab-apt/conn3x-demo_1.0*.deb . && dpkg --unpack conn3x-demo_1.0*.deb",
       );
@@ -283,7 +288,7 @@ describeLab("kinds", () => {
       expect(await host().must("dpkg-query -W -f '${Version}' conn3x-demo")).toBe("2.0");
     });
 
-    test("keeps a configuration file that somebody changed, and purges it when told", async () => {
+    test("keeps a modified configuration file until the package is purged", async () => {
       await host().must("echo mine >>/etc/conn3x-demo.conf");
       const demo = await made("package", { name: "conn3x-demo", version: "1.0" });
       expect(await cat("/etc/conn3x-demo.conf")).toContain("mine");
@@ -293,7 +298,7 @@ describeLab("kinds", () => {
       expect((await host().exec("test -e /etc/conn3x-demo.conf")).status).not.toBe(0);
     });
 
-    test("tells why one cannot be installed, and takes it away again", async () => {
+    test("reports a failed installation and can purge the broken package", async () => {
       const broken = await apply("package", { name: "conn3x-broken" });
       expect(problem(broken)).toMatch(/could not install conn3x-broken/);
       await made("package", { name: "conn3x-broken", state: "purged" });
@@ -302,7 +307,7 @@ describeLab("kinds", () => {
   });
 
   describe("command", () => {
-    test("runs as another user, with a secret that shows nowhere", async () => {
+    test("runs as another user and redacts secrets", async () => {
       const settings = {
         run: 'echo "$(id -un) $HOME $TOKEN $(cat)"; ps -ef | grep -c "[t]op-secret"; exit 3',
         user: "plain",
@@ -334,7 +339,7 @@ describeLab("kinds", () => {
       expect(await cat("/srv/count")).toBe("x\nx\nx\n");
     });
 
-    test("waits until it is possible", async () => {
+    test("does not run until only_if succeeds", async () => {
       const settings = { run: "touch /srv/done", only_if: "test -e /srv/possible" };
       const first = await made("command", settings);
       expect(object(first)).toMatchObject({ ran: false, exit_code: null });
@@ -348,7 +353,7 @@ describeLab("kinds", () => {
       await host().must("test -e /srv/done");
     });
 
-    test("fails where it did not make what it should, in time, or at all", async () => {
+    test("fails on a missing creates path, a timeout or an unknown program", async () => {
       expect(problem(await apply("command", { run: "true", creates: "/srv/never" }))).toContain(
         "the path in creates does not exist",
       );
@@ -356,7 +361,7 @@ describeLab("kinds", () => {
       expect(problem(await apply("command", { run: "no-such-tool" }))).toMatch(/status 127[\s\S]*not found/);
     });
 
-    test("a handler's runs when it is made, and when triggers change", async () => {
+    test("a handler command runs on creation and when its triggers change", async () => {
       const settings = (run: string, trigger: string) => ({ run, triggers: [trigger] });
       const first = await made("command_action", settings("echo one >>/srv/handled", "a"));
       const edited = await made("command_action", settings("echo two >>/srv/handled", "a"), first);
@@ -368,7 +373,7 @@ describeLab("kinds", () => {
   });
 
   describe("wait_for", () => {
-    test("a port, a path, a command", async () => {
+    test("waits for a port, a path or a command", async () => {
       await made("wait_for", { port: 22, timeout: 5 });
       await made("wait_for", { port: 2, state: "absent", timeout: 5 });
       await host().must("(sleep 2; touch /srv/ready) >/dev/null 2>&1 &");
@@ -379,7 +384,7 @@ describeLab("kinds", () => {
     });
   });
 
-  test("facts are known while planning, and nobody's drift", async () => {
+  test("facts are known during planning, and changes to them are not drift", async () => {
     const planned = await driver("facts").plan(undefined, { ssh: ssh() });
     expect(toPlain(planned.planned)).toMatchObject({
       os: { family: "debian", version: "12" },
@@ -388,7 +393,7 @@ describeLab("kinds", () => {
     const facts = await made("facts", {});
     await host().must(`touch /run/reboot-required; ip route replace default dev host0
       ln -sf /usr/share/zoneinfo/Asia/Tokyo /etc/localtime; echo nameserver 192.0.2.53 >/etc/resolv.conf`);
-    // As OpenTofu does during the apply.
+    // OpenTofu plans each resource again during the apply.
     expect((await driver("facts").plan(undefined, { ssh: ssh() })).planned).toEqual(planned.planned);
     const again = await driver("facts").read(facts);
     expect(object(again)).toMatchObject({
@@ -405,7 +410,7 @@ describeLab("kinds", () => {
   });
 
   describe("reboot", () => {
-    test("waits until commands work again, and goes on with the same provider", async () => {
+    test("waits for the host to come back and continues with the same provider", async () => {
       const before = await host().bootId();
       const settings = (trigger: string) => ({ triggers: { config: trigger }, timeout: 60 });
       const first = await made("reboot", settings("a"));
@@ -421,7 +426,7 @@ describeLab("kinds", () => {
       expect(await host().bootId()).not.toBe(after);
     });
 
-    test("only when the host asks for it, and only as root", async () => {
+    test("respects only_if_required and requires root", async () => {
       const before = await host().bootId();
       expect(object(await made("reboot", { only_if_required: true }))).toMatchObject({ boot_id: null });
       expect(problem(await apply("reboot", { ssh: ssh({ become: false }) }))).toContain(

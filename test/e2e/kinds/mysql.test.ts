@@ -1,4 +1,4 @@
-/** The kinds for MySQL against Debian's MariaDB. */
+/** Tests the MySQL kinds against Debian's MariaDB. */
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { quote } from "../../../src/host/shell/script.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -33,7 +33,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
   labContractSuite(lab, import.meta.filename);
   removalSuite(lab, mysqlCases);
 
-  test("the examples, over what is imported", async () => {
+  test("applies the documented examples to imported objects", async () => {
     await sql(
       "CREATE DATABASE wiki; CREATE TABLE wiki.pages (a INT); GRANT DROP ON wiki.* TO 'www-data'@localhost IDENTIFIED VIA unix_socket",
     );
@@ -52,7 +52,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     );
   }, 120_000);
 
-  test("ALL at each level and renamed privileges settle, and leave the other levels alone", async () => {
+  test("grants of ALL and of renamed privileges converge without affecting other levels", async () => {
     await sql("CREATE USER levels@localhost");
     const all = { user: "levels", privileges: ["ALL PRIVILEGES"] };
     await settled("mysql_grant", { ...all, database: "mysql" });
@@ -67,7 +67,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     ]);
   });
 
-  test("an ed25519 password with special characters settles, and is reverted after drift", async () => {
+  test("an ed25519 password with special characters converges and is restored after drift", async () => {
     await sql("SET GLOBAL sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES'");
     const user = { name: "o'd\\d`;", plugin: "ed25519", password: "it's\n\\! id \\" };
     const stored = await settled("mysql_user", user);
@@ -132,12 +132,12 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     expect(logs).not.toMatch(/general|slow/);
   });
 
-  test("root gets a password, and keeps its login by the socket", async () => {
+  test("sets a password for root and keeps its socket login", async () => {
     await settled("mysql_user", { name: "root", password: "root-word" });
     await logIn("root", "root-word");
   });
 
-  test("the login's password may be in a file on the host", async () => {
+  test("reads the login password from a file on the host", async () => {
     const file = await made("file", {
       path: "/root/.my.cnf",
       secret_content: "[client]\npassword=admin-word\n",
@@ -147,7 +147,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     await driver("file").apply(file, undefined);
   });
 
-  test("writing out the default host names the same account", async () => {
+  test("keeps the revision when the default host is set explicitly", async () => {
     const user = { name: "same", locked: true, on_remove: "delete" };
     const before = await made("mysql_user", user);
     expect(object(await made("mysql_user", { ...user, host: "localhost" }, before)).revision).toBe(
@@ -155,12 +155,12 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     );
   });
 
-  test("databases with similar names are others", async () => {
+  test("distinguishes databases with similar names", async () => {
     for (const name of ["my-app", "my_app", "My_app"]) await settled("mysql_database", { name });
     expect((await sql("SHOW DATABASES")).match(/app/g)).toHaveLength(3);
   });
 
-  test("the anonymous account and a database are absent, and their neighbours stay", async () => {
+  test("drops the anonymous account and a database, and keeps similarly named ones", async () => {
     await sql("CREATE USER ''@localhost, ''@elsewhere; CREATE DATABASE te_t; CREATE DATABASE text");
     const step = (kind: string, name: string) =>
       `step "${kind}" {\nmysql_${kind} {\nname = "${name}"\nstate = "absent"\n}\n}\n`;
@@ -174,7 +174,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     expect(await run("plan")).toContain("all data in the database is deleted");
   }, 120_000);
 
-  test("an account with a password becomes absent, and comes back", async () => {
+  test("drops an account with a password and creates it again", async () => {
     const user = { name: "returning", password: "some-word" };
     const gone = await settled("mysql_user", { ...user, state: "absent" }, await made("mysql_user", user));
     expect(await sql("SELECT COUNT(*) FROM mysql.user WHERE User = 'returning'")).toBe("0");
@@ -218,14 +218,14 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     ],
     ["grant", { user: "admn", database: "a", privileges: ["SELECT"] }, 'Did you mean "admin@localhost"?'],
     ["grant", { user: "admin", database: "a", privileges: ["RELOAD"] }, "RELOAD cannot be granted on this"],
-  ])("the plan of a %s %j says: %s", async (kind, settings, text) => {
+  ])("the plan for the %s %j reports: %s", async (kind, settings, text) => {
     expect(await planProblems(`mysql_${kind}`, settings)).toMatchObject([
       { detail: expect.stringContaining(text) },
     ]);
   });
 
   const program = bundledProgram();
-  test("keeps a database that another step declares in another case, if the server ignores case", {
+  test("keeps a database that another step declares with different case, if the server ignores case", {
     tags: ["exhaustive"],
     timeout: 120_000,
   }, async () => {

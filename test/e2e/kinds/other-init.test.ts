@@ -1,7 +1,6 @@
 /**
- * Services where systemd is not: SysV init with Debian's own tools, and OpenRC, whose commands stand in here as its manual
- * pages describe them (openrc is not installed on the lab's hosts).
- *
+ * Tests services on hosts without systemd. SysV init uses Debian's real tools. OpenRC is not installed on lab hosts, so
+ * its commands are stubs based on its manual pages.
  * @module-tag exhaustive
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +13,7 @@ import { fleetBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
-/** Ends as soon as it has read a configuration that is broken. */
+/** A daemon that exits immediately if its configuration is invalid. */
 const daemon = `#!/bin/sh
 grep -q broken /etc/web.conf && sleep 0.2 && exit 1
 cp /etc/web.conf /run/web.served
@@ -38,7 +37,7 @@ case $1 in
   *) echo "Usage: $0 {start|stop|restart|status}" >&2; exit 3 ;;
 esac
 `;
-/** rc-service(8), rc-update(8), rc-status(8); the init script itself is the one above. */
+/** Stubs for rc-service(8), rc-update(8) and rc-status(8). They use the SysV init script above. */
 const rcService = `#!/bin/sh
 s=/etc/init.d/$1 link=/run/openrc/started/$1
 [ -e "$s" ] || { echo "rc-service: service '$1' does not exist" >&2; exit 1; }
@@ -138,7 +137,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(await host().must(`rm /etc/init.d/${name}; ls /run`)).not.toContain("runlevel-changed");
     });
 
-    test("is started and starts with the host", async () => {
+    test("starts the service and enables it at boot", async () => {
       write("one");
       await done("apply", "-auto-approve");
       expect(await served()).toBe("one\n");
@@ -147,7 +146,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(await done("plan", "-detailed-exitcode")).toContain("No changes.");
     });
 
-    test("is restarted by a change", async () => {
+    test("restarts the service when its configuration changes", async () => {
       const before = await pid();
       write("two");
       await done("apply", "-auto-approve");
@@ -155,7 +154,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(await served()).toBe("two\n");
     });
 
-    test("one that has died is drift, and is started again", async () => {
+    test("detects a crashed service as drift and starts it again", async () => {
       await host().must("pkill -fx 'sleep 100000'");
       const { status, output } = await run("plan", "-detailed-exitcode");
       expect(status, output).toBe(2);
@@ -163,7 +162,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(await pid()).toMatch(/^\d+\n$/);
     });
 
-    test("one that dies of its configuration fails the handler, which stays pending", async () => {
+    test("fails the handler and keeps it pending if the service crashes on its new configuration", async () => {
       write("broken");
       const failed = await run("apply", "-auto-approve");
       expect(failed.status).toBe(1);
@@ -173,7 +172,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(await served()).toBe("mended\n");
     });
 
-    test("is stopped and starts no more", async () => {
+    test("stops and disables the service", async () => {
       write("mended", "running = false\n      enabled = false");
       await done("apply", "-auto-approve");
       expect(await pid()).toBe("");

@@ -1,19 +1,22 @@
-/** Edits of files in directories that belong to a user or a service. What must be refused there is in test/e2e/attacks. */
+/**
+ * Tests edits to files in directories that a user or service owns. test/e2e/attacks covers the edits that must be
+ * refused.
+ */
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { kindStage } from "../kind-stage.ts";
 
-describeLab("a line in a directory of somebody else", () => {
+describeLab("line in a directory that another user owns", () => {
   const { host, settled, apply, problem } = kindStage();
 
-  test("is written into the user's own file, and not into one that only root may read", async () => {
+  test("edits the user's own file but not a file that only root can read", async () => {
     await host().must("cd /home/plain; chmod 600 .profile; install -m 600 /etc/shadow moved");
     await settled("line", { path: "/home/plain/.profile", line: "EDITOR=ed" });
     expect(await host().must("tail -1 /home/plain/.profile")).toBe("EDITOR=ed\n");
     expect(problem(await apply("line", { path: "/home/plain/moved", line: "a" }))).toContain("was not read");
   });
 
-  test("is written where a service's group may write, as in /etc/redis, while nobody else is in it", async () => {
+  test("edits a file in a service's group-writable directory only while the group has no other members", async () => {
     await host().must(`set -e; groupadd -g 901 cache; useradd -r -u 900 -g cache cache
       install -d -m 2770 -o cache -g cache /etc/cache; install -m 640 -o cache -g cache /dev/null /etc/cache/conf`);
     await settled("line", { path: "/etc/cache/conf", line: "a" });

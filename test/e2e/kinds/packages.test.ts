@@ -1,5 +1,6 @@
 /**
- * What a package operation does besides what it names: shown by the plan, refused where it takes away what nobody named.
+ * Tests the side effects of package operations. The plan lists them, and removals that the configuration does not allow
+ * are refused.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +16,7 @@ const program = bundledProgram();
 const engines = ["", ...findEngines().map((one) => one.program)];
 const nameOf = (engine: string) => (engine === "" ? "embedded" : engine.split("/").at(-1));
 
-/** `step "NAME" { package { … } }` */
+/** Returns the HCL of a `package` step. The settings are separated by "; ". */
 const pack = (name: string, settings: string) =>
   `  step "${name}" {\n    package {\n${settings
     .split("; ")
@@ -56,7 +57,7 @@ ${steps.join("")}}
     expect(done.status, done.output).toBe(status);
   };
   const must = (text: string) => lab.hosts[0].must(text);
-  /** Names with their versions, of the test's own packages that are installed. */
+  /** Returns the installed test packages as `name=version` strings. */
   const there = async () =>
     (
       await must(
@@ -84,11 +85,11 @@ ${steps.join("")}}
     ["is older than dpkg's status", "apt-cache gencaches; sleep 1; touch /var/lib/dpkg/status"],
     ["is older than the sources", "apt-cache gencaches; sleep 1; touch /etc/apt/sources.list.d/*"],
     [
-      "is of other architectures",
+      "was built for other architectures",
       "apt-cache gencaches; sleep 1; dpkg --add-architecture i386; touch /var/lib/dpkg/status",
     ],
     ["is missing", "rm /var/cache/apt/*.bin"],
-  ])("a plan writes nothing where apt's cache %s", async (_, prepare) => {
+  ])("a plan does not write to the host when the apt cache %s", async (_, prepare) => {
     write(pack("new", 'name = "conn3x-demo"'));
     onTestFinished(async () => void (await must("dpkg --remove-architecture i386")));
     await must(`${prepare}; touch /tmp/mark; sleep 0.1`);
@@ -97,7 +98,7 @@ ${steps.join("")}}
   });
 
   for (const engine of engines)
-    test(`removing a library is refused with what would go (${nameOf(engine)})`, {
+    test(`refuses to remove a library and lists its dependents (${nameOf(engine)})`, {
       timeout: 120_000,
     }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
@@ -112,9 +113,9 @@ ${steps.join("")}}
       expect(await there()).toEqual(all);
     });
 
-  // The other one plans and destroys in the same order.
+  // One external engine is enough, because both plan and destroy in the same order.
   for (const engine of engines.slice(0, 2))
-    test(`what goes together is destroyed (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
+    test(`destroys a library and its dependents (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
       write(
         pack("users", 'names = ["x-use1", "x-use2", "x-use3", "x-use4"]; on_remove = "delete"'),
@@ -127,7 +128,7 @@ ${steps.join("")}}
       await restore();
     });
 
-  test("what may go is listed and goes, and nothing else", { timeout: 120_000 }, async () => {
+  test("lists and removes only the packages that allow_removal permits", { timeout: 120_000 }, async () => {
     write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use[1]"]'));
     expect((await run("validate")).output).toContain("allow_removal must contain package names");
     write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use1", "x-use2"]'));
@@ -136,7 +137,7 @@ ${steps.join("")}}
     const saved = await plan("-out=saved");
     expect(saved.output).toContain("also removes x-use4 1.0");
     expect((await run("show", "-json", "saved")).output).toContain('"removes x-use4 1.0"');
-    // A plan allows what it has shown.
+    // A saved plan permits only the removals that it listed.
     await must(`${makePackages} c3x_pk x-use5 1.0 'Depends: x-lib'; dpkg -i /srv/x-apt/x-use5_1.0_all.deb`);
     const late = await run("apply", "saved");
     expect(late.output).toContain("nothing was changed: this would also remove x-use5");
@@ -148,7 +149,7 @@ ${steps.join("")}}
     await restore();
   });
 
-  test("what steps of the circuit name may go in any order", { timeout: 120_000 }, async () => {
+  test("removes packages that the circuit declares absent in any order", { timeout: 120_000 }, async () => {
     write(
       pack("lib", 'name = "x-lib"; state = "absent"'),
       pack("some", 'names = ["x-use1", "x-use2"]; state = "absent"'),
@@ -161,7 +162,9 @@ ${steps.join("")}}
     await restore();
   });
 
-  test("what is still wanted does not go with a removed step", { timeout: 120_000 }, async () => {
+  test("does not remove a declared package when the step for its dependency is removed", {
+    timeout: 120_000,
+  }, async () => {
     const lib = pack("lib", 'name = "x-lib"; on_remove = "delete"');
     const users = pack("users", 'names = ["x-use1", "x-use2", "x-use3", "x-use4"]; on_remove = "delete"');
     write(users, lib);
@@ -172,7 +175,7 @@ ${steps.join("")}}
     expect(await there()).toEqual(all);
   });
 
-  test("what else is installed and upgraded is listed", { timeout: 120_000 }, async () => {
+  test("lists additional installations and upgrades in the plan", { timeout: 120_000 }, async () => {
     write(pack("new", 'name = "x-new"'));
     const planned = await plan("-format=resources");
     expect(planned.output).toContain("also changes x-lib from 1.0 to 2.0 # also installs x-extra 1.0");
@@ -184,14 +187,14 @@ ${steps.join("")}}
     expect(await there()).toEqual(all);
     write(pack("new", 'name = "x-new"'));
     await applies(0);
-    // An older one takes back what needs the newer.
+    // A downgrade would remove the package that depends on the newer version.
     write(pack("lib", 'name = "x-lib"; version = "1.0"'));
     expect((await plan()).output).toContain("would also remove x-new.");
     await applies(1);
     await restore();
   });
 
-  test("a hold is whose it is", { timeout: 120_000 }, async () => {
+  test("changes only the holds that Conn3x set", { timeout: 120_000 }, async () => {
     await must("apt-mark hold x-lib");
     write(pack("lib", 'name = "x-lib"; version = "2.0"'));
     expect((await plan()).output).toContain("x-lib has a hold that Conn3x did not set");
@@ -203,7 +206,7 @@ ${steps.join("")}}
     await applies(1);
     expect(await must("apt-mark showhold")).toBe("x-lib\n");
     expect(await there()).toEqual(all);
-    // Ours, also where it is not said any more.
+    // Conn3x still owns the hold after the setting is removed from the configuration.
     write(
       pack(
         "lib",
@@ -223,7 +226,9 @@ ${steps.join("")}}
     await restore();
   });
 
-  test("what is taken over stays when what it came with goes", { timeout: 120_000 }, async () => {
+  test("marks an adopted package as manually installed so that autoremove keeps it", {
+    timeout: 120_000,
+  }, async () => {
     await must("apt-mark auto x-lib");
     write(pack("lib", 'name = "x-lib"'));
     await mark();
@@ -241,7 +246,9 @@ ${steps.join("")}}
     await restore();
   });
 
-  test("lists count as fetched when all of them were", { timeout: 120_000 }, async () => {
+  test("treats the package lists as fresh only if all of them were downloaded", {
+    timeout: 120_000,
+  }, async () => {
     await must(
       "echo 'deb [trusted=yes] file:/srv/nowhere ./' >/etc/apt/sources.list.d/y.list; rm -f /var/lib/apt/periodic/update-success-stamp",
     );
@@ -254,14 +261,14 @@ ${steps.join("")}}
     await must("rm /etc/apt/sources.list.d/y.list; apt-get -q -y purge x-extra >/dev/null");
     expect((await apply()).output).not.toContain("reported problems");
     expect(await must("ls /var/lib/apt/periodic")).toContain("update-success-stamp");
-    // Another version, or another package, than the lists have that count as fresh.
+    // The lists count as fresh, but lack a new version and a new package.
     await must(`${makePackages} rm /srv/x-apt/x-extra*; c3x_pk x-extra 1.1; c3x_pk x-late 1.0; c3x_index
 apt-get -q -y purge x-extra >/dev/null; apt-get clean`);
     write(pack("late", 'name = "x-late"'), pack("extra", 'name = "x-extra"'));
     const late = await apply();
     expect(late.status, late.output).toBe(0);
     expect(await there()).toEqual(["x-extra=1.1", "x-late=1.0", ...all].sort());
-    // Nobody is asked who may not be.
+    // With update_cache = false, the lists are not updated even for a missing package.
     await must(`${makePackages} c3x_pk x-later 1.0; c3x_index`);
     write(pack("later", 'name = "x-later"; update_cache = false'));
     expect((await apply()).output).toContain("do not contain x-later");

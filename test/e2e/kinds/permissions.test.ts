@@ -1,4 +1,4 @@
-/** `permissions` against the host's chmod, and against its users. */
+/** Tests `permissions` against the host's chmod and against malicious users. */
 import { expect, test } from "vitest";
 import { setPermissions } from "../../../src/resources/files/permissions/operations.ts";
 import { parseModeChange } from "../../../src/values/file-mode.ts";
@@ -16,7 +16,7 @@ describeLab(kind, () => {
 
   labContractSuite(lab, import.meta.filename);
 
-  test("symbolic modes mean what they mean to chmod", async () => {
+  test("interprets symbolic modes as chmod does", async () => {
     const letters = ["", "r", "wx", "X", "s", "t", "rwxst", "u", "g", "o"];
     const modes = ["u", "g", "o", "a", "go"]
       .flatMap((who) => [..."+-="].flatMap((operator) => letters.map((some) => who + operator + some)))
@@ -49,7 +49,7 @@ done`);
     expect(await stat("/srv/shared")).toBe("740 root:root");
   });
 
-  test("root's link is followed, set-id bits stay, and only the named bits can drift", async () => {
+  test("follows a root-owned link, keeps set-id bits and detects drift only in the configured bits", async () => {
     await sh("install -m 4755 /bin/true /srv/program; ln -s program /srv/link");
     const settings = { path: "/srv/link", group: "adm", mode: "o=" };
     const stored = await settled(kind, settings);
@@ -82,10 +82,12 @@ done`);
     ]);
   });
 
-  test("root's file that a user may have moved there can be closed further, and not opened", async () => {
+  test("restricts but never widens access to a root-owned file that a user may have moved", async () => {
     await plant("mv");
-    expect(problem(await apply(kind, { path: trap, owner: "plain" }))).toContain("may have moved it");
-    expect(problem(await apply(kind, { path: trap, mode: "a+r" }))).toContain("may have moved it");
+    expect(problem(await apply(kind, { path: trap, owner: "plain" }))).toContain(
+      "may have moved to this path",
+    );
+    expect(problem(await apply(kind, { path: trap, mode: "a+r" }))).toContain("may have moved to this path");
     await settled(kind, { path: trap, mode: "u-w" });
     expect(await stat(trap)).toBe("400 root:root");
   });
@@ -122,23 +124,26 @@ ln -sf half /srv/to-half`);
   test.each([
     ["directory", 0o4755],
     ["file", 0o4777],
-  ] as const)("bits that were read of one %s are not set on what took its place", async (was, mode) => {
-    const path = "/home/plain/swapped";
-    await sh(`install -m 4755 /bin/true ${path}`);
-    const read = {
-      kind: was,
-      mode,
-      uid: 0,
-      gid: 0,
-      owner: "root",
-      group: "root",
-      link: false,
-      size: 0,
-      names: 1,
-    };
-    const [operation] = setPermissions({ path, mode: "o-r", owner: null, group: null }, read);
-    const { stderr } = await host().exec(operation?.do === "script" ? operation.script.text : "");
-    expect(stderr).toContain("changed while it was being read");
-    expect(await stat(path)).toBe("4755 root:root");
-  });
+  ] as const)(
+    "does not apply the mode that was read from a %s to a file that replaced it",
+    async (was, mode) => {
+      const path = "/home/plain/swapped";
+      await sh(`install -m 4755 /bin/true ${path}`);
+      const read = {
+        kind: was,
+        mode,
+        uid: 0,
+        gid: 0,
+        owner: "root",
+        group: "root",
+        link: false,
+        size: 0,
+        names: 1,
+      };
+      const [operation] = setPermissions({ path, mode: "o-r", owner: null, group: null }, read);
+      const { stderr } = await host().exec(operation?.do === "script" ? operation.script.text : "");
+      expect(stderr).toContain("changed while it was being read");
+      expect(await stat(path)).toBe("4755 root:root");
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** The kinds for PostgreSQL against Debian's server. */
+/** Tests the PostgreSQL kinds against Debian's server. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
@@ -32,7 +32,7 @@ describeLab("PostgreSQL", () => {
   removalSuite(lab, postgresqlCases, "default");
   dataLossPlanSuite(lab, postgresqlCases[0]!);
 
-  test("a role that was absent comes back without the rights that it was found with", async () => {
+  test("recreates a dropped role without the privileges that it had when it was adopted", async () => {
     await sql("CREATE ROLE former SUPERUSER");
     const role = { name: "former", password: "some-word" };
     const isSuperuser = () => sql("SELECT rolsuper FROM pg_roles WHERE rolname = 'former'");
@@ -43,7 +43,7 @@ describeLab("PostgreSQL", () => {
     expect(await isSuperuser()).toBe("f");
   });
 
-  test("an absent database is dropped, but not by removing its step", async () => {
+  test("drops an absent database, but does not drop it again when the step is removed", async () => {
     await sql("CREATE DATABASE former");
     const gone = await settled("postgresql_database", {
       name: "former",
@@ -70,8 +70,8 @@ describeLab("PostgreSQL", () => {
     ]);
   });
 
-  test("the examples: later tables are covered or seen, and a destroy keeps the data", async () => {
-    // The worked case of `custom`. Its role will own a table, and has to stay.
+  test("the documented examples grant access to later tables and keep the data on destroy", async () => {
+    // This is the guide's example for `custom`. Its role will own a table, so it must be kept.
     const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");
     const reporting = /^step "reporting".*?^}/ms
       .exec(page)![0]
@@ -106,7 +106,7 @@ describeLab("PostgreSQL", () => {
     expect(await readable()).toBe("own");
   }, 120_000);
 
-  test("a password works, is in no log, and is put back", async () => {
+  test("sets a password without logging it and restores it after drift", async () => {
     const role = {
       name: "app",
       password: "HUSH 'ä\\$",
@@ -122,7 +122,7 @@ describeLab("PostgreSQL", () => {
     );
   });
 
-  test("a login that is no superuser, over TCP, sets and rotates passwords", async () => {
+  test("sets and rotates passwords over TCP without superuser privileges", async () => {
     await sql("CREATE ROLE manager LOGIN CREATEROLE PASSWORD 'manager-word'");
     const role = {
       name: "managed",
@@ -136,13 +136,13 @@ describeLab("PostgreSQL", () => {
     await logIn("managed", "second-word");
   });
 
-  test("the login's password may be in a file on the host", async () => {
+  test("reads the login password from a file on the host", async () => {
     await sql("CREATE ROLE filed LOGIN CREATEROLE PASSWORD 'filed-word'");
     await made("file", { path: "/root/.pgpass", secret_content: "*:*:*:filed:filed-word\n", mode: "0600" });
     await settled("postgresql_role", { name: "by_file", login_host: "127.0.0.1", login_user: "filed" });
   });
 
-  test("names that look like SQL or a connection string, from creation to removal", async () => {
+  test("creates and removes objects whose names resemble SQL or a connection string", async () => {
     const name = "A\"b'; host=x \\! `id` :c ü";
     const objects: [string, PlainObject][] = [
       ["postgresql_role", { name }],
@@ -174,13 +174,13 @@ describeLab("PostgreSQL", () => {
     ["grant", { ...grant, schema: "pubic" }, 'Did you mean "public"?'],
     ["grant", { ...grant, on: "table", schema: "pg_catalog", object: "pg_clas" }, 'Did you mean "pg_class"?'],
     ["grant", { ...grant, privileges: ["SELECT"] }, "Valid choices are: CREATE, USAGE."],
-  ])("the plan of a %s %j says: %s", async (kind, settings, text) => {
+  ])("the plan for the %s %j reports: %s", async (kind, settings, text) => {
     expect(await planProblems(`postgresql_${kind}`, settings)).toMatchObject([
       { detail: expect.stringContaining(text) },
     ]);
   });
 
-  test("a stopped server has lost no database", async () => {
+  test("keeps a database in the state while the server is stopped", async () => {
     const stored = await made("postgresql_database", { name: "postgres" });
     await host().must("systemctl stop 'postgresql@*'");
     expect((await driver("postgresql_database").read(stored)).diagnostics).toMatchObject([

@@ -28,7 +28,7 @@ describeLab("attributes of edited files", () => {
   const attributes = (path: string) =>
     sh(`${oracle}; stat -c '%a %u:%g' ${path}; getfattr --absolute-names -d -m - -e hex ${path} | sed 1d`);
   let count = 0;
-  /** Runs `prepare` in a new directory that has the file `f`. Returns the file's path. */
+  /** Runs `prepare` in a new directory that contains the file `f`, and returns the file's path. */
   async function prepared(prepare: string): Promise<string> {
     const directory = `/srv/case${count++}`;
     await sh(`${oracle}; mkdir ${directory}; cd ${directory}; echo old >f; ${prepare}`);
@@ -162,8 +162,9 @@ describeLab("attributes of edited files", () => {
     ]);
   });
 
-  // The lab has uutils 0.0.17. In 0.0.30 (Debian 13), cp gives the destination the mode of the link that names it.
-  test("an edit keeps the mode although cp sets that of /proc/self/fd/N", async () => {
+  // The lab has uutils 0.0.17. In 0.0.30 (Debian 13), cp sets the destination's mode to the mode of the link that
+  // points to it.
+  test("an edit keeps the mode even if cp applies the mode of /proc/self/fd/N", async () => {
     const wrapper = 'for last do :; done; chmod "$(stat -c %a "$last")" "$last"; exec /bin/cp "$@"';
     await sh(`printf '#!/bin/sh\\n%s\\n' '${wrapper}' >/usr/local/sbin/cp; chmod +x /usr/local/sbin/cp`);
     onTestFinished(async () => void (await sh("rm /usr/local/sbin/cp")));

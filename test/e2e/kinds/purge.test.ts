@@ -1,4 +1,7 @@
-/** Purging a directory that several circuits put files into: what goes is told before, whichever engine plans. */
+/**
+ * Tests purging a directory that several circuits write to. With every engine, the entries are listed before they are
+ * removed.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -66,7 +69,7 @@ ${host}
   const kept = "./local/x/y\n./more\n./web1/a.conf\n./web1/b.conf\n";
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
 
-  test("what nobody put there goes with the first apply, which the plan says", async () => {
+  test("lists unmanaged entries in the plan and removes them in the first apply", async () => {
     const plan = await program.run(directory, ["plan"]);
     expect(flat(plan.output)).toContain(
       'The following entries in /etc/app.d are not managed by any step, so "purge" will remove them: old/conf To preserve an entry, add it to "keep"',
@@ -77,7 +80,7 @@ ${host}
   });
 
   test.each(engines)(
-    "with %s: it is drift, is put back, and runs the handler; then nothing is to be done",
+    "%s reports extra entries as drift, removes them and runs the handler once",
     async (_, ...flags) => {
       const host = lab.hosts[0]!;
       const notes = await host.must("wc -l </run/notes");

@@ -1,6 +1,6 @@
 /**
- * What a directory with `recurse` sets of what is in it: what the configuration says and no more, which the plan names, and
- * nothing that another step manages.
+ * Tests a directory with `recurse`. It applies only the configured attributes, lists the affected entries in the plan
+ * and skips entries that other steps manage.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ const engines: readonly (readonly [name: string, ...flags: string[]])[] = [
   ...findEngines().map(({ name, program: path }) => [name, `-engine=${path}`] as const),
 ];
 
-describeLab("a recursion", () => {
+describeLab("a directory with recurse", () => {
   const lab = labHosts(1);
   let directory: string;
   beforeEach(async () => {
@@ -40,7 +40,7 @@ describeLab("a recursion", () => {
     lab.hosts[0]
       .must("cd /srv/r && find . -mindepth 1 -printf '%P %m %u:%g\\n' | sort")
       .then((text) => text.split("\n").slice(0, -1));
-  /** Twice, since values that an apply computes are there the second time; then nothing is to be done. */
+  /** Applies twice, because computed values are known only in the second run, and then expects an empty plan. */
   const applyTwice = async (...flags: readonly string[]) => {
     for (const _ of [1, 2]) {
       const { status, output } = await run("apply", "-auto-approve", ...flags);
@@ -58,7 +58,7 @@ describeLab("a recursion", () => {
       'mode = "0700"\n    group = "staff"',
       ["secret 600 root:staff", "sub 700 root:staff", "sub/run 700 root:staff"],
     ],
-  ])("sets %s and nothing else, and a plan names what changes", async (settings, wanted) => {
+  ])("sets only %s and lists the affected entries in the plan", async (settings, wanted) => {
     write(step("tree", `directory {\n path = "/srv/r"\n ${settings}\n recurse = true\n }`));
     const plan = await run("plan");
     expect(flat(plan.output)).toContain(
@@ -71,7 +71,7 @@ describeLab("a recursion", () => {
   });
 
   test.each(engines)(
-    "leaves alone what other steps manage, with %s",
+    "skips entries that other steps manage, with %s",
     { timeout: 120_000 },
     async (_, ...flags) => {
       write(
@@ -112,7 +112,7 @@ describeLab("a recursion", () => {
     },
   );
 
-  test("is refused where it would set what a resource block manages", async () => {
+  test("fails if it would change a file that a resource block manages", async () => {
     write(step("tree", 'directory {\n path = "/srv/r"\n mode = "0755"\n recurse = true\n }'));
     const [host] = lab.hosts;
     writeFileSync(

@@ -1,4 +1,7 @@
-/** Trees, templates and assembled files from circuit to host, and how they get along with a purge and with hostile users. */
+/**
+ * End-to-end tests for trees, templates and assembled files, including their interaction with purge and with malicious
+ * users.
+ */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +14,7 @@ import { kindStage } from "../kind-stage.ts";
 
 const program = bundledProgram();
 
-describeLab("files of many parts", () => {
+describeLab("trees, templates and assembled files", () => {
   const { host, ssh, made, apply, again, driver, problem, planProblems, cat } = kindStage();
   const directory = mkdtempSync(join(tmpdir(), "conn3x-trees-"));
   afterAll(() => rmSync(directory, { recursive: true }));
@@ -21,7 +24,7 @@ describeLab("files of many parts", () => {
       .trim()
       .split("\n");
 
-  test("a tree follows its source, sends only what differs, and leaves the rest", async () => {
+  test("a tree mirrors its source, uploads only changed files and keeps unmanaged files", async () => {
     locally(`mkdir -p a/bin a/old a/.git a/turns; cd a; touch .git/HEAD old/x turns/x 'b\\ $(c) é'
 seq 50000 >large; echo 1 >bin/run; chmod 700 . bin/run; ln -s bin/run link`);
     await host().must("mkdir -m 751 /srv/a; touch /srv/a/theirs");
@@ -56,7 +59,7 @@ seq 50000 >large; echo 1 >bin/run; chmod 700 . bin/run; ln -s bin/run link`);
     expect(await listing("/srv/a")).toEqual(["logs d 755 root", "logs/a.log f 644 root"]);
   });
 
-  test("links that a user puts into a tree are never written, read or removed through", async () => {
+  test("never writes, reads or deletes through links that a user puts into a tree", async () => {
     locally("mkdir -p b/sub; echo ours | tee b/file b/fifo >b/sub/key");
     const settings = { path: "/home/plain/b", source: `${directory}/b`, owner: "plain" };
     const first = await made("tree", settings);
@@ -74,7 +77,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     expect(await cat("/srv/prize/key")).toBe("secret\n");
   });
 
-  test("fragments are joined with those of others, without leftovers and without what a user links to", async () => {
+  test("joins fragments from the host, skips backup files and refuses a user's links", async () => {
     await host().must(
       "install -d -o plain /srv/f; cd /srv/f; printf 2 >b; echo no | tee c b~ b.dpkg-old >.b.swp",
     );
@@ -91,7 +94,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     expect(await cat("/srv/f/all")).toBe("0\n1\n2\n3\n");
   });
 
-  test("an edit that fails its validation leaves the file, and a created file has its own mode", async () => {
+  test("keeps the file if an edit fails validation, and applies create_mode to a new file", async () => {
     const settings = {
       path: "/srv/new/my.cnf",
       key: "a",
@@ -124,7 +127,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
       { owner: "plain" },
       "stat -c %U page | grep plain",
     ],
-  ])("%s: where drift is only warned of, an edit is made and drift stays", async (kind, own, edit, proof) => {
+  ])("%s applies configuration changes but keeps drift in warn mode", async (kind, own, edit, proof) => {
     locally("mkdir -p w; echo 1 >w/page");
     await host().must("mkdir -p /srv/w; echo 0 >/srv/w/page");
     const settings = { ...own, drift: { mode: "warn" } };
@@ -134,7 +137,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     expect(await cat("/srv/w/page")).toBe("9\n");
   });
 
-  test("a plan says whom an owner's number means on the host", async () => {
+  test("the plan warns which user a numeric owner refers to on the host", async () => {
     const problems = await planProblems("file", {
       path: "/srv/n",
       content: "",
@@ -142,11 +145,11 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
       group: "4321",
     });
     expect(problems).toMatchObject([
-      { severity: "warning", detail: expect.stringContaining('write owner = "plain"') },
+      { severity: "warning", detail: expect.stringContaining('set owner = "plain"') },
     ]);
   });
 
-  test("more open files than the kernel allows are refused in the plan", async () => {
+  test("the plan rejects an open files limit above the kernel's maximum", async () => {
     const problems = await planProblems("limits", { name: "a", domain: "*", hard: { nofile: "9999999999" } });
     expect(problems).toMatchObject([{ severity: "error", summary: "Open files limit is too high" }]);
   });
@@ -165,7 +168,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
   const purged = "/etc/security/limits.d";
   const limits = `limits {\nname = host.name\ndomain = "plain"\nsoft = { core = 0 }\n}`;
 
-  test("a purge spares what they put on the host, and plans show their drift, in each engine", async () => {
+  test("purge keeps the files that these kinds manage, and each engine reports their drift", async () => {
     locally("mkdir -p c/sub; echo 1 >c/sub/page");
     writeFileSync(join(directory, "motd.tftpl"), `\${name}\n%{ for n in [1, 2] }\${n}%{ endfor }`);
     circuit({
@@ -195,7 +198,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     expect(readFileSync(join(directory, "terraform.tfstate"), "utf8")).not.toContain("conn3x_template");
   }, 300_000);
 
-  test("a plan after an import shows no replaced secret, and what will fail beside other changes", async () => {
+  test("a plan after an import hides a replaced secret and warns about a step that will fail", async () => {
     locally("mkdir -p c");
     await host().must(`mkdir /srv/i; cd /srv/i; echo pw=former >pw; echo { >broken; echo '{"a":"80"}' >port`);
     circuit({
@@ -211,7 +214,7 @@ runuser -u plain -- sh -c 'rm -r sub fifo; ln -s /srv/prize sub; ln -sf /srv/pri
     expect(output).not.toContain("former");
   });
 
-  test("steps that would undo each other are refused, also where a path follows from a name", async () => {
+  test("rejects conflicting steps, even if a path is derived from a name", async () => {
     locally("mkdir -p c");
     const value = (key: string, number: number) =>
       `json_value {\npath = "/a"\nkey = ["a", "${key}"]\nvalue = ${number}\n}`;

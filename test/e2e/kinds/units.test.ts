@@ -1,6 +1,6 @@
 /**
- * Units of every sort that systemd has, on a real host: what a plan says of them before anything is touched, and that what is
- * done to one by another of its names is done to it.
+ * Tests different systemd unit types on a real host: the plan checks for each type, and operations on a unit through an
+ * alias.
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -9,7 +9,7 @@ import { kindStage } from "../kind-stage.ts";
 const sleeps = "ExecStart=/bin/sleep 1000";
 const wanted = "[Install]\nWantedBy=multi-user.target";
 
-/** By path. What they are is in systemd.unit(5). */
+/** The contents of the unit files, keyed by path. See systemd.unit(5). */
 const files: Readonly<Record<string, string>> = {
   "/etc/systemd/system/own.service": `[Service]\n${sleeps}\nExecReload=/bin/true\n${wanted}`,
   "/etc/systemd/system/deaf.service": `[Service]\n${sleeps}\n${wanted}`,
@@ -38,7 +38,7 @@ systemctl daemon-reload
 systemctl start own deaf tpl@a own.timer pipe.socket srv-gen.mount linked
 systemd-run --unit=passing sleep 1000`,
     );
-    // What the table is about is so: systemd says it.
+    // Confirm with systemd that the fixtures are in the states that the tests assume.
     expect(
       await must(
         "systemctl show -p UnitFileState --value names static srv-gen.mount passing linked | grep .",
@@ -59,7 +59,7 @@ systemd-run --unit=passing sleep 1000`,
     ["srv-gen.mount", "it is a generated unit"],
     ["passing", "it is a transient unit"],
     ["nosuch", "The service nosuch does not exist"],
-  ])("whether %s can be enabled is known to a plan", async (name, why) => {
+  ])("the plan checks whether %s can be enabled", async (name, why) => {
     const said = await planProblems("service", { name, enabled: true });
     expect(said.map(({ severity }) => severity)).toEqual(why === undefined ? [] : ["error"]);
     if (why !== undefined) expect(said[0]!.detail).toContain(why);
@@ -68,7 +68,7 @@ systemd-run --unit=passing sleep 1000`,
   test.each([
     ["own", undefined],
     ["other", undefined],
-    // Neither runs: nothing is done then.
+    // These two units are not running, so the reload is skipped.
     ["tpl@b", undefined],
     ["pipe", undefined],
     ["deaf", "warning"],
@@ -77,22 +77,22 @@ systemd-run --unit=passing sleep 1000`,
     ["pipe.socket", "warning"],
     ["linked", "warning"],
     ["passing", "warning"],
-    // A mount is reloaded by being mounted again.
+    // Reloading a mount unit remounts it.
     ["srv-gen.mount", undefined],
     ["nosuch", "error"],
-  ])("whether %s can be reloaded is known to a plan", async (name, severity) => {
+  ])("the plan checks whether %s can be reloaded", async (name, severity) => {
     const action = { name, action: "reload", triggers: ["x"] };
     const said = await planProblems("service_action", action);
     expect(said.map((one) => one.severity)).toEqual(severity === undefined ? [] : [severity]);
     if (severity === "warning") expect(said[0]!.detail).toContain(`${name} does not support reloading`);
-    // And so it is: systemd's word for it.
+    // Confirm the prediction with systemd.
     const { status } = await host().exec(`systemctl is-active -q '${name}' && systemctl reload '${name}'`);
     if (severity === "warning") expect(status).not.toBe(0);
     else if (!/^tpl|^pipe|^no/.test(name)) expect(status).toBe(0);
     expect(await planProblems("service_action", { ...action, action: "restart" })).toEqual([]);
   });
 
-  test("by another name a unit is masked, unmasked, enabled, disabled as itself", async () => {
+  test("masks, unmasks, enables and disables a unit through an alias", async () => {
     const look = "systemctl show -p UnitFileState --value vendor";
     for (const [settings, state] of [
       [{ enabled: true }, "enabled"],
@@ -105,10 +105,10 @@ systemd-run --unit=passing sleep 1000`,
     }
   });
 
-  describe("what still runs without its file", () => {
+  describe("warnings about units that keep running after their file is removed", () => {
     const units = (said: readonly { readonly detail: string }[]) =>
-      said.map(({ detail }) => detail.split(" runs.")[0]);
-    /** What the plan of a removal says. */
+      said.map(({ detail }) => detail.split(" is running, and neither removing ")[0]);
+    /** Returns the diagnostics of a plan that removes the object. */
     const removal = async (kind: string, settings: { readonly path: string }) => {
       const stored = await made(kind, { ...settings, on_remove: "delete" });
       return (await driver(kind).plan(stored, undefined)).diagnostics;
@@ -123,11 +123,11 @@ systemd-run --unit=passing sleep 1000`,
       ["/etc/systemd/system/pipe.service", []],
       ["/etc/systemd/system/static.service", []],
       ["/opt/linked.service", []],
-    ])("%s", async (path, running) => {
+    ])("lists the running units that %s defines", async (path, running) => {
       expect(units(await file(path))).toEqual(running);
     });
 
-    test("the link by which a unit is found, another name of one, a drop-in, one that the system has as well", async () => {
+    test("warns for a linked unit, but not for an alias, a drop-in or an override of a vendor unit", async () => {
       const link = (path: string, target: string) => removal("link", { path, target } as never);
       expect(units(await link("/etc/systemd/system/linked.service", "/opt/linked.service"))).toEqual([
         "linked.service",
@@ -143,7 +143,7 @@ systemd-run --unit=passing sleep 1000`,
       expect(await removal("file", cron as never)).toEqual([]);
     });
 
-    test("nothing is said of what a step of the run stops", async () => {
+    test("does not warn about a unit that another step stops", async () => {
       const path = "/etc/systemd/system/deaf.service";
       const stored = await made("file", { path, content: `${files[path]}\n`, on_remove: "delete" });
       const [, said] = await Promise.all([

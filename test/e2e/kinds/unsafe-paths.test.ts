@@ -1,4 +1,4 @@
-/** A plan tells of a path that will be refused, also where other steps change the host. */
+/** Tests that a plan warns about a path that the apply will refuse, even if other steps change the host. */
 import { beforeAll, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -28,17 +28,20 @@ describeLab("plans with unsafe paths", () => {
     ["archive", { url: "https://example.com/a.tar" }],
     ["python_environment", {}],
     ["git", { url: "https://example.com/a.git" }],
-  ])("%s warns of a user's link, and of a path from one user to another", async (kind, settings) => {
-    for (const [path, why] of [
-      ["/home/plain/link/a", "resolves through the symbolic link /home/plain/link"],
-      ["/home/plain/theirs/a", "has an unsafe path"],
-    ] as const)
-      expect(await afterAnother(kind, { path, ...settings })).toMatchObject([
-        { severity: "warning", detail: expect.stringContaining(why) },
-      ]);
-  });
+  ])(
+    "%s warns about a user's link and about a path that crosses between two users' directories",
+    async (kind, settings) => {
+      for (const [path, why] of [
+        ["/home/plain/link/a", "resolves through the symbolic link /home/plain/link"],
+        ["/home/plain/theirs/a", "has an unsafe path"],
+      ] as const)
+        expect(await afterAnother(kind, { path, ...settings })).toMatchObject([
+          { severity: "warning", detail: expect.stringContaining(why) },
+        ]);
+    },
+  );
 
-  test.each(["/srv/trusted/a", "/srv/not/yet/a"])("nothing is said of %s", async (path) => {
+  test.each(["/srv/trusted/a", "/srv/not/yet/a"])("does not warn about %s", async (path) => {
     expect(await afterAnother("line", { path, line: "a" })).toEqual([]);
   });
 });

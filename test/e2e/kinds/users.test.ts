@@ -1,4 +1,4 @@
-/** Users, groups and the files in their `~/.ssh`: the faults that the kinds' doc comments name. */
+/** Tests users, groups and the files in `~/.ssh`, including the bugs that the kinds' doc comments list. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
 import { accountFileTools } from "../../../src/resources/access/shared/accounts/account-files.ts";
@@ -49,7 +49,7 @@ for tool in awk cp mv rm find stat chown sync grep xargs; do ln -s /bin/busybox 
       await made("user", { name: "old", state: "absent" });
     });
 
-    test("every setting is made, changed and removed, and the files stay sound", async () => {
+    test("creates, updates and removes accounts with every setting and keeps the account files valid", async () => {
       await sh("echo 'TZ=XXX-13' >>/etc/environment");
       const group = await made("group", { name: "crew", gid: 4000 });
       const first = {
@@ -130,7 +130,9 @@ mount --bind /srv/bound /mnt/bound; install -d -o plain /srv/let`);
       });
 
     if (tools === "BusyBox")
-      test("a new uid does not get root's file that the user swaps in", async ({ onTestFinished }) => {
+      test("changing the UID does not transfer a root-owned file that the user swaps in", async ({
+        onTestFinished,
+      }) => {
         onTestFinished(async () => void (await sh("rm /usr/local/sbin/xargs")));
         await made("user", { name: "swapper", uid: 4200 });
         await sh(`install -m 600 /dev/null ~swapper/secret
@@ -159,7 +161,7 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       }
     });
 
-    test("a home moves below a missing parent, and a failed move leaves passwd unchanged", async () => {
+    test("moves a home into a missing parent directory, and leaves passwd unchanged if the move fails", async () => {
       await made("user", { name: "mover" });
       await sh("touch ~mover/data; rm -rf /srv/homes; install -d -o mover /srv/taken");
       const move = (home: string) => ({ name: "mover", home, move_home: true });
@@ -197,7 +199,7 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       await made("user", { name: "landlord", ...absent });
     });
 
-    test("a system user takes the group of its name, is not locked, and never gets an empty password", async () => {
+    test("a system user joins the group of the same name, is not locked and never has an empty password", async () => {
       await made("group", { name: "svc", system: true });
       const created = await made("user", { name: "svc", system: true });
       expect(object(created).uid).toBeLessThan(1000);
@@ -222,10 +224,18 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
     ],
     ["user", { name: "deploy", state: "absent" }, /cannot delete the user deploy while/],
     ["user", { name: "new", uid: 1001 }, /The user plain already has the UID 1001/],
-    ["user", { name: "new", groups: ["suod"] }, /no group suod. Did you mean "sudo"/],
+    [
+      "user",
+      { name: "new", groups: ["suod"] },
+      /The group suod does not exist on the host. Did you mean "sudo"/,
+    ],
     ["user", { name: "new", shell: "/bin/bsah" }, /Did you mean "\/bin\/bash"/],
     ["group", { name: "new", gid: 4 }, /The group adm already has the GID 4/],
-    ["group", { name: "plain", state: "absent" }, /plain is the primary group of plain/],
+    [
+      "group",
+      { name: "plain", state: "absent" },
+      /The group plain cannot be deleted, because it is the primary group of plain/,
+    ],
     ["authorized_key", { user: "plian", key: one }, /Did you mean "plain"/],
     ["sudoers", { name: "new", content: "plain ALL=(" }, /sudoers.d\/new:1:.*syntax error/],
     [
@@ -234,11 +244,11 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
       /Bad configuration option: PermitRotLogin. Did you mean "permitrootlogin"/,
     ],
     ["ssh_config_option", { host: "a", name: "Compresion", value: "yes" }, /Did you mean "compression"/],
-  ])("a plan objects to %s %j", async (kind, settings, detail) => {
+  ])("the plan reports a problem for %s %j", async (kind, settings, detail) => {
     expect(await planProblems(kind, settings)).toMatchObject([{ detail: expect.stringMatching(detail) }]);
   });
 
-  test("no home is created, moved, given away or deleted where a user can redirect it", async () => {
+  test("does not create, move, chown or delete a home in a path that a user can redirect", async () => {
     await sh("install -d -o plain /srv/homes; useradd -md /srv/homes/tenant tenant; useradd -m mover");
     const changes: PlainObject[] = [
       { name: "guest", home: "/srv/homes/new/guest" },
@@ -263,7 +273,7 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
     expect(await sh("ls -d ~heir")).toBe("/home/heir");
   });
 
-  test("a key does not count as revoked where its file cannot be looked for", async ({ onTestFinished }) => {
+  test("does not treat a key as revoked if its file cannot be located", async ({ onTestFinished }) => {
     const revoked = { key: one, state: "absent" };
     await sh("useradd -Md /net/away away");
     expect(problem(await apply("authorized_key", { ...revoked, user: "away" }))).toContain("/net/away");
@@ -274,7 +284,7 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
     expect(problem(await apply("authorized_key", { ...revoked, user: "remote" }))).toContain("getent");
   });
 
-  test("a plan knows the users that earlier steps make", async () => {
+  test("the plan accounts for users that earlier steps create", async () => {
     await planProblems("user", { name: "plain2" });
     expect(
       await planProblems("file", { path: "/srv/a", content: "", owner: "plain2", group: "plain2" }),
@@ -309,7 +319,7 @@ mount --bind /srv/share ~lodger/share; mount -t tmpfs -o mode=755 none /mnt/far`
     expect(imported.map(object)).toMatchObject([expected]);
   });
 
-  test("with BusyBox a full disk does not cut an account file short", async () => {
+  test("with BusyBox, a full disk does not truncate an account file", async () => {
     // There is room for a copy of the file, but not for one more page.
     const output = await sh(`unshare -m sh 2>&1 <<'END'
 mount -t tmpfs -o nr_blocks=2 none /etc || exit
@@ -335,14 +345,14 @@ END`);
     );
   });
 
-  test("append leaves other groups, and takes back its own", async () => {
+  test("append keeps other groups and removes only the groups that it added", async () => {
     await sh("usermod -G mail plain");
     const first = await made("user", { name: "plain", groups: ["adm"], append: true });
     await made("user", { name: "plain", groups: ["news"], append: true }, first);
     expect(await sh("id -nG plain")).toBe("plain mail news");
   });
 
-  test("keys get a private directory; a replaced one goes; exclusive names what it removes", async () => {
+  test("creates a private key directory, removes a replaced key and lists the keys that exclusive removes", async () => {
     await sh("useradd -m kim");
     const file = "/home/kim/.ssh/authorized_keys";
     const first = await made("authorized_key", { user: "kim", key: one });
@@ -364,13 +374,13 @@ END`);
     ["ln -s /root/.ssh .ssh", "symbolic link"],
     ["mkdir .ssh; ln -s /root/.ssh/authorized_keys .ssh/", "symbolic link"],
     ["mkdir .ssh; mkfifo .ssh/authorized_keys", "not a regular file"],
-  ])("a user gains nothing by %s", async (trick, reason) => {
+  ])("refuses an authorized_keys file that the user prepared with %s", async (trick, reason) => {
     await sh(`useradd -m eve; su - eve -c 'rm -rf .ssh; ${trick}'`);
     expect(problem(await apply("authorized_key", { user: "eve", key: one }))).toContain(reason);
     expect(await cat("/root/.ssh/authorized_keys")).not.toContain(one);
   });
 
-  test("root's own link stays, and a user's Match exec is not run", async () => {
+  test("keeps a root-owned link and does not run a user's Match exec command", async () => {
     await sh(`mv /root/.ssh/authorized_keys /etc/shared_keys; ln -s /etc/shared_keys /root/.ssh/authorized_keys
 su - plain -c 'echo Match exec \\"touch /run/ran\\" >.ssh/config'`);
     await made("authorized_key", { user: "root", key: two });
@@ -378,7 +388,7 @@ su - plain -c 'echo Match exec \\"touch /run/ran\\" >.ssh/config'`);
     expect(await sh("[ ! -e /run/ran ] && tail -n 1 /etc/shared_keys")).toBe(two);
   });
 
-  test("hashed names are those of ssh-keygen, both ways", async () => {
+  test("reads and writes hashed host names that are compatible with ssh-keygen", async () => {
     await sh(`echo '[git]:2222 ${one}' >/srv/hosts; ssh-keygen -H -f /srv/hosts`);
     await made("known_host", { path: "/srv/hosts", name: "[Git]:2222", key: two, hash: true });
     expect(
@@ -386,7 +396,7 @@ su - plain -c 'echo Match exec \\"touch /run/ran\\" >.ssh/config'`);
     ).toBe(two);
   });
 
-  test("a sudo rule allows its command with all its characters, and a broken one is not written", async () => {
+  test("escapes special characters in a sudo rule and does not write an invalid rule", async () => {
     await made("sudoers", {
       name: "odd",
       users: ["plain", "%domain admins"],

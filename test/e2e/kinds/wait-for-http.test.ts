@@ -1,4 +1,4 @@
-/** Waiting for a URL, asked from the host and from the controller. */
+/** Tests waiting for a URL, with requests from the host and from the controller. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ describeLab("wait_for with http", () => {
   const flat = (text: string) => text.replace(/\s+/g, " ");
   const install = (name: string) => `  step "${name}" {\n    package {\n      name = "${name}"\n    }\n  }\n`;
 
-  test("fails at once where the host has no client", async () => {
+  test("fails immediately if the host has no HTTP client", async () => {
     await lab.hosts[0].must("mv /usr/bin/wget /usr/bin/wget.away 2>/dev/null; ! command -v curl");
     const { status, output } = await apply('http = "http://localhost/"\n      timeout = 60');
     expect(status).toBe(1);
@@ -40,7 +40,7 @@ describeLab("wait_for with http", () => {
     expect(status, output).toBe(0);
   }, 60_000);
 
-  test("asks from the controller", async () => {
+  test("sends requests from the controller", async () => {
     const { address } = lab.hosts[0];
     const ok = await apply(`http = "http://${address}/"\n      http_from = "controller"\n      timeout = 10`);
     expect(ok.status, ok.output).toBe(0);

@@ -1,8 +1,9 @@
 /**
- * @module A repository of small packages, made on a lab host: a library that others need, a newer one, a rival.
+ * @module Builds an apt repository of small test packages on a lab host: a library in two versions, its dependents and
+ * a conflicting package.
  */
 
-/** Shell text that makes it, and has apt fetch its lists. More can be added with `c3x_pk` and `c3x_index` of the same text. */
+/** Defines the shell functions `c3x_pk`, which builds a package, and `c3x_index`, which writes the repository index. */
 export const makePackages = `set -e
 c3x_pk() {
   n=$1 v=$2; shift 2; r=/tmp/x-pk; rm -rf $r; mkdir -p $r/DEBIAN /srv/x-apt
@@ -19,6 +20,7 @@ c3x_index() {
 }
 `;
 
+/** A script that builds the repository, adds it to apt and installs the library with its dependents. */
 export const xPackages = `${makePackages}
 c3x_pk x-lib 1.0; c3x_pk x-lib 2.0
 for i in 1 2 3 4; do c3x_pk x-use$i 1.0 'Depends: x-lib'; done

@@ -1,6 +1,6 @@
 /**
- * The kinds that `conn3x plugin new` writes, built and then run on a real host by every engine.
- * Needs what `.ci/run` installs for them.
+ * Builds the kinds that `conn3x plugin new` generates and runs them on a real host with every engine. Requires the
+ * toolchains that `.ci/run` installs.
  */
 import { execFile } from "node:child_process";
 import {
@@ -30,7 +30,7 @@ const timeout = 600_000;
 const exhaustive = { tags: ["exhaustive"], timeout };
 let directory: string;
 
-/** @returns its output */
+/** Runs a program in the test directory, asserts its exit status and returns its output. */
 async function run(program: string, args: readonly string[], status = 0): Promise<string> {
   const [code, output] = await new Promise<[unknown, string]>((resolve) =>
     execFile(
@@ -130,7 +130,7 @@ describeLab("kinds from the templates", () => {
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   test.each(titled(findEngines()))(
-    "made by the embedded engine, changed by %s, and removed",
+    "the embedded engine creates the objects, %s updates them, and destroy removes them",
     { timeout },
     async (_, engine) => {
       await startAnew();
@@ -148,7 +148,7 @@ describeLab("kinds from the templates", () => {
   );
 
   test.each(titled(findEngines()))(
-    "%s alone has them from the provider that it starts",
+    "plain %s loads the kinds through the provider",
     exhaustive,
     async (_, engine) => {
       await startAnew();
@@ -160,19 +160,25 @@ describeLab("kinds from the templates", () => {
     },
   );
 
-  test("another program needs an upgrade, which makes a saved plan stale", exhaustive, async () => {
-    await startAnew();
-    await conn3x("plan -out=saved");
-    const engine = `-engine=${findEngines()[0]!.program}`;
-    await conn3x(`plan ${engine} -out=theirs`);
-    appendFileSync(join(directory, ".conn3x/plugins/conn3x-resource-image"), "Another build.\n");
-    expect(await conn3x("apply saved", 1)).toContain("conn3x-resource-image does not match conn3x.lock.json");
-    await conn3x("init -upgrade");
-    expect(await conn3x("apply saved", 1)).toContain("Saved plan is stale");
-    expect(await conn3x(`apply ${engine} theirs`, 1)).toContain("Saved plan is stale");
-  });
+  test(
+    "a changed plugin program requires init -upgrade, which makes saved plans stale",
+    exhaustive,
+    async () => {
+      await startAnew();
+      await conn3x("plan -out=saved");
+      const engine = `-engine=${findEngines()[0]!.program}`;
+      await conn3x(`plan ${engine} -out=theirs`);
+      appendFileSync(join(directory, ".conn3x/plugins/conn3x-resource-image"), "Another build.\n");
+      expect(await conn3x("apply saved", 1)).toContain(
+        "conn3x-resource-image does not match conn3x.lock.json",
+      );
+      await conn3x("init -upgrade");
+      expect(await conn3x("apply saved", 1)).toContain("Saved plan is stale");
+      expect(await conn3x(`apply ${engine} theirs`, 1)).toContain("Saved plan is stale");
+    },
+  );
 
-  test("the TypeScript kind plans nothing for drift in an externally managed text", { timeout }, async () => {
+  test("the TypeScript kind plans no changes for drift in an ignored setting", { timeout }, async () => {
     await startAnew();
     const file = join(directory, "main.circuit.hcl");
     writeFileSync(
@@ -184,7 +190,7 @@ describeLab("kinds from the templates", () => {
     await conn3x("plan -detailed-exitcode");
   });
 
-  test("an object is imported", exhaustive, async () => {
+  test("imports an existing object", exhaustive, async () => {
     await startAnew();
     await onHost("mkfifo -m 644 /srv/jobs");
     configure(4096, 'import {\nto = conn3x_pipe.web__pipe["web1"]\nid = "web/web1:/srv/jobs"\n}');
@@ -212,7 +218,7 @@ describeLab("kinds from the templates", () => {
   });
 
   test(
-    "the conformance suite finds a query that writes, answers that vary, and garbage taken for absence",
+    "the conformance suite detects a query that writes, unstable responses and malformed output treated as absence",
     exhaustive,
     async () => {
       await conn3x("plugin new liar -language=python");

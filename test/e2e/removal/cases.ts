@@ -1,5 +1,5 @@
 /**
- * @module The objects that the removal suites move between steps, by the programs that they need on the host.
+ * @module The objects that the removal suites move between steps, grouped by the software that they need on the host.
  */
 import { mysql, prints, psql } from "../../contract/database-rows.ts";
 import type { RemovalCase } from "./removal-stage.ts";

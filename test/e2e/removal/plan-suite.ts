@@ -12,7 +12,10 @@ import { alternatives, oneLine, type RemovalCase, removalStage, respell, step } 
 
 const dataLoss = "all data in the database is deleted";
 
-/** @param row a database whose `settings` begin with its name */
+/**
+ * Registers the tests that check for data loss warnings in plans.
+ * @param row a database whose `settings` begin with its name
+ */
 export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: RemovalCase): void {
   const causes = {
     removal: "",
@@ -79,7 +82,7 @@ export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: Removal
         await host().must(row.fill);
         for (const [cause, steps] of Object.entries(causes))
           expect(await plain(steps, "plan"), cause).toContain(dataLoss);
-        // The advice of the error for an object that is still declared.
+        // Follow the advice in the error about an object that is still declared.
         await plain(step("first", row).replace('"delete"', '"keep"'), "apply -auto-approve");
         expect(await plain(alternatives([row], "second"), "apply -auto-approve")).not.toContain(dataLoss);
         await host().must(row.hasData);

@@ -9,24 +9,27 @@ import type { labHosts } from "../../support/lab/for-tests.ts";
 import type { Bundled } from "../bundled.ts";
 import { fleetBlocks } from "../faults/interrupted-circuit.ts";
 
-/** An object with state that Conn3x cannot recreate. The scripts run as root, without Conn3x. */
+/** An object that holds data which Conn3x cannot recreate. The scripts run directly on the host as root. */
 export interface RemovalCase {
   readonly kind: string;
-  /** HCL. `on_remove = "delete"` is added. */
+  /** The step's settings in HCL. `on_remove = "delete"` is added to them. */
   readonly settings: string;
-  /** Other settings for the same object. Default: `settings`. */
+  /** Different settings that identify the same object. Defaults to `settings`. */
   readonly respelled?: string;
-  /** Puts data into the object. */
+  /** A script that writes data to the object. */
   readonly fill: string;
-  /** Succeeds while the object has that data. */
+  /** A script that succeeds if the object still contains that data. */
   readonly hasData: string;
-  /** Deletes the object. It fails if the object does not exist. */
+  /** A script that deletes the object and fails if it does not exist. */
   readonly remove: string;
-  /** The words after "all data in" in a plan that deletes it. Unset: the plan reports no data loss. */
+  /** The words after "all data in" in a plan that deletes the object. If unset, the plan reports no data loss. */
   readonly location?: string;
 }
 
-/** @param meta HCL of the step outside its kind's block, such as `when = false` */
+/**
+ * Returns the HCL of a step that manages the object.
+ * @param meta HCL for the step outside its kind's block, such as `when = false`
+ */
 export const step = (
   name: string,
   { kind, settings }: Pick<RemovalCase, "kind" | "settings">,
@@ -44,7 +47,10 @@ export const alternatives = (rows: readonly RemovalCase[], enabled: "first" | "s
     .flatMap((row) => ["first", "second"].map((name) => step(name, row, `when = ${name === enabled}`)))
     .join("");
 
-/** Call it in a test. @param flags added to each command, such as `-engine=tofu` */
+/**
+ * Creates a configuration directory that is deleted when the current test finishes. Must be called inside a test.
+ * @param flags options to add to each command, such as `-engine=tofu`
+ */
 export function removalStage(
   lab: ReturnType<typeof labHosts>,
   program: Bundled,
@@ -57,7 +63,7 @@ export function removalStage(
       join(directory, "main.circuit.hcl"),
       `circuit "${circuit}" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}\n}\n`,
     );
-  /** Expects the exit status, and returns the output on one line. */
+  /** Runs conn3x, asserts its exit status and returns its output as one line. */
   const run = async (commandLine: string, expected = 0): Promise<string> => {
     const [command, ...args] = commandLine.split(" ");
     const { status, output } = await program.run(directory, [command!, ...flags, ...args]);
@@ -75,7 +81,10 @@ export function removalStage(
   };
 }
 
-/** Renames the object's step while it changes to the other spelling, and expects the data to stay. Call it in a test. */
+/**
+ * Renames the object's step, switches it to the `respelled` settings and asserts that the data survives. Must be called
+ * inside a test.
+ */
 export async function expectKeptWhenRespelled(
   lab: ReturnType<typeof labHosts>,
   program: Bundled,

@@ -1,6 +1,7 @@
 /**
- * @module Tests that no engine deletes an object which a step still declares, that plans report data loss, and that an apply
- * does not create an object which it was to adopt. Each test file calls it for the kinds whose programs its host has.
+ * @module Tests that no engine deletes an object that a step still declares, that plans report data loss, and that an
+ * apply does not create an object that it planned to adopt. Each test file runs the suite for the kinds whose software
+ * is installed on its host.
  */
 import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
@@ -8,7 +9,10 @@ import type { labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { alternatives, type RemovalCase, removalStage, respell, step } from "./removal-stage.ts";
 
-/** @param externalEngine whether the test with `-engine` runs by default, or only with the tag `exhaustive` */
+/**
+ * Registers the removal tests for the given objects.
+ * @param externalEngine whether the test with `-engine` runs by default or only with the tag `exhaustive`
+ */
 export function removalSuite(
   lab: ReturnType<typeof labHosts>,
   rows: readonly RemovalCase[],

@@ -1,4 +1,4 @@
-/** `archive` with GNU tools and BusyBox, with good archives and hostile ones. */
+/** Tests `archive` with GNU tools and BusyBox, using both valid and malicious archives. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -43,7 +43,7 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
   const list = (path: string) => sh(`cd ${path}; find . -mindepth 1 | LC_ALL=C sort | tr '\\n' ' '`);
 
   test.each(["gzip", "bzip2", "xz", "lzma", "zstd", "zip"])(
-    "%s, stripped and with an owner",
+    "extracts a %s archive with strip and owner",
     async (format) => {
       const path = `/opt/${format}`;
       await settled("archive", { path, url: `${server}/app-1.${format}`, strip: 1, owner: "plain" });
@@ -58,7 +58,7 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
       return () => sh(busyboxFirst.off);
     });
 
-    test("an upgrade and a removal take the archive's files, and leave all else", async () => {
+    test("upgrades and removes only the archive's own files", async () => {
       const path = `/opt/${tools}`;
       await sh(`mkdir -m 750 ${path} ${path}/bin; touch ${path}/mine`);
       const first = await settled("archive", { path, ...from("app-1.gzip"), strip: 1 });
@@ -76,7 +76,7 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
       expect(await list(path)).toBe("./bin ./mine");
     });
 
-    test("links that lead outside become root's only on request", async () => {
+    test("extracts links that point outside as root only with allow_external_links", async () => {
       const archive = { path: `/opt/external-${tools}`, ...from("external") };
       const external = ["link", "sub/above", "sub/chained"];
       for (const link of external)
@@ -99,9 +99,9 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
       "up.zip",
       "cut",
       "page",
-    ])("%s changes nothing outside", async (name) => {
+    ])("the archive %s changes nothing outside the target directory", async (name) => {
       const archive = { path: "/srv/target", ...from(name) };
-      // BusyBox drops such a prefix as it reads a name.
+      // BusyBox strips a leading "../" or "/" from member names.
       if (tools === "busybox" && (name === "up" || name === "absolute"))
         await remove("archive", await made("archive", archive));
       else expect(await fails("archive", archive)).toMatch(/was rejected|link|not a tar or zip|end of file/);
@@ -140,7 +140,7 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
     await settled("archive", { ...archive, owner: "plain" });
   });
 
-  test("the owner of the files cannot lead a repair or a removal elsewhere", async () => {
+  test("the owner of the files cannot redirect a repair or a removal with a link", async () => {
     const archive = { path: "/opt/theirs", ...from("app-1.tar"), strip: 1, owner: "plain" };
     const stored = await made("archive", archive);
     await sh(
@@ -153,7 +153,7 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
     expect(await sh("cat /srv/victim/run")).toBe("safe");
   });
 
-  test("include, exclude and strip report what they do not find; a new owner gets all", async () => {
+  test("reports include and strip settings that match nothing, and applies a new owner to all files", async () => {
     const archive = { path: "/opt/some", ...from("app-1.tar"), strip: 1 };
     expect(await fails("archive", { ...archive, include: ["sbin"] })).toMatch(
       /pattern sbin matches no files.*bin\//s,
@@ -173,7 +173,7 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
     expect(await list("/opt/excluded")).toBe("./bin ./bin/run");
   });
 
-  test("what a killed apply has left is cleaned up and finished", async () => {
+  test("cleans up and completes an apply that was killed", async () => {
     const archive = { path: "/opt/killed", strip: 1, ...from("app-2.tar") };
     const stored = await made("archive", { ...archive, ...from("app-1.tar") });
     await sh(
@@ -185,7 +185,7 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
     expect(await list("/opt/killed")).toBe("./.same ./bin ./bin/run ./current ./current/run ./old");
   });
 
-  test("a full disk leaves the old version", async () => {
+  test("keeps the old version if the disk is full", async () => {
     await sh(
       "mkdir /small; mount -t tmpfs -o size=128k,mode=755 none /small; cd /srv/www; head -c 1M /dev/zero >zeros; tar -czf large zeros",
     );
@@ -196,7 +196,7 @@ install -o plain /srv/www/app-1.tar /var/tmp/own.tar; sha256sum /var/tmp/own.tar
     expect(await again("archive", archive, stored)).toBe("none");
   });
 
-  test("an archive of the controller, without root", async ({ onTestFinished }) => {
+  test("uploads and extracts a local archive without root privileges", async ({ onTestFinished }) => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-archive-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const archive = {

@@ -1,4 +1,4 @@
-/** `certificate`, judged by `openssl verify`. */
+/** Tests `certificate` and checks the results with `openssl verify`. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -18,7 +18,7 @@ describeLab("certificate", () => {
   const verify = (ca: string, name: string, more = "") =>
     sh(`cd /srv/tls; openssl verify -x509_strict -purpose sslserver -trusted ${ca}.crt ${more} ${name}.crt`);
 
-  test("an authority signs; a new authority or key is drift; no key is in the state", async () => {
+  test("signs with a CA, detects a new CA or key as drift, and keeps keys out of the state", async () => {
     const ca = {
       ...named("ca"),
       is_ca: true,
@@ -52,7 +52,7 @@ describeLab("certificate", () => {
     await verify("ca", "web");
   });
 
-  test("when its end comes near it is renewed, with the same key", async () => {
+  test("renews a certificate that is about to expire and keeps its key", async () => {
     const old = { ...named("old"), valid_days: 90 };
     const stored = await made("certificate", old);
     const inDays = (days: number) =>
@@ -70,7 +70,7 @@ describeLab("certificate", () => {
     await sh("cd /srv/tls; cmp old.key kept; openssl x509 -in old.crt -checkend 30000000");
   });
 
-  test("a request is signed with the rights of the signing step, not its own", async () => {
+  test("signs a request with the signing step's extensions instead of the requested ones", async () => {
     await made("certificate", { ...named("root"), is_ca: true });
     const request = await settled("certificate", { ...named("greedy"), request: true, is_ca: true });
     const signed = { ...named("modest"), ...signedBy("root"), key_path: null, csr: object(request).pem! };
@@ -84,7 +84,7 @@ describeLab("certificate", () => {
     );
   });
 
-  test("a key is never overwritten, and deleted only on request", async () => {
+  test("never overwrites a key, and deletes it only with on_remove = delete", async () => {
     const stored = await made("certificate", { ...named("kept"), on_remove: "delete" });
     await sh("cd /srv/tls; openssl pkey -in kept.key -aes128 -passout pass:word -out locked.key");
     expect(await fails("certificate", named("locked"))).toContain("has a passphrase");
@@ -93,7 +93,7 @@ describeLab("certificate", () => {
     expect(await sh("ls /srv/tls | grep -E '^(kept|locked|stays)[.]'")).toBe("locked.key\nstays.key");
   });
 
-  test("in a user's directory no key is made that could not be used", async () => {
+  test("requires key_owner for a key in a user's directory", async () => {
     const theirs = { ...named("theirs"), path: "/home/plain/tls.crt", key_path: "/home/plain/tls.key" };
     expect(await fails("certificate", theirs)).toContain("Set key_owner");
     await settled("certificate", { ...theirs, key_owner: "plain" });
@@ -121,13 +121,13 @@ openssl req ${options} -newkey ed25519 -nodes -keyout /run/forged.key -subj /CN=
     );
   });
 
-  test("a plan refuses to write over a key", async () => {
+  test("the plan refuses to overwrite a private key with a certificate", async () => {
     expect(await planned("certificate", { ...named("x"), path: "/etc/ssh/ssh_host_ed25519_key" })).toContain(
       "File contains a private key",
     );
   });
 
-  test("an imported certificate that fits is not issued again", async () => {
+  test("does not reissue an imported certificate that matches the settings", async () => {
     const { pem } = object(await made("certificate", named("found")));
     const stored = await converge(
       "certificate",

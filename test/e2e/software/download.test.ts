@@ -1,10 +1,10 @@
-/** `download` with curl, GNU wget and BusyBox, from a server on the host itself. */
+/** Tests `download` with curl, GNU wget and BusyBox against a server on the same host. */
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { busyboxFirst, install, serve, server, softwareStage } from "./stage.ts";
 
-/** `echo one | sha256sum` */
+/** The output of `echo one | sha256sum`. */
 const one = "2c8b08da5ce60398e1f19af0e5dccc744df274b826abe585eaba68c525434806";
 
 describeLab("download", () => {
@@ -42,7 +42,7 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
     });
 
     if (tool !== "busybox")
-      test("a redirect does not leave https", async () => {
+      test("does not follow a redirect from HTTPS to HTTP", async () => {
         const file = { path: `/srv/secure-${tool}`, ca_file: "/srv/www/server.pem" };
         const stored = await made("download", { ...file, url: "https://localhost:4433/moved" });
         expect(
@@ -51,7 +51,7 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
         expect(await sh(`cat ${file.path}`)).toBe("secure");
       });
 
-    test("a good file stays, whatever is wrong with the next one", async () => {
+    test("keeps the existing file if a new download fails or cannot be verified", async () => {
       const file = { path: `/srv/${tool}/it's`, url: `${server}/one`, attempts: 1 };
       const stored = await settled("download", { ...file, checksum_url: `${server}/SUMS` });
       expect(await fails("download", { ...file, url: `${server}/none` }, stored)).toContain("404");
@@ -68,7 +68,7 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
     });
   });
 
-  test("with a checksum, another URL is no change, and the server is not asked", async () => {
+  test("does not download again when only the URL changes and the checksum matches", async () => {
     const file = { path: "/srv/pinned", url: `${server}/one` };
     const stored = await made("download", { ...file, checksum_url: `${server}/TAGGED` });
     const moved = await made(
@@ -79,12 +79,12 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
     expect(object(moved).revision).toBe(object(stored).revision);
   });
 
-  test("a server that is busy is asked again", async () => {
+  test("retries when the server is busy", async () => {
     await made("download", { path: "/srv/flaky", url: `${server}/cgi-bin/flaky` });
     expect(await sh("cat /srv/flaky")).toBe("at last");
   });
 
-  test("credentials reach their server, and no other, no argument list and no state", async () => {
+  test("sends credentials only to their server and keeps them out of process arguments and the state", async () => {
     const file = {
       path: "/srv/private",
       url: `${server}/cgi-bin/near`,
@@ -103,7 +103,7 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
     expect(await sh("cat /srv/private")).toBe("|");
   });
 
-  test("in a user's directory no link is followed, and a mode needs no server", async () => {
+  test("does not follow a link in a user's directory, and changes the mode without downloading", async () => {
     await sh("echo safe >/etc/victim; ln -s /etc/victim /home/plain/tool; cp /srv/www/one /srv/www/once");
     const file = { path: "/home/plain/tool", url: `${server}/once`, owner: "plain" };
     const stored = await made("download", file);
@@ -114,7 +114,7 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
     );
   });
 
-  test("with drift mode warn, changed content stays", async () => {
+  test("keeps changed content in drift mode warn", async () => {
     const file = { path: "/srv/warned", url: `${server}/one`, checksum: one, drift: { mode: "warn" } };
     const stored = await made("download", file);
     await sh("echo theirs >/srv/warned");
@@ -123,7 +123,7 @@ cgi away 'printf "Status: 302 Found\r\nLocation: http://127.0.0.2:8080/cgi-bin/s
     expect(await sh("cat /srv/warned")).toBe("theirs");
   });
 
-  test("an imported file with the right checksum needs no server", async () => {
+  test("does not download an imported file whose checksum matches", async () => {
     await sh("echo one >/srv/imported");
     await converge(
       "download",

@@ -1,4 +1,4 @@
-/** `debconf`, `alternatives` and `divert`, with a package that asks questions and ships a file. */
+/** Tests `debconf`, `alternatives` and `divert` with a package that has debconf questions and ships a file. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
@@ -22,7 +22,7 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
 
   const installShop = () => sh("DEBIAN_FRONTEND=noninteractive dpkg -i /tmp/shop.deb");
 
-  test("debconf: a package gets its answers; a password that it erases is no drift", async () => {
+  test("debconf: preseeds a package, and does not report an erased password as drift", async () => {
     const name = { question: "shop/name", value: "it's  #1 \\ à $x", reconfigure: true };
     const secret = { question: "shop/secret", password: "t0ps3cret", reconfigure: true };
     const [storedName, storedSecret] = [await settled("debconf", name), await settled("debconf", secret)];
@@ -37,7 +37,7 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     expect(await sh("cat /etc/shop-name; debconf-show shop | grep name")).toBe("newer  shop/name: unnamed");
   });
 
-  test("debconf: order of choices, misspellings, and an answer that the package overrules", async () => {
+  test("debconf: ignores the order of choices, and reports misspellings and overwritten values", async () => {
     await installShop();
     const parts = { question: "shop/parts", type: "multiselect", value: "search,cart" };
     const stored = await made("debconf", parts);
@@ -52,7 +52,7 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     );
   });
 
-  test("divert: the replacement survives the package, a new target, a lost diversion and a removal", async () => {
+  test("divert: keeps the replacement file through a reinstall, a new target, a lost diversion and a removal", async () => {
     await installShop();
     const stored = await settled("divert", { path: "/opt/page" });
     await sh("echo ours >/opt/page");
@@ -68,12 +68,12 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     expect(await sh("cd /opt; grep -H . *")).toBe("page:packaged");
   });
 
-  test("divert: a package's diversion is not taken over", async () => {
+  test("divert: does not adopt a diversion that belongs to a package", async () => {
     await sh("dpkg-divert --package shop --no-rename /srv/theirs");
     expect(await planned("divert", { path: "/srv/theirs" })).toContain("The package shop already diverts");
   });
 
-  test("alternatives: the choice holds, with the package's followers", async () => {
+  test("alternatives: keeps the selected alternative and the package's follower links", async () => {
     const pager = { name: "pager", path: "/bin/more" };
     expect(await planned("alternatives", { ...pager, path: "/bin/mroe" })).toContain(
       "for pager. The registered alternatives are /bin/more",
@@ -94,7 +94,7 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     expect(await sh("update-alternatives --query pager")).toMatch(/Status: auto.*Alternative: \/bin\/more/s);
   });
 
-  test("alternatives: a plan names the group that was meant", async () => {
+  test("alternatives: the plan suggests a similar group name", async () => {
     expect(await planned("alternatives", { name: "pagre", path: "/bin/more" })).toContain(
       'Did you mean "pager"?',
     );
@@ -110,7 +110,7 @@ chmod +x postinst; dpkg-deb -b /tmp/shop /tmp/shop.deb`),
     ["alternatives", { ...tool, link: "/home/plain/tool" }],
     ["alternatives", { ...tool, link: "/home/plain/link/tool" }],
     ["alternatives", { ...tool, link: "/usr/bin/tool", followers: { "/home/plain/link/too": "/bin/true" } }],
-  ] as const)("%s: a user cannot lead %j elsewhere", async ([kind, settings]) => {
+  ] as const)("%s: a user cannot redirect the paths in %j", async ([kind, settings]) => {
     await sh(`mkdir -p /srv/private; touch /srv/private/file
 su plain -c 'cd; mkdir -p directory; ln -sfn /srv/private link'`);
     expect(await fails(kind, settings)).toContain("can be modified by another user");

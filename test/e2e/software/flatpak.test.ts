@@ -1,4 +1,4 @@
-/** `flatpak` with runtimes that the test builds. */
+/** Tests `flatpak` with runtimes that the test builds. */
 import { beforeAll, expect, test } from "vitest";
 import { built } from "../../contract/kinds/flatpak.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -20,7 +20,7 @@ printf '[Flatpak Repo]\nUrl=file:///srv/flatpak\n' >/srv/test.flatpakrepo
 for name in first second; do flatpak remote-add --no-gpg-verify $name file:///srv/flatpak; done`);
   });
 
-  test("names are exact, a remote is added, and a commit is pinned", async () => {
+  test("matches names exactly, adds a remote and pins a commit", async () => {
     await settled("flatpak", {
       name: "org.test.OneMore//stable",
       remote: "third",
@@ -47,7 +47,7 @@ for name in first second; do flatpak remote-add --no-gpg-verify $name file:///sr
     expect(await sh("flatpak remotes")).not.toContain("theirs");
   });
 
-  test("a plan names the remote that was meant", async () => {
+  test("the plan suggests a similar remote name", async () => {
     expect(await planned("flatpak", { name: "org.test.One", remote: "frist" })).toContain(
       'Did you mean "first"?',
     );

@@ -1,4 +1,4 @@
-/** `git` with other users on the host, and with local data that it must keep. */
+/** Tests that `git` is safe from other users on the host and preserves local data. */
 import { beforeAll, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -32,7 +32,10 @@ git init -q /root/private; cd /root/private; echo secret >secret; git add .; git
   const refusal = "can be modified by another user";
   const exhaustive = { tags: ["exhaustive"] };
 
-  /** As `plain`: adds a filter to a configuration file. Git runs it for a file whose time has changed. */
+  /**
+   * Returns a script that adds a filter to a git configuration file as `plain`. Git runs the filter when a file's
+   * modification time changes.
+   */
   const addFilter = (file: string) =>
     `su plain -c 'printf "[filter \\"spy\\"]\\nclean = id -un >>/tmp/ran && cat\\n" >>${file}'`;
   const refusesControl = async ([, prepare, owner]: readonly [string, string, string?]) => {
@@ -83,7 +86,7 @@ touch -d tomorrow version lib/version lib/deep/version`);
     await run("chown -R plain storage; git config core.hooksPath /dev/null");
     const next = await converge("git", { ...code, ref: "next" }, stored);
     expect(await run("cat .env")).toBe("theirs");
-    // A repository in place of a tracked file is no submodule, so git must not enter it.
+    // A repository that replaces a tracked file is not a submodule, so git must not enter it.
     await run(`rm -f /tmp/ran storage/keep; cp -r /srv/deep storage/keep; chown -R plain storage; cd storage/keep
 echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
     expect(await fails("git", { ...code, ref: "next" }, next)).toContain(`/storage ${refusal}`);
@@ -230,7 +233,7 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
       ["a repository in a tracked directory", "cd storage; git init -q; git add .; git commit -qm mine"],
       ["the repository of a linked worktree", "git worktree add -q --detach /opt/linked"],
       [
-        "an edit in a submodule that git is told to ignore",
+        "an edit in a submodule that git is configured to ignore",
         "git config submodule.lib.ignore all; echo mine >lib/version",
       ],
     ])("a removal keeps %s", keepsCheckout),

@@ -1,4 +1,4 @@
-/** `git` with repositories on the host itself. */
+/** Tests `git` with repositories on the same host. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
@@ -32,7 +32,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
   );
 
   const url = "file:///srv/origin";
-  /** Settings for a checkout of a copy of the repository, which the test may change. */
+  /** Copies the repository so that a test can modify it, and returns the settings for a checkout of the copy. */
   const forked = async (name: string) => {
     await sh(`cp -a /srv/origin /srv/${name}`);
     return { url: `file:///srv/${name}`, path: `/opt/${name}` };
@@ -40,7 +40,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
   const commit = (path: string, version: string, flags = "") =>
     sh(`cd ${path}; echo ${version} >version; git commit -qam ${version} ${flags}; git rev-parse HEAD`);
 
-  test("depth goes with a tag, a commit and a branch", async () => {
+  test("supports depth with a tag, a commit and a branch", async () => {
     const code = { url, path: "/opt/shallow", depth: 1 };
     const state = () => sh("cd /opt/shallow; echo $(cat version) $(git rev-list --count HEAD)");
     let stored = await settled("git", { ...code, ref: "v2" });
@@ -51,13 +51,13 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect(await state()).toBe("3 3");
   });
 
-  test("a branch is followed, also when it is rewritten, to the commit that the plan showed", async () => {
+  test("follows a branch to the commit shown in the plan, even if the branch is rewritten", async () => {
     const code = { ...(await forked("moving")), depth: 1 };
     const first = await settled("git", code);
     const reviewed = await commit("/srv/moving", "4");
     const seen = await driver("git").read(first);
     await commit("/srv/moving", "5");
-    // Once a run has written on a host, a change since the plan no longer stops it.
+    // After a run has written to a host, changes made since the plan no longer abort it.
     await made("file", { path: "/opt/earlier", content: "" });
     const second = await made("git", code, seen);
     expect(second.decision.reasons).toMatchObject([{ kind: "drift" }]);
@@ -71,7 +71,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect((await driver("git").read(third)).diagnostics).toMatchObject([{ severity: "warning" }]);
   });
 
-  test("local edits and commits are lost only on request", async () => {
+  test("discards local edits and commits only with local_changes = discard", async () => {
     const code = { url, path: "/opt/edited" };
     const stored = await made("git", code);
     await sh("echo mine | tee /opt/edited/version >/opt/edited/untracked");
@@ -85,7 +85,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect(await sh("cat /opt/edited/version /opt/edited/untracked")).toBe("3\nmine");
   });
 
-  test("a removal keeps commits that only a local tag has, and not those of fetched tags", async () => {
+  test("a removal keeps commits that only a local tag references, but ignores fetched tags", async () => {
     const code = { url, path: "/opt/tagged" };
     const older = await made("git", { ...code, ref: "v1", depth: 1 });
     await remove("git", await converge("git", { ...code, ref: "v2", depth: 1 }, older));
@@ -107,7 +107,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect(await sh("sort -u /tmp/ran; find /opt/theirs ! -user plain")).toBe("plain");
   });
 
-  test("another owner is drift, and nothing runs in the checkout until it is given back", async () => {
+  test("reports a different owner as drift and runs nothing in the checkout until the owner is restored", async () => {
     const code = { url, path: "/opt/taken", ref: "v1", owner: "plain", local_changes: "keep" };
     const stored = await made("git", code);
     await sh("chown -R root /opt/taken");
@@ -120,7 +120,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect((await drifted("git", stored)).modified).toEqual([]);
   });
 
-  test("a user's checkout follows root's repository, and root's follows no user's", async () => {
+  test("a user can clone root's repository, but root does not clone a user's repository", async () => {
     await sh("git clone -q --bare /srv/origin /srv/bare.git");
     const code = { url: "/srv/bare.git", path: "/opt/of-bare", owner: "plain" };
     expect(await planned("git", { ...code, ref: "mian" })).toContain('Did you mean "main"?');
@@ -131,7 +131,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     );
   });
 
-  test("a checkout that was killed half-way is finished by the next apply", async () => {
+  test("the next apply completes a checkout that was killed", async () => {
     const code = { url, path: "/opt/killed", ref: "v1" };
     const stored = await made("git", code);
     await sh(
@@ -142,7 +142,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect(await sh("cat /opt/killed/version")).toBe("2");
   });
 
-  test("submodules", async () => {
+  test("checks out submodules and repairs their drift", async () => {
     const code = await forked("outer");
     await sh(`cd /srv/outer; git submodule -q add ${url} lib; git commit -qm lib`);
     const stored = await converge("git", code, await settled("git", { ...code, submodules: false }));
@@ -152,7 +152,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect(await sh("cat /opt/outer/lib/version")).toBe("3");
   });
 
-  test("only what one of the keys has signed is checked out", async () => {
+  test("checks out only tags and commits that are signed by a key in signed_by", async () => {
     const code = await forked("signed");
     const pgp = await sh(makePgpKey("release"));
     const ssh = await sh(
@@ -169,7 +169,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect(await sh("cat /opt/signed/version")).toBe("5");
   });
 
-  test("over SSH, an unknown server is an error and no question", async () => {
+  test("fails instead of prompting when the SSH host key is unknown", async () => {
     await sh(
       "ssh-keygen -qt ed25519 -N '' -f '/root/deploy key'; cat '/root/deploy key.pub' >>/home/plain/.ssh/authorized_keys",
     );
@@ -184,7 +184,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     await settled("git", code);
   });
 
-  test("a clone is imported as it is", async () => {
+  test("imports an existing clone without changes", async () => {
     await sh(`git clone -q ${url} /opt/cloned`);
     const stored = await imported("git", "/opt/cloned");
     expect(object(stored)).toMatchObject({ url, branch: "main" });
@@ -197,7 +197,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     expect((await drifted("git", stored)).url).toBe("https://***@127.0.0.1/a");
   });
 
-  test("a plan names the branch that was meant, and what is in the way", async () => {
+  test("the plan suggests a similar branch name and reports an occupied path", async () => {
     expect(await planned("git", { url, path: "/opt/new", ref: "mian" })).toContain('Did you mean "main"?');
     expect(await planned("git", { url, path: "/etc" })).toContain(
       "neither a checkout nor an empty directory",

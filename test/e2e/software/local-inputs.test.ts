@@ -1,4 +1,7 @@
-/** The shared check of who can modify a tree, and the kinds that use it for an input on the host. */
+/**
+ * Tests the shared check of which users can modify a directory tree, and the kinds that apply it to input files on the
+ * host.
+ */
 import { beforeAll, describe, expect, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
 import { checkOwnedPath } from "../../../src/resources/framework/paths/owned-inputs.ts";
@@ -26,7 +29,9 @@ usermod -aG staff,audio plain; usermod -aG audio deploy; ln -s /srv/theirs /var/
     120_000,
   );
 
-  /** The check runs as `deploy`. The kernel is the oracle: `attack` is a change that `plain` tries afterwards. */
+  /**
+   * The check runs as `deploy`. Afterwards `plain` attempts `attack`, and the kernel's decision is the expected result.
+   */
   const write = "echo >>/srv/top/tree/sub/file";
   const cases: readonly (readonly [
     title: string,
@@ -35,9 +40,9 @@ usermod -aG staff,audio plain; usermod -aG audio deploy; ln -s /srv/theirs /var/
     needs?: "ls" | "getfacl",
   ])[] = [
     ["no change", ":", write],
-    ["a private group's write access", "chmod -R g+w /srv/top", write],
+    ["write access for a private group", "chmod -R g+w /srv/top", write],
     ["a sticky parent", "chmod 1777 ..", "mv /srv/top/tree /srv/top/old"],
-    ["a link to the system and a loop", "ln -s /bin/sh .; ln -s .. sub/up", write],
+    ["a link to a system file and a link loop", "ln -s /bin/sh .; ln -s .. sub/up", write],
     ["another owner", "chown plain sub/file", write],
     ["write access for all", "chmod o+w sub/file", write],
     ["a shared group", "chgrp plain sub/file; chmod g+w sub/file", write],
@@ -75,7 +80,7 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
   });
 
   const repository = { name: "local", url: "file:/srv/apt", suites: ["./"], update_cache: false };
-  /** The error of the plan, or else that of the apply. */
+  /** Returns the plan's error, or the apply's error if the plan succeeds. */
   const refusal = async (kind: string, settings: PlainObject) =>
     (await planned(kind, settings)) || fails(kind, settings);
   const request = { url: "https://127.0.0.1:1/a", body: "{}" };
@@ -132,7 +137,7 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
     await sh(`[ ! -e ${result} ]`);
   });
 
-  test("download sends no authorization to a server that a user's ca_file vouches for", async () => {
+  test("download does not send credentials to a server that is trusted only through a user's ca_file", async () => {
     await sh(
       `printf '#!/bin/sh\ntouch /run/fetched; exit 1\n' >/usr/local/bin/curl; chmod +x /usr/local/bin/curl`,
     );
@@ -150,9 +155,9 @@ sed -i 's/^\\(deploy:.*:\\)plain$/\\1/' /etc/group`);
     ["find", requireTrustedTrees(["/var/tmp/input"])],
     ["stat", checkOwnedPath("/var/tmp/input")],
   ] as const)(
-    "refuses a link of root's that a user moves into /var/tmp before %s runs",
+    "refuses a root-owned link that a user moves into /var/tmp before %s runs",
     async ([tool, check]) => {
-      // The stand-in fixes the moment of the swap, which the user would have to hit.
+      // The wrapper performs the swap at the exact moment that an attacker would have to hit.
       const swap = "mv /home/plain/link /var/tmp/input";
       const outcome = await sh(`mkdir /opt/$$; rm -f /var/tmp/input; install -o plain /dev/null /var/tmp/input
 ln -s /srv/theirs /home/plain/link
@@ -194,7 +199,7 @@ PATH=/opt/$$:$PATH sh -c ${script`${check.text}`.text} && echo accepted || echo 
     ["postgresql_role", "psql", "/var/tmp/pg", "/var/tmp/pg"],
     ["mysql_database", "mariadb", "/run/mysql.sock", "/var/tmp/mysql.sock"],
   ] as const)("%s sends no password to a user's socket in /var/tmp", async ([kind, client, host, socket]) => {
-    // The stand-in only records whether the client is started.
+    // The stub only records whether the client was started.
     await sh(`printf '#!/bin/sh\ntouch /run/connected; exit 1\n' >/usr/local/bin/${client}; chmod +x /usr/local/bin/${client}
 rm -f /run/connected; ln -sf /var/tmp/mysql.sock /run; install -o plain ${socket === "/var/tmp/pg" ? "-d" : "/dev/null"} ${socket}`);
     const settings = { name: "shop", login_host: host, login_user: "admin", login_password: "admin-word" };

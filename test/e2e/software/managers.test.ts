@@ -1,8 +1,7 @@
 /**
- * `package` and `repository` with the real zypper, dnf and pacman, as Debian packages them, and repositories that the test builds.
- * A host's manager is the first one that it has: each part hides those that come before its own. As on any real host,
- * one package is there from the start: zypper and pacman fail on an empty database.
- *
+ * Tests `package` and `repository` with Debian's builds of zypper, dnf and pacman, and with repositories that the test
+ * builds. Conn3x uses the first package manager that it finds, so each group of tests removes the managers that take
+ * precedence. One package is preinstalled, as on any real host, because zypper and pacman fail on an empty database.
  * @module-tag exhaustive
  */
 import { beforeAll, describe, expect, test } from "vitest";
@@ -22,7 +21,7 @@ ${makePgpKey("vendor")} >/srv/key.asc; ${makePgpKey("stranger")} >/srv/stranger.
 rpmsign -D '_gpg_name vendor' -D '__gpg /usr/bin/gpg' --addsign noarch/*.rpm
 createrepo_c -q .; gpg -u vendor --detach-sign --armor repodata/repomd.xml`;
 
-/** PKGINFO(5) and alpm-repo-desc(5). */
+/** A script that builds a pacman repository as described in PKGINFO(5) and alpm-repo-desc(5). */
 const pacmanRepository = String.raw`mkdir -p /srv/pacman /tmp/db /var/lib/pacman /var/cache/pacman/pkg; cd /tmp/db
 package() {
   printf 'pkgname = %s\npkgver = %s\narch = any\n%s = %s\n' $1 $2 $3 $5 >.PKGINFO; tar -czf /srv/pacman/$1.pkg.tar.gz .PKGINFO; mkdir $1-$2
@@ -57,7 +56,7 @@ ${pacmanRepository}`),
       sh(`cd /usr/bin; rm -f ${hidden.join(" ")}; rm -r /var/lib/rpm; rpm -i /srv/rpm/noarch/base-*`),
     );
 
-    test("a repository", async () => {
+    test("adds a repository and rolls back a broken edit, except with pacman", async () => {
       const vendor = { name: "vendor", url: "file:///srv/rpm", key: await sh("cat /srv/key.asc") };
       if (manager === "pacman")
         return expect(await planned("repository", vendor)).toContain("/etc/pacman.conf");
@@ -70,7 +69,7 @@ ${pacmanRepository}`),
       expect(await again("repository", vendor, stored)).toBe("none");
     });
 
-    test("installation, drift, a conflict, and a removal that would take more", async () => {
+    test("handles installation, drift, conflicts and removals that affect other packages", async () => {
       const app = await settled("package", { name: "x-app", version: "1.*" });
       expect(await installed()).toBe("x-app 1.0-1,x-lib 2.0-1");
       expect(await fails("package", { name: "x-lib", state: "absent" })).toContain("x-app");
@@ -88,20 +87,23 @@ ${pacmanRepository}`),
       expect(await installed()).toBe("x-lib 2.0-1");
     });
 
-    test("names that no package has", async () => {
+    test("accepts a virtual package and suggests a correction for an unknown name", async () => {
       await settled("package", { name: "x-virtual" });
       expect(await planned("package", { name: "x-ap" })).toContain(
         'do not contain x-ap. Did you mean "x-app"?',
       );
     });
 
-    // A repository of pacman has one version of each package, and Debian lacks dnf's plugin for holds.
-    test.runIf(manager !== "pacman")("an older version, and a newer one by a pattern", async () => {
-      const lib = { name: "x-lib", hold: manager === "zypper" };
-      const older = await settled("package", { ...lib, version: "1.0-1" });
-      expect(await installed()).toBe("x-lib 1.0-1");
-      await converge("package", { ...lib, version: "2.*" }, older);
-      expect(await installed()).toBe("x-lib 2.0-1");
-    });
+    // A pacman repository has only one version of each package, and Debian does not ship dnf's plugin for holds.
+    test.runIf(manager !== "pacman")(
+      "installs an older version and upgrades to a version pattern",
+      async () => {
+        const lib = { name: "x-lib", hold: manager === "zypper" };
+        const older = await settled("package", { ...lib, version: "1.0-1" });
+        expect(await installed()).toBe("x-lib 1.0-1");
+        await converge("package", { ...lib, version: "2.*" }, older);
+        expect(await installed()).toBe("x-lib 2.0-1");
+      },
+    );
   });
 });

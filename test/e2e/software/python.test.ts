@@ -1,4 +1,4 @@
-/** `python_environment` with pip and wheels that the test makes. */
+/** Tests `python_environment` with pip and with wheels that the test builds. */
 import { beforeAll, expect, test } from "vitest";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
@@ -23,7 +23,7 @@ wheel() {
 wheel shop_lib 1.0; wheel shop_lib 2.0; wheel shop 1.0 'Requires-Dist: shop-lib'; wheel extra 1.0`),
   );
 
-  test("packages are installed as the owner, put back, dropped and removed", async () => {
+  test("installs packages as the owner, reverts drift and removes them", async () => {
     const venv = {
       path: "/opt/venv",
       owner: "plain",
@@ -70,7 +70,7 @@ printf '%s\\r\\n' '-r lists/base.txt # shared' '--constraint=/srv/pins.txt' '# -
     );
   });
 
-  test("root takes no code from what a user can change", async () => {
+  test("does not run code as root from files that a user can modify", async () => {
     await sh(`cd /srv; mkdir 'their app'; touch 'their app/list' owned open closed
 chown plain 'their app' owned; chmod 666 open
 printf '#!/bin/sh\\necho started >&2; exit 1' >python; chmod 755 python`);
@@ -131,7 +131,7 @@ echo 'open("/tmp/ran", "w")' >/srv/theirs/sitecustomize.py`);
 cp -al /opt/guarded.saved /opt/guarded; cp -a /srv/wheels.saved /srv/wheels`);
     }
 
-    // The name of a standard module. Without bin/activate the environment is rebuilt.
+    // `html` shadows a standard library module. Deleting bin/activate forces a rebuild of the environment.
     await sh(`cd /opt/guarded; install -d -o plain html; cp /srv/theirs/sitecustomize.py html/__init__.py
 rm bin/activate`);
     await sh(`echo extra >/srv/app/more.txt; ${list("# not /srv/theirs\\n-r more.txt  # nor /srv/theirs")}`);
@@ -141,7 +141,7 @@ rm bin/activate`);
     expect(await remove("python_environment", repaired)).toContain("/opt/guarded/lib can be modified");
   });
 
-  test("a user's directory beside the requirements file is not taken for a URL", async () => {
+  test("does not resolve a URL to a user's directory next to the requirements file", async () => {
     const links = "http://127.0.0.1:1/wheels";
     await sh(`echo extra >/var/tmp/list.txt
 su plain -c 'mkdir -p /var/tmp/${links}; cp /srv/wheels/extra* /var/tmp/${links}'
@@ -156,7 +156,7 @@ printf '[global]\\nretries = 0\\n' >/opt/linked/pip.conf`);
     const packages = ["shop_lib==1.0\f/srv/wheels/extra-1.0-py3-none-any.whl"];
     const type = "conn3x_python_environment";
     const venv = { path: "/opt/fed", find_links: ["/srv/wheels"], packages };
-    // As an engine does: the final values are validated, and applied only if they pass.
+    // Like an engine, validate the final values and apply them only if they are valid.
     const config = fromPlain({ ssh: ssh(), ...venv }, schemaType(provider().schema.resources.get(type)!));
     const problems = provider().validateResourceConfig(type, config);
     if (problems.length === 0) await settled("python_environment", venv);
@@ -166,7 +166,7 @@ printf '[global]\\nretries = 0\\n' >/opt/linked/pip.conf`);
     ]);
   });
 
-  test("a plan names the interpreters of the host, and what is in the way", async () => {
+  test("the plan lists the installed interpreters and reports an occupied path", async () => {
     expect(await planned("python_environment", { path: "/opt/new", python: "python3.2" })).toContain(
       "python3.2 is not installed. The host has python3.11",
     );
@@ -175,7 +175,7 @@ printf '[global]\\nretries = 0\\n' >/opt/linked/pip.conf`);
     );
   });
 
-  test("an imported environment is not rebuilt for another name of its interpreter", async () => {
+  test("does not rebuild an imported environment when its interpreter is given by another name", async () => {
     await sh(
       "python3 -m venv --without-pip /opt/found; mkdir /opt/found/lib/python3.11/site-packages/mine-1.0.dist-info",
     );

@@ -1,4 +1,4 @@
-/** `repository` with apt and a signed repository. Other managers: managers.test.ts. */
+/** Tests `repository` with apt and a signed repository. managers.test.ts covers the other package managers. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { makePackages } from "../kinds/x-packages.ts";
@@ -20,7 +20,7 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Pack
   const vendor = { name: "vendor", url: `${server}/apt`, suites: ["./"] };
   const files = () => sh("find /etc/apt -name 'vendor*' | sort");
 
-  test("the next package comes from it, although the lists were fresh; a bad edit is taken back", async () => {
+  test("installs from a new repository even if the package lists were fresh, and rolls back a broken edit", async () => {
     await made("package", { name: "tree" });
     const signed = { ...vendor, key: await sh("cat /srv/www/key.asc") };
     const stored = await settled("repository", signed);
@@ -39,7 +39,7 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Pack
     expect(await files()).toBe("");
   });
 
-  test("a binary key is downloaded and armored, again when it was replaced", async () => {
+  test("downloads and armors a binary key, and restores it after drift", async () => {
     const signed = {
       ...vendor,
       key_url: `${server}/key.gpg`,
@@ -54,7 +54,7 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Pack
     await remove("repository", trusted);
   });
 
-  test("one that does not exist is not left behind", async () => {
+  test("leaves no files behind if the repository does not exist", async () => {
     expect(await planned("repository", { ...vendor, suites: null })).toContain(
       "apt, which requires the suites setting",
     );
@@ -64,11 +64,11 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Pack
     expect(await files()).toBe("");
   });
 
-  test("a plan names the package that was meant", async () => {
+  test("the plan suggests a similar package name", async () => {
     expect(await planned("package", { name: "ngnix-light" })).toContain('Did you mean "nginx-light"?');
   });
 
-  test("an imported one gets its settings", async () => {
+  test("updates and removes an imported repository", async () => {
     await sh(
       "printf 'Types: deb\\nURIs: file:/srv/x-apt\\nSuites: ./\\n' >/etc/apt/sources.list.d/vendor.sources",
     );

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Stands in for snap(8), after its documented output. A snap is a directory here, an option a file with JSON.
+# A stub for snap(8), based on its documented output. Each snap is a directory, and each option is a file that contains
+# JSON.
 mkdir -p /var/lib/snap-stand-in && cd /var/lib/snap-stand-in || exit
 case $1 in list | get) ;; *) echo "$*" >>/var/log/snap-calls ;; esac
 verb=$1 channel="" notes=

@@ -1,4 +1,4 @@
-/** `snap` against a STAND-IN: snapd needs its store, which lab hosts cannot reach. */
+/** Tests `snap` against a stub, because snapd needs the Snap Store, which lab hosts cannot reach. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ describeLab("snap", () => {
     ),
   );
 
-  test("only what differs is done, and another spelling is no difference", async () => {
+  test("changes only the settings that differ and treats equivalent spellings as equal", async () => {
     const tool = {
       name: "tool",
       channel: "edge",

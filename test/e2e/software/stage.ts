@@ -1,5 +1,6 @@
 /**
- * @module What the tests of the kinds that install software share: shorthands over `kindStage`, and shell text that prepares a host.
+ * @module Helpers for testing the kinds that install software: shortcuts built on `kindStage`, and shell scripts that
+ * prepare a host.
  */
 import { expect } from "vitest";
 import { sshBlock } from "../../../src/host/login/index.ts";
@@ -16,7 +17,7 @@ export function softwareStage() {
     expect(read.diagnostics).toEqual([]);
     return read;
   };
-  /** Applies, and expects the next plan to be empty. */
+  /** Applies the settings and asserts that the next plan is empty. */
   const settled = async (kind: string, settings: PlainObject, stored?: StoredInstance) => {
     const applied = await stage.made(kind, settings, stored);
     const next = await stage
@@ -28,9 +29,9 @@ export function softwareStage() {
   return {
     ...stage,
     settled,
-    /** Runs as root, stops at the first failure, and returns the trimmed output. */
+    /** Runs a script as root, stops at the first failure and returns the trimmed output. */
     sh: async (script: string) => (await stage.host().must(`set -e\n${script}`)).trim(),
-    /** As `settled`, after a refresh. */
+    /** Refreshes the instance, applies the settings and asserts that the next plan is empty. */
     converge: async (kind: string, settings: PlainObject, stored: StoredInstance) =>
       settled(kind, settings, await refreshed(kind, stored)),
     imported: async (kind: string, identity: string): Promise<StoredInstance> => {
@@ -44,13 +45,15 @@ export function softwareStage() {
       expect(stage.provider().upgradeState(type, 0, json).diagnostics).toEqual([]);
       return imported[0]!;
     },
-    /** The object as a refresh finds it. */
+    /** Refreshes the instance and returns its attributes. */
     drifted: async (kind: string, stored: StoredInstance) => stage.object(await refreshed(kind, stored)),
-    /** The text of an apply's diagnostics; so with the next two. */
+    /** Applies the settings and returns the text of the diagnostics. */
     fails: async (kind: string, settings: PlainObject, stored?: StoredInstance) =>
       stage.problem(await stage.apply(kind, settings, stored && (await refreshed(kind, stored)))),
+    /** Destroys the instance and returns the text of the diagnostics. */
     remove: async (kind: string, stored: StoredInstance) =>
       stage.problem(await stage.driver(kind).apply(await refreshed(kind, stored), undefined)),
+    /** Plans the settings and returns the text of the diagnostics. */
     planned: async (kind: string, settings: PlainObject) =>
       (await stage.planProblems(kind, settings))
         .map(({ summary, detail }) => `${summary}\n${detail}`)
@@ -61,28 +64,31 @@ export function softwareStage() {
 export const install = (packages: string): string =>
   `DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install ${packages} >&2`;
 
-/** The files of packages without their maintainer scripts and the largest data, which takes a fraction of the time. */
+/**
+ * Returns a script that extracts packages without their maintainer scripts and largest dependencies, which is much
+ * faster than installing them.
+ */
 export const unpack = (packages: string): string =>
   `apt-get -qqy --no-install-recommends --print-uris install ${packages} | cut -d' ' -f2 | grep -Ev '^(perl|libperl|shared-mime|ca-cert|gnupg-l10n)' |
   while read -r deb; do dpkg-deb --fsys-tarfile "/srv/lab-apt/$deb" | tar -x --keep-directory-symlink --exclude=./usr/share/doc -C /; done; ldconfig`;
 
 export const server = "http://127.0.0.1:8080";
 
-/** Serves /srv/www as {@link server}, and goes there. */
+/** A script that serves /srv/www at {@link serverUrl} and changes to that directory. */
 export const serve =
   "mkdir -p /srv/www/cgi-bin; cd /srv/www; systemd-run -q -p Type=forking busybox httpd -p 8080 -h /srv/www";
 
-/** Prints the public half of a new key of root's. */
+/** Returns a script that generates a PGP key for root and prints the public key. */
 export const makePgpKey = (name: string): string =>
   `gpg -q --batch --passphrase '' --quick-gen-key ${name} rsa2048 sign never >&2; gpg --export --armor ${name}`;
 
-/** BusyBox as the shell and as every tool that it has, but unzip. */
+/** Scripts that switch the shell and all tools except unzip to BusyBox, and back. */
 export const busyboxFirst = {
   on: "busybox --install -s /usr/local/sbin; rm /usr/local/sbin/unzip; ln -sf busybox /bin/sh",
   off: "/bin/ln -sf dash /bin/sh; /bin/rm -f /usr/local/sbin/*",
 };
 
-/** uutils as every tool that it has. Needs the package `rust-coreutils`. */
+/** Scripts that switch the core utilities to uutils, and back. They require the package `rust-coreutils`. */
 export const uutilsFirst = {
   on: "ln -s /usr/lib/cargo/bin/coreutils/* /usr/local/sbin",
   off: "/bin/rm -f /usr/local/sbin/*",

@@ -1,4 +1,4 @@
-/** `absent` on a real host. */
+/** Tests `absent` on a real host. */
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
@@ -18,7 +18,7 @@ describeLab("absent", () => {
     "ln -s kept old",
     "ln -s nowhere old",
     "mkdir old; ln -s ../kept old/link",
-  ])("%s goes, and nothing else", async (script) => {
+  ])("removes only the entry created by %s", async (script) => {
     await prepare(script);
     await settled("absent", { path, recurse: true });
     expect(await listing()).toBe("kept kept/file");
@@ -27,22 +27,22 @@ describeLab("absent", () => {
   test.each([
     ["a directory that is not empty", "true", "/srv/a/kept", true, "recurse = true"],
     [
-      "a user's link on the way",
+      "a user's link in the path",
       "su plain -c 'ln -s /srv/a/kept ~/trap'",
       "/home/plain/trap/file",
       true,
       "link",
     ],
-    ["what may not be seen", "chmod 700 kept", "/srv/a/kept/file", false, "cannot access"],
+    ["an inaccessible path", "chmod 700 kept", "/srv/a/kept/file", false, "cannot access"],
   ])("%s is an error", async (_, script, target, become, text) => {
     await prepare(script);
-    // Beside another change the plan leaves the error to the apply.
+    // If another step changes the host, the plan defers the error to the apply.
     await settled("absent", { path });
     expect(await fails("absent", { path: target, ssh: ssh({ become }) })).toContain(text);
     expect(await listing()).toBe("kept kept/file");
   });
 
-  test("what comes back stays where drift is only warned of, also through an edit", async () => {
+  test("keeps a recreated file in drift mode warn, even when the step is edited", async () => {
     await prepare("touch old");
     const watched = { path, drift: { mode: "warn" } };
     const stored = await settled("absent", watched);
@@ -55,12 +55,12 @@ describeLab("absent", () => {
 
   const step = `step "old" {\nabsent { path = "${path}" }\n}\n`;
 
-  test("a plan says what goes", async () => {
+  test("the plan describes the object that will be removed", async () => {
     await prepare("ln -s kept old");
     expect(await circuitStage(lab, step).run("plan")).toContain('removes a symbolic link to "kept"');
   });
 
-  test.each([path, `${path}/sub/new`])("a step that makes %s contradicts it", async (other) => {
+  test.each([path, `${path}/sub/new`])("conflicts with a step that creates %s", async (other) => {
     await prepare("true");
     const { run } = circuitStage(lab, `${step}step "new" {\ndirectory { path = "${other}" }\n}`);
     expect(await run("plan", 1)).toContain("Conflicting path types");

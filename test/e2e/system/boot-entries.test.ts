@@ -1,4 +1,7 @@
-/** Entries of fstab that would stop the next boot. `findmnt --verify` and `mount -a` judge the entries that are written. */
+/**
+ * Tests fstab entries that would make the next boot fail. `findmnt --verify` and `mount -a` validate the entries that
+ * are written.
+ */
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -132,7 +135,7 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
     await expectBootable();
   });
 
-  test("creates the deleted mount point of an unmounted entry again", async () => {
+  test("recreates the deleted mount point of an unmounted entry", async () => {
     const stored = await settled("mount", unmounted);
     await must("rm -rf /mnt/data; ! findmnt --verify");
     await settled("mount", unmounted, stored);
@@ -186,7 +189,7 @@ command -v mkfs.vfat || ln -s /bin/false /usr/local/sbin/mkfs.vfat`);
     expect(text.includes("next boot will fail"), text).toBe(warns);
   });
 
-  test("replaces the label in the entry of a swap file that is created again", async () => {
+  test("replaces the label in the fstab entry of a recreated swap file", async () => {
     await must(
       "umask 077; head -c 1M /dev/zero >/var/swap; mkswap -L old /var/swap; echo 'LABEL=old none swap sw 0 0' >/etc/fstab",
     );

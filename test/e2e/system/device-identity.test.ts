@@ -1,6 +1,6 @@
 /**
- * Storage kinds after device names have changed. Links in /dev/lab stand for the names, and checksums of the loop devices show that
- * no disk was written to.
+ * Tests the storage kinds after device names have changed. Links in /dev/lab simulate the names, and checksums of the
+ * loop devices prove that no disk was written to.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -84,7 +84,7 @@ describeLab("device identity", () => {
     const before = await snapshot();
     expect(await refreshedPlanErrors(kind, settings, stored)).toContain(mismatch);
     expect(await refreshedPlanErrors(kind, undefined, stored)).toContain(mismatch);
-    // Without a refresh, and as if an earlier step had changed the host after the plan.
+    // Apply without a refresh, as if an earlier step had changed the host after the plan.
     expect(await forcedApplyErrors(kind, { ...settings, ...edit }, stored)).toContain(mismatch);
     expect(await forcedApplyErrors(kind, undefined, stored)).toContain(mismatch);
     expect(await snapshot()).toBe(before);
@@ -111,22 +111,19 @@ describeLab("device identity", () => {
     ["swap", { path: a }, foreignSwap],
     ["mount", mount, foreignExt4],
     ["lvm", group, foreignGroup],
-  ])(
-    "%s records the identity in a state that has none at the first refresh",
-    async (kind, settings, change) => {
-      await prepare(kind);
-      const stored = await settled(kind, settings);
-      const attributes = Object.entries(object(stored)).filter(([name]) => !name.includes("uuid"));
-      const old: StoredInstance = {
-        ...stored,
-        state: fromPlain(Object.fromEntries(attributes), stored.state.type),
-      };
-      const refreshed = await driver(kind).read(old);
-      expect(await refreshedPlanErrors(kind, settings, refreshed)).toBe("");
-      await must(change);
-      expect(await refreshedPlanErrors(kind, settings, refreshed)).toContain(mismatch);
-    },
-  );
+  ])("%s records the identity at the first refresh if the state lacks it", async (kind, settings, change) => {
+    await prepare(kind);
+    const stored = await settled(kind, settings);
+    const attributes = Object.entries(object(stored)).filter(([name]) => !name.includes("uuid"));
+    const old: StoredInstance = {
+      ...stored,
+      state: fromPlain(Object.fromEntries(attributes), stored.state.type),
+    };
+    const refreshed = await driver(kind).read(old);
+    expect(await refreshedPlanErrors(kind, settings, refreshed)).toBe("");
+    await must(change);
+    expect(await refreshedPlanErrors(kind, settings, refreshed)).toContain(mismatch);
+  });
 
   test("mount detects another disk with the blkid of BusyBox", async () => {
     await must(`mkfs.ext4 ${a} && ln -s /bin/busybox /usr/local/sbin/blkid`);
@@ -170,7 +167,7 @@ describeLab("device identity", () => {
       expect(await snapshot()).toBe(before);
     });
 
-    test("mount keeps the UUID when its options are edited meanwhile", async () => {
+    test("mount keeps the UUID when its options are edited while the disk is absent", async () => {
       await prepare("mount");
       const stored = await settled("mount", mount);
       await must(hideContents);
@@ -194,7 +191,7 @@ describeLab("device identity", () => {
           expect(await forcedApplyErrors(kind, undefined, absent)).toBe("");
         });
         expect(await must("cat /etc/fstab")).toBe("");
-        // Without a refresh, as if an earlier step had attached the disk.
+        // Apply without a refresh, as if an earlier step had attached the disk.
         expect(await forcedApplyErrors(kind, settings, absent)).toBe("");
         await must(`blkid -p ${a}`);
       },
@@ -285,7 +282,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
 
   test("uses a replaced disk only after state rm", () => replaceDisk(circuitStage(lab, steps).run));
 
-  test("a saved plan does not relabel another file system than the one that it was to adopt", async () => {
+  test("a saved plan does not relabel a file system other than the one it planned to adopt", async () => {
     const { run } = circuitStage(lab, steps);
     await must(`mkfs.ext4 -L old ${a}`);
     await run("plan -out=saved");
@@ -356,7 +353,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
       const { stderr } = await workspace.apply();
       expect(await must(`blkid -p ${a}`)).toBe(before);
       expect(stderr).toContain("Cannot delete an object that is still declared");
-      // The advice of the error.
+      // Follow the advice in the error message.
       await run(`apply -auto-approve -engine=${engine.program}`);
       expect(await must(`blkid -p ${a}`)).toBe(before);
     });

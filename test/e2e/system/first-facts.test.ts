@@ -1,4 +1,7 @@
-/** A host's first facts under an engine by itself, which plans them once more after earlier resources were applied. */
+/**
+ * Tests the first read of a host's facts under plain OpenTofu or Terraform, which plan them again after applying
+ * earlier resources.
+ */
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findEngines, titled } from "../../engines/engine.ts";
@@ -11,7 +14,7 @@ describeLab("first facts", () => {
   const lab = labHosts(1);
 
   test.each(titled(findEngines()))(
-    "%s: may change during the apply, or decide a for_each",
+    "with %s, facts can change during the apply or determine a for_each",
     async (_, engine) => {
       const host = lab.hosts[0]!;
       await host.must("hostname before; rm -f /srv/*.fact");

@@ -1,6 +1,4 @@
-/**
- * A host's name, time zone and locales, and that settings of the system survive a reboot.
- */
+/** Tests the hostname, time zone and locale kinds, and that system settings persist across a reboot. */
 
 import { beforeAll, expect, test } from "vitest";
 import { factsScript } from "../../../src/resources/data/facts/facts.ts";
@@ -8,7 +6,7 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { systemStage } from "./stage.ts";
 
-describeLab("kinds of the host", () => {
+describeLab("host settings", () => {
   const { lab, host, must, cat, settled, again, planText, removed, imported, driver, ssh } = systemStage();
   beforeAll(() =>
     must(`echo '127.0.1.1 one.example.com two' >>/etc/hosts
@@ -20,16 +18,16 @@ cd /usr/share/i18n/locales && sed '/^LC_CTYPE/,/^END LC_CTYPE/d' C | tee xx_XX y
     ["timezone", "Europe/Berln", "Europe/Berlin"],
     ["timezone", "Buenos_Aires", "America/Buenos_Aires"],
     ["locale", "de_DR.UTF-8", "de_DE.UTF-8"],
-  ])("%s %s: the plan has the nearest name", async (kind, name, near) => {
+  ])("%s %s: the plan suggests the closest name", async (kind, name, near) => {
     expect(await planText(kind, { name })).toMatch(new RegExp(`^error: .*Did you mean "${near}"`));
   });
 
-  test("beside other changes, a near miss is a warning", async () => {
+  test("a misspelled name is only a warning if other steps change the host", async () => {
     await planText("hostname", { name: "two" });
     expect(await planText("timezone", { name: "Europe/Berln" })).toMatch(/^warning: .*Berlin/);
   });
 
-  test("facts name a mount point without touching it", async () => {
+  test("facts list a mount point without accessing it", async () => {
     const trace = await must(`set -e; apt-get -qy install strace >&2
 mkdir /srv/stale; mount -t tmpfs /dev/stale /srv/stale
 strace -f -e trace=%file -o /run/trace sh <<'END' | grep '^mount /dev/stale /srv/stale' >&2
@@ -40,7 +38,7 @@ umount /srv/stale; cat /run/trace`);
     expect(trace).not.toContain("/srv/stale");
   });
 
-  test("hostname: the file drifts too, and cloud-init is mentioned", async () => {
+  test("hostname: repairs drift in /etc/hostname and mentions cloud-init in the plan", async () => {
     const made = await settled("hostname", { name: "two" });
     await must(
       "printf '# note\\nother\\n' >/etc/hostname; mkdir /etc/cloud; echo 'preserve_hostname: false' >/etc/cloud/cloud.cfg",
@@ -52,7 +50,7 @@ umount /srv/stale; cat /run/trace`);
     expect(await imported("hostname", "hostname")).toMatchObject({ name: "two" });
   });
 
-  test("timezone: another name or a copy of the zone is no change, and no zone is damaged", async () => {
+  test("timezone: treats an alias or a copy of the zone as unchanged and does not overwrite zone files", async () => {
     const made = await settled("timezone", { name: "UTC" });
     await must("ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime; echo Etc/UTC >/etc/timezone");
     expect(await again("timezone", { name: "UTC" }, made)).toBe("none");
@@ -70,7 +68,7 @@ umount /srv/stale; cat /run/trace`);
     expect(await must("mv /run/dbus.away /run/dbus; uname -n; date +%z")).toBe("alone\n+0400\n");
   });
 
-  test("locale: one is generated under either spelling, and others stay", async () => {
+  test("locale: accepts either spelling and keeps other locales", async () => {
     await must("localedef -c -i zz_ZZ -f ISO-8859-1 zz_ZZ 2>/dev/null; cp /etc/locale.gen /run/before");
     await settled("locale", { name: "C.UTF-8", default: true });
     const made = await settled("locale", { name: "de_DE.utf8" });
@@ -84,7 +82,7 @@ umount /srv/stale; cat /run/trace`);
     await must("cmp /etc/locale.gen /run/before && locale -a | grep zz_ZZ && ! locale -a | grep de_DE");
   });
 
-  test("with BusyBox as the shell and the tools, and after a reboot", async () => {
+  test("settings applied with BusyBox persist across a reboot", async () => {
     await must(`ln -sf busybox /bin/sh
 for tool in cat grep sed stat mount umount hostname readlink mktemp id; do ln -s /bin/busybox /usr/local/sbin/$tool; done`);
     const mount = { path: "/mnt/a b", source: "tmpfs", type: "tmpfs" };

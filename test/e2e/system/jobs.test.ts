@@ -1,6 +1,4 @@
-/**
- * Cron jobs, unit files and timers, with the real cron and systemd.
- */
+/** Tests cron jobs, unit files and timers with the real cron and systemd. */
 
 import { describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -17,7 +15,7 @@ describeLab("kinds that run programs", () => {
   describe("cron", () => {
     const job = { name: "job", schedule: "0 0 1 1 *", command: "true" };
 
-    test("cron runs both forms", async () => {
+    test("cron runs jobs from both /etc/cron.d and a crontab", async () => {
       const now = { name: "now", schedule: "@reboot" };
       const inFile = {
         ...now,
@@ -50,7 +48,7 @@ describeLab("kinds that run programs", () => {
       },
     );
 
-    test("a crontab has one line for each name, and keeps the bytes of all others", async () => {
+    test("keeps one crontab line per job name and leaves all other lines unchanged", async () => {
       await must("printf '# caf\\351\\n\\n@yearly  theirs\\n' >/run/theirs; crontab -u plain /run/theirs");
       const ours = { ...job, crontab: "plain" };
       const [one, two] = await Promise.all([
@@ -82,10 +80,10 @@ END`);
     });
 
     test.each([
-      [{ user: "plian" }, "no user plian"],
-      [{ crontab: "plian" }, "no user plian"],
+      [{ user: "plian" }, "The user plian does not exist"],
+      [{ crontab: "plian" }, "The user plian does not exist"],
       [{ crontab: "root" }, "crontab that cannot be read"],
-    ])("%j is an error of the plan", async (settings, text) => {
+    ])("the plan reports an error for %j", async (settings, text) => {
       expect(await planText("cron", { ...job, ...settings, ssh: ssh({ become: false }) })).toContain(text);
     });
   });
@@ -94,7 +92,7 @@ END`);
     const content = (target: string) =>
       `[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=${target}.target\n`;
 
-    test("a unit runs, follows its [Install] section, survives a broken edit, and stops when it goes", async () => {
+    test("starts a unit, follows its [Install] section, rejects a broken edit and stops the unit on removal", async () => {
       const unit = { name: "own.service", content: content("multi-user"), enabled: true, running: true };
       const moved = await settled(
         "systemd_unit",
@@ -111,7 +109,7 @@ END`);
       await must("! systemctl is-active own && ! find /etc/systemd /run/.conn3x* -name own.service | grep .");
     });
 
-    test("a drop-in takes effect, is verified with its unit, and leaves that running", async () => {
+    test("applies a drop-in, verifies it with its unit and keeps the unit running on removal", async () => {
       const dropIn = { name: "cron.service", drop_in: "nice", content: "[Service]\nNice=7\n" };
       const made = await settled("systemd_unit", dropIn);
       expect(await must("systemctl show -p Nice cron")).toBe("Nice=7\n");
@@ -127,7 +125,7 @@ END`);
       );
     });
 
-    test("the instances of a template stop with it; a unit of a package does not", async () => {
+    test("removal stops the instances of a template but not a unit that a package provides", async () => {
       const template = await settled("systemd_unit", {
         name: "many@.service",
         content: content("multi-user"),
@@ -158,12 +156,12 @@ END`);
   test.each([
     ["service", { name: "corn", running: true }, "cron"],
     ["systemd_unit", { name: "corn.service", drop_in: "a", content: "[Unit]" }, "cron.service"],
-  ])("%s: the plan has the nearest unit", async (kind, settings, near) => {
+  ])("%s: the plan suggests the closest unit name", async (kind, settings, near) => {
     expect(await planText(kind, settings)).toContain(`Did you mean "${near}"?`);
   });
 
   describe("timer", () => {
-    test("an interval alone fires, and the shell gets the command as it is written", async () => {
+    test("runs a timer that has only an interval and passes the command to the shell unchanged", async () => {
       const command = `b='c\\d'\n[ -s timer ] || printf '%s|' "$A" "\${b}" "$(id -un)" ";" >timer`;
       const made = await settled("timer", {
         name: "soon",
@@ -181,7 +179,7 @@ END`);
     test.each([
       [{ name: "wrong", on_calendar: "dayly", interval: "1d" }, "Failed to parse calendar specification"],
       [{ name: "ssh", interval: "1d" }, "a service with this name already exists"],
-    ])("%j writes nothing", async (settings, text) => {
+    ])("writes no unit files for %j", async (settings, text) => {
       expect(await applyText("timer", { ...settings, command: "true" })).toContain(text);
       await must(`! ls /etc/systemd/system/${settings.name}.*`);
     });

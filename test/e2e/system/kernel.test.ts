@@ -1,5 +1,6 @@
 /**
- * Kernel parameters on a real host (those of its own network namespace); modules, SELinux and AppArmor against stand-ins.
+ * Tests kernel parameters in a real host's own network namespace. Kernel modules, SELinux and AppArmor are tested
+ * against stubs.
  */
 
 import { beforeAll, describe, expect, test } from "vitest";
@@ -8,7 +9,7 @@ import { labContractSuite } from "../lab-contract.ts";
 import { systemStage } from "./stage.ts";
 import { apparmorStandIn, moduleStandIn, selinuxStandIn } from "./stand-ins.ts";
 
-describeLab("kinds of the kernel", () => {
+describeLab("kernel settings", () => {
   const { lab, must, cat, install, settled, apply, again, problem, planText, applyText, removed, imported } =
     systemStage();
   beforeAll(async () => {
@@ -23,12 +24,12 @@ describeLab("kinds of the kernel", () => {
     ["kernel_module", { name: "usb-storge" }, "usb_storage"],
     ["selinux", { boolean: "http_use_nfs", enabled: true }, "httpd_use_nfs"],
     ["apparmor_profile", { name: "lsb-release" }, "lsb_release"],
-  ])("%s %j: the plan has the nearest name", async (kind, settings, name) => {
+  ])("%s %j: the plan suggests the closest name", async (kind, settings, name) => {
     expect(await planText(kind, settings)).toMatch(new RegExp(`^error: .*Did you mean "${name}"`));
   });
 
   describe("sysctl", () => {
-    test("tabs are no change, duplicates go, and others' bad lines stay and do not matter", async () => {
+    test("ignores whitespace differences, removes duplicates and keeps unrelated invalid lines", async () => {
       await must(
         "printf 'no.such = 1\\nnet/ipv4/tcp_rmem=1 2 3\\n# note\\n-net.ipv4.tcp_rmem = 4 5 6' >/etc/sysctl.d/50-a.conf",
       );
@@ -42,14 +43,14 @@ describeLab("kinds of the kernel", () => {
       });
     });
 
-    test("what the kernel rejects is not stored", async () => {
+    test("does not persist a value that the kernel rejects", async () => {
       expect(await applyText("sysctl", { name: "net.ipv4.ip_default_ttl", value: "999" })).toContain(
         "Invalid argument",
       );
       await must("! grep -r default_ttl /etc/sysctl.d");
     });
 
-    test("what the kernel adjusts is one warning, and drift is still seen", async () => {
+    test("warns once when the kernel normalizes a value, and still detects drift", async () => {
       const ports = { name: "net.ipv4.ip_local_reserved_ports", value: "9002,9001,9000" };
       const applied = await apply("sysctl", ports);
       expect(problem(applied)).toContain("was set to 9002,9001,9000, but the kernel reports 9000-9002");
@@ -59,14 +60,14 @@ describeLab("kinds of the kernel", () => {
       await settled("sysctl", { ...ports, value: "" }, applied);
     });
 
-    test("a file that is read later is named", async () => {
+    test("warns about a file that overrides the parameter at boot", async () => {
       await must("echo net.ipv4.tcp_sack=1 >>/etc/sysctl.conf");
       expect(await planText("sysctl", { name: "net.ipv4.tcp_sack", value: "0" })).toContain(
         "warning: /etc/sysctl.conf sets",
       );
     });
 
-    test("many at once, also missing, write-only and stored-only ones", async () => {
+    test("sets several parameters concurrently, including missing, write-only and file-only ones", async () => {
       const all = [
         { name: "net.none.a", ignore_missing: true },
         { name: "net.ipv4.route.flush" },
@@ -80,7 +81,7 @@ describeLab("kinds of the kernel", () => {
   });
 
   describe("kernel_module", () => {
-    test("a built-in module is loaded, and cannot be blocked", async () => {
+    test("treats a built-in module as loaded and refuses to block it", async () => {
       await settled("kernel_module", { name: "unix" });
       expect(await planText("kernel_module", { name: "unix", state: "blocked" })).toContain(
         "it cannot be blocked",
@@ -97,7 +98,7 @@ describeLab("kinds of the kernel", () => {
       await must("cp /root/fstab /etc/fstab");
     });
 
-    test("parameters that have to wait are named; a blocked module does not load by name", async () => {
+    test("reports parameters that need a module reload, and prevents a blocked module from loading", async () => {
       const name = "usb-storage";
       const loaded = await settled("kernel_module", { name });
       const changed = await apply("kernel_module", { name, options: { quirks: "a b" } }, loaded);
@@ -114,13 +115,13 @@ describeLab("kinds of the kernel", () => {
   });
 
   describe("selinux", () => {
-    test("a boolean that is only set in the kernel is stored too", async () => {
+    test("persists a boolean that was set only in the running kernel", async () => {
       await must("setsebool -P httpd_use_nfs off; setsebool httpd_use_nfs on");
       await settled("selinux", { boolean: "httpd_use_nfs", enabled: true });
       expect(await cat("/var/lib/selinux/targeted/active/booleans.local")).toBe("httpd_use_nfs=1\n");
     });
 
-    test("files are labelled when their rule comes and when it goes", async () => {
+    test("relabels files when their rule is added and when it is removed", async () => {
       await must("mkdir /srv/web.d");
       const rule = { files: "/srv/web\\.d(/.*)?", type: "httpd_sys_content_t" };
       const made = await settled("selinux", rule);
@@ -129,7 +130,7 @@ describeLab("kinds of the kernel", () => {
       expect(await cat("/run/restorecon")).toBe("-R /srv/web.d\n".repeat(2));
     });
 
-    test("disabled waits for a reboot, and the way back leads through permissive", async () => {
+    test("disabling takes effect after a reboot, and re-enabling requires permissive mode first", async () => {
       expect(await planText("selinux", { mode: "disabled" })).toContain(
         "permissive until the host is rebooted",
       );
@@ -144,7 +145,7 @@ describeLab("kinds of the kernel", () => {
   });
 
   describe("apparmor_profile", () => {
-    test("a broken policy is not written; a renamed or removed profile is unloaded", async () => {
+    test("does not write an invalid policy, and unloads a renamed or removed profile", async () => {
       const profile = (name: string, rule = "") => ({
         name: "own",
         content: `profile ${name} {\n${rule}}\n`,
@@ -158,7 +159,7 @@ describeLab("kinds of the kernel", () => {
       expect(await cat("/sys/kernel/security/apparmor/.remove")).toBe("new");
     });
 
-    test("the file of a package is neither edited nor removed", async () => {
+    test("does not edit or remove a profile file that belongs to a package", async () => {
       const made = await settled("apparmor_profile", {
         name: "lsb_release",
         mode: "complain",

@@ -8,10 +8,9 @@ import { basename, join } from "node:path";
 import type { LabHost } from "../../support/lab/host.ts";
 
 /**
- * Gives the host a blank, sparse device as `/dev/lab/NAME`. The kernel frees it once it is released and unmounted, also when this
- * process is killed.
- *
- * @returns releases it
+ * Attaches a blank, sparse device to the host as `/dev/lab/NAME`. The kernel frees the device once it is released and
+ * unmounted, even if this process is killed.
+ * @returns a function that releases the device
  */
 export async function attachDevice(host: LabHost, name: string, size: string): Promise<() => void> {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-loop-"));

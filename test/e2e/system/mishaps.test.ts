@@ -1,4 +1,7 @@
-/** What happens to a host in the middle of an apply: the steps before it are recorded, and the next apply does the rest. */
+/**
+ * Tests host failures in the middle of an apply. The completed steps are recorded, and the next apply runs the
+ * remaining ones.
+ */
 import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { circuitStage } from "../circuit-stage.ts";
@@ -9,7 +12,10 @@ const step = (name: string, kind: string, ...settings: string[]): string =>
 const demo = step("hit", "package", 'name = "conn3x-demo"');
 const isInstalled = 'test -z "$(dpkg --audit)" -a -e /etc/conn3x-demo.conf';
 
-/** Runs once, as a child of dpkg, when that has marked its first package as half-installed. */
+/**
+ * Returns a script that makes dpkg run `script` once as a child process, right after it marks its first package as
+ * half-installed.
+ */
 const whileUnpacking = (
   script: string,
 ): string => `dpkg --purge --force-remove-reinstreq conn3x-demo conn3x-lib
@@ -17,11 +23,11 @@ echo '#!/bin/sh
 [ "$1" = --fsys-tarfile ] || exec /usr/bin/dpkg-deb "$@"
 rm /usr/sbin/dpkg-deb; ${script}' >/usr/sbin/dpkg-deb; chmod +x /usr/sbin/dpkg-deb`;
 
-describeLab("the next apply repairs", { timeout: 180_000 }, () => {
+describeLab("the next apply recovers from", { timeout: 180_000 }, () => {
   const lab = labHosts(1);
   const sh = (script: string) => lab.hosts[0]!.must(script);
 
-  /** The steps between two that each leave a line. */
+  /** Creates a circuit that runs the steps between two marker steps, each of which appends a line to /srv/ran. */
   async function around(steps: string) {
     await sh("rm -f /srv/ran");
     const mark = (name: string) => step(name, "command", `run = "echo ${name} >>/srv/ran"`);
@@ -62,7 +68,7 @@ describeLab("the next apply repairs", { timeout: 180_000 }, () => {
     await repairs("grep -qx new /small/conf");
   });
 
-  test("a user that vanished", async () => {
+  test("a user that was deleted during the apply", async () => {
     const { fails, repairs } = await around(
       step("account", "user", 'name = "webapp"') +
         step("somebody", "command", 'run = "userdel webapp"') +

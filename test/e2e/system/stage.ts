@@ -1,6 +1,4 @@
-/**
- * @module What the tests of system kinds ask again and again.
- */
+/** @module Shared helpers for testing the system kinds. */
 import { expect } from "vitest";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
@@ -11,13 +9,16 @@ import { kindStage } from "../kind-stage.ts";
 export function systemStage() {
   const stage = kindStage();
   const must = (script: string) => stage.host().must(script);
-  /** Applied without a word, and with nothing to do afterwards. */
+  /** Applies the settings, and asserts that there are no diagnostics and that the next plan is empty. */
   const settled = async (kind: string, settings: PlainObject, stored?: StoredInstance) => {
     const applied = await stage.made(kind, settings, stored && (await stage.driver(kind).read(stored)));
     expect(await stage.again(kind, settings, applied)).toBe("none");
     return applied;
   };
-  /** Plans without the driver, which fails the test on errors. Undefined settings plan a removal. */
+  /**
+   * Plans directly with the provider, because the driver would fail the test on errors. Undefined settings plan a
+   * removal.
+   */
   const plan = async (kind: string, settings: PlainObject | undefined, stored?: StoredInstance) => {
     const type = `conn3x_${kind}`;
     const objectType = schemaType(stage.provider().schema.resources.get(type)!);
@@ -36,8 +37,8 @@ export function systemStage() {
     refreshedPlanErrors: async (kind: string, settings: PlainObject | undefined, stored: StoredInstance) =>
       errorText((await plan(kind, settings, await stage.driver(kind).read(stored))).response.diagnostics),
     /**
-     * Returns the errors of an apply that ignores those of its plan, as in a run where an earlier step changes the host.
-     *
+     * Applies a plan even if it has errors, as happens when an earlier step changes the host, and returns the apply's
+     * errors.
      * @param change a script that runs between the plan and the apply
      */
     async forcedApplyErrors(
@@ -55,7 +56,10 @@ export function systemStage() {
     settled,
     install: (packages: string) =>
       must(`DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ${packages}`),
-    /** The errors and warnings of a plan. Errors only count while it is the only object of its test. */
+    /**
+     * Returns the errors and warnings of a plan. Plan checks report errors only if the test has planned no other
+     * object.
+     */
     planText: async (kind: string, settings: PlainObject) =>
       (await stage.planProblems(kind, settings))
         .map(({ severity, detail }) => `${severity}: ${detail}`)

@@ -1,16 +1,19 @@
 /**
- * @module Stand-ins for what a container must not do to the kernel that it shares with the machine: swap, modules, SELinux and
- * AppArmor. They are fixtures, not the real thing: each writes what the kernel would show into a file that hides the kernel's.
- * modprobe's configuration and AppArmor's policy still go through the real parsers.
+ * @module Stubs for swap, kernel modules, SELinux and AppArmor, which a container must not change because it shares the
+ * machine's kernel. Each stub writes simulated kernel output to a file that is mounted over the real one. The modprobe
+ * configuration and AppArmor policies are still read by the real parsers.
  */
 const program = (name: string, body: string): string =>
   `cat >/usr/local/sbin/${name} <<'END'\n#!/bin/sh -e\n${body}\nEND\nchmod +x /usr/local/sbin/${name}`;
 
-/** A host's `/sys` is a tmpfs of its own, with parts of the kernel's mounted into it. */
+/**
+ * Returns a script that mounts an empty tmpfs at the path. A lab host's `/sys` is a private tmpfs with parts of the
+ * real sysfs mounted into it.
+ */
 const emptyDirectory = (path: string): string =>
   `{ [ -d ${path} ] || { mount -o remount,rw /sys && mkdir ${path}; }; } && mount -t tmpfs none ${path} || exit`;
 
-/** proc_swaps(5) */
+/** A script that installs stubs for swapon and swapoff, based on proc_swaps(5). */
 export const swapStandIn = `echo 'Filename Type Size Used Priority' >/run/swaps && mount --bind /run/swaps /proc/swaps || exit
 ${program(
   "swapon",
@@ -21,7 +24,10 @@ printf '%s file\\t1020\\t0\\t%s\\n' "$(realpath "$1")" "$priority" >>/run/swaps`
 )}
 ${program("swapoff", `row="^$(realpath "$1") "; grep "$row" /run/swaps; rest=$(grep -v "$row" /run/swaps); echo "$rest" >/run/swaps`)}`;
 
-/** The kernel's Documentation/ABI/stable/sysfs-module, and modules.dep(5). */
+/**
+ * A script that installs stubs for modprobe and rmmod, based on modules.dep(5) and the kernel's
+ * Documentation/ABI/stable/sysfs-module.
+ */
 export const moduleStandIn = `${emptyDirectory("/sys/module")}
 index=/lib/modules/$(uname -r); mkdir -p $index
 printf '%s\\n' kernel/drivers/net/dummy.ko: 'kernel/drivers/usb/storage/usb-storage.ko.xz: kernel/usbcore.ko.xz' >$index/modules.dep
@@ -38,7 +44,10 @@ ${program("rmmod", 'rm -r "/sys/module/$(echo "$1" | tr - _)"')}`;
 
 const store = "/var/lib/selinux/targeted/active";
 
-/** selinuxfs, and the local files of libsemanage's store. */
+/**
+ * A script that installs stubs for the SELinux tools, which simulate selinuxfs and the local files of the libsemanage
+ * store.
+ */
 export const selinuxStandIn = `${emptyDirectory("/sys/fs/selinux")}
 mkdir -p /sys/fs/selinux/booleans /etc/selinux ${store}
 printf 0 >/sys/fs/selinux/enforce; printf '0 0' >/sys/fs/selinux/booleans/httpd_use_nfs
@@ -62,7 +71,10 @@ cd ${store}
 mv new $file.local`,
 )}`;
 
-/** apparmor(7). `.remove` only records the last name that was written to it. */
+/**
+ * A script that installs a stub for apparmor_parser, based on apparmor(7). `.remove` only records the last name that
+ * was written to it.
+ */
 export const apparmorStandIn = `${emptyDirectory("/sys/kernel")}
 mkdir -p /sys/kernel/security/apparmor; : >/sys/kernel/security/apparmor/profiles
 ${program(

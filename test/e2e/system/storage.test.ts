@@ -1,5 +1,6 @@
 /**
- * Mounts, file systems, swap and LVM on loop devices. Volumes are not activated and swapon is a stand-in: both would change the machine.
+ * Tests mounts, file systems, swap and LVM on loop devices. Volumes are not activated and swapon is a stub, because
+ * both would affect the test machine.
  */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
@@ -11,7 +12,7 @@ import { attachDevice } from "./loop-devices.ts";
 import { systemStage } from "./stage.ts";
 import { swapStandIn } from "./stand-ins.ts";
 
-describeLab("kinds of storage", () => {
+describeLab("storage kinds", () => {
   const {
     lab,
     host,
@@ -52,7 +53,7 @@ describeLab("kinds of storage", () => {
     const tmpfs = { source: "tmpfs", type: "tmpfs" };
     const bind = { type: "none", options: ["bind"] };
 
-    test("a device is one under all its names; a mount that fails leaves the old one", async () => {
+    test("recognizes a device by any of its names, and restores the old mount if a new one fails", async () => {
       const { uuid } = object(await settled("filesystem", { device: a, type: "ext4" }));
       const data = {
         path: "/mnt/data",
@@ -82,14 +83,14 @@ describeLab("kinds of storage", () => {
       await must("rmdir /mnt/data");
     });
 
-    test("a misspelled option is named, and reaches neither fstab nor the tree", async () => {
+    test("reports a misspelled option and creates neither an fstab entry nor a mount point", async () => {
       const wrong = { ...tmpfs, path: "/mnt/new/deep", options: ["noexce", "nofail"] };
       expect(await planText("mount", wrong)).toContain('Did you mean "noexec"?');
       expect(await applyText("mount", wrong)).toContain("could not mount");
       expect(await must("cat /etc/fstab; ! [ -e /mnt/new ]")).toBe("# theirs\n");
     });
 
-    test("a bind mount is made once, and its flags are its own", async () => {
+    test("creates a bind mount only once and does not apply its flags to the source", async () => {
       await must("mkdir -p /srv/from/sub; mount -t tmpfs none /srv/from/sub");
       const bound = { ...bind, path: "/mnt/to", source: "/srv/from" };
       const readOnly = await settled(
@@ -104,7 +105,7 @@ describeLab("kinds of storage", () => {
       await must("! findmnt /mnt/to && findmnt /srv/from/sub");
     });
 
-    test("what was mounted before keeps its data, and stays mounted", async () => {
+    test("keeps an existing mount and its data", async () => {
       await must("touch /dev/shm/kept");
       expect(await planText("mount", { path: "/dev/shm", source: a, type: "ext4" })).toContain(
         "error: tmpfs (tmpfs) is already mounted on",
@@ -157,7 +158,7 @@ describeLab("kinds of storage", () => {
       await removed("mount", await settled("mount", { ...image, options: ["noauto", "nosuid", "nodev"] }));
     });
 
-    test("a user's directories can be mounted, and that user's links lead nowhere", async () => {
+    test("mounts a user's directories but does not follow that user's links", async () => {
       await must("su plain -c 'cd; mkdir own; touch own/file; ln -s /root link'");
       const home = {
         ...bind,
@@ -185,7 +186,7 @@ describeLab("kinds of storage", () => {
     test.each([
       ["dos partition table", `head -c 510 /dev/zero >${a}; printf '\\125\\252' | dd of=${a} bs=1 seek=510`],
       ["LVM2_member", `pvcreate ${a}`],
-    ])("%s is only overwritten by name, and only once", async (overwrite, prepare) => {
+    ])("overwrites %s only if overwrite names it, and only once", async (overwrite, prepare) => {
       await must(prepare);
       // A run remembers its first plan of each device name, so this plan uses another name.
       const device = (await must(`readlink ${a}`)).trim();
@@ -197,14 +198,14 @@ describeLab("kinds of storage", () => {
       expect(await imported("filesystem", a)).toMatchObject({ type: "ext4", uuid });
     });
 
-    test("a probe that says nothing is not a blank device", async () => {
+    test("does not treat empty blkid output as a blank device", async () => {
       await must("ln -s /bin/true /usr/local/sbin/blkid");
       const text = await planText("filesystem", ext4);
       await must("rm /usr/local/sbin/blkid");
       expect(text).toContain("error: The device cannot be probed");
     });
 
-    test("an ordinary file is not an image", async () => {
+    test("refuses to format a regular file that contains data", async () => {
       await must("cp /bin/bash /srv/program");
       expect(await applyText("filesystem", { ...ext4, device: "/srv/program" })).toContain(
         "not a blank image",
@@ -224,7 +225,7 @@ describeLab("kinds of storage", () => {
       await must(`! blkid -p ${a}`);
     });
 
-    test("it grows; another file system under its name is not erased", async () => {
+    test("grows a file system, and does not erase a different one on the same device", async () => {
       await must(`mkfs.ext4 -b 4096 ${a} 100M`);
       const grown = await settled("filesystem", { ...ext4, grow: true, on_remove: "delete" });
       await must(`dumpe2fs -h ${a} | grep 'Block count: *${404 * 256}' && mkfs.ext4 -F ${a}`);
@@ -244,7 +245,7 @@ describeLab("kinds of storage", () => {
       expect(await planText("swap", settings)).toContain(text);
     });
 
-    test("each area has one entry, under the name that it had", async () => {
+    test("writes one fstab entry per swap area and keeps the existing source name", async () => {
       await must(`mkswap -L old ${a}; echo 'LABEL=old swap swap discard 0 0' >/etc/fstab`);
       await settled("swap", { path: a, active: false });
       await settled("swap", { path: b, priority: 0 });
@@ -254,7 +255,7 @@ describeLab("kinds of storage", () => {
       expect(await imported("swap", b)).toMatchObject({ priority: 0 });
     });
 
-    test("a size that does not fit leaves the old file in use", async () => {
+    test("keeps the old swap file in use if the new size does not fit", async () => {
       await must("mkdir /small; mount -t tmpfs -o size=4M,mode=755 none /small");
       const small = { path: "/small/swap", size: "1M" };
       const made = await settled("swap", small);
@@ -270,7 +271,7 @@ describeLab("kinds of storage", () => {
     const group = { name: "data", devices: [a], lvcreate_options: ["-Zn"], on_remove: "delete" };
     const sizes = () => must("lvs --noheadings -o lv_name,lv_size data | xargs");
 
-    test("rounded sizes and shares settle, grow with the group, and never shrink", async () => {
+    test("rounded and percentage sizes converge, grow with the group and never shrink", async () => {
       const volumes = { all: "100%FREE", half: "50%VG", odd: "10M" };
       const made = await settled("lvm", { ...group, volumes });
       expect(await sizes()).toBe("all 188.00m half 200.00m odd 12.00m\n");
@@ -287,7 +288,7 @@ describeLab("kinds of storage", () => {
       expect(await sizes()).toBe("all 188.00m\n");
     });
 
-    test("a device with data does not join, and a removed group leaves its devices blank", async () => {
+    test("refuses to add a device that contains data, and wipes the devices of a removed group", async () => {
       await must(`mkfs.ext2 ${b} 4M`);
       expect(await planText("lvm", { ...group, devices: [a, b] })).toContain(
         `error: ${b} already contains data (ext2)`,
