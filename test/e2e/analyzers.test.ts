@@ -1,6 +1,4 @@
-/**
- * Analyzers on real hosts: every engine's plan gives the same findings, and none gives a secret away.
- */
+/** Tests analyzers on real hosts. Every engine's plan must produce the same findings, and none may leak a secret. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -59,7 +57,7 @@ circuit "web" {
 
   const engines = titled(findEngines()).map(([title, { program }]) => [title, program]);
   describe.each([["embedded", "embedded"], ...engines])("%s", (_, engine) => {
-    /** @returns the exit code, and the rules of the findings that count */
+    /** Runs a command line and returns its exit code, followed by the rules of all findings that are not allowed. */
     async function run(line: string): Promise<readonly unknown[]> {
       const [command = "", ...rest] = line.split(" ");
       const { status, output } = await conn3x(
@@ -88,7 +86,10 @@ circuit "web" {
       await hosts()[0].must("test ! -e /srv/note");
     });
 
-    test("saved plans, parts, batches and destroy", { tags: ["exhaustive"], timeout: 600_000 }, async () => {
+    test("analyzes saved plans, partial runs, rollouts and destroy", {
+      tags: ["exhaustive"],
+      timeout: 600_000,
+    }, async () => {
       configure('allow_findings = { "rollout/database-restart" = "Not in use yet." }');
       expect(await run("plan -out=saved")).toEqual([1, "rollout/fleet-share"]);
       expect(existsSync(path("saved"))).toBe(false);

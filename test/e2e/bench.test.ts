@@ -1,4 +1,4 @@
-/** The benchmark against peers measures only runs that did the work. */
+/** Checks that the benchmark against other tools only measures runs that actually configured the hosts. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { conn3x } from "../bench/peers/conn3x.ts";
@@ -10,7 +10,7 @@ import { bundledProgram } from "./bundled.ts";
 
 const program = bundledProgram();
 
-describeLab("a contest", () => {
+describeLab("the comparison benchmark", () => {
   const stage = labHosts(2);
 
   async function measured(tool: Tool, scenarios: Setup["scenarios"]): Promise<readonly string[]> {
@@ -24,7 +24,7 @@ describeLab("a contest", () => {
     return runs;
   }
 
-  test("takes Conn3x through the scenarios", async () => {
+  test("runs Conn3x through the scenarios", async () => {
     expect(await measured(conn3x(program.file), ["no-op", "edit", "drift"])).toEqual([
       "Conn3x first",
       "floor first",

@@ -1,4 +1,7 @@
-/** What runs may cost a host: round trips from the log, processes and bytes as strace(1) and tee(1) see them there. */
+/**
+ * Limits the cost of a run on a host. Round trips are counted from the log, processes with strace(1), and bytes with
+ * tee(1).
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,7 +46,10 @@ systemctl restart ssh`),
     expect(status, output).toBe(0);
   }
 
-  /** Processes include the login's shell and every subshell; kilobytes are those that the host receives. @returns the programs that ran */
+  /**
+   * Runs a command, asserts that it stays within the budget, and returns the programs that ran on the host. `processes`
+   * includes the login shell and all subshells. `kilobytes` counts the data that the host receives.
+   */
   async function expectAtMost(
     budget: Readonly<Record<"roundTrips" | "processes" | "kilobytes", number>>,
     ...args: readonly string[]
@@ -64,7 +70,7 @@ systemctl restart ssh`),
     return programs;
   }
 
-  test("a plan with nothing to do, of 60 steps of 20 kinds", async () => {
+  test("a no-op plan of 60 steps of 20 kinds stays within its budget", async () => {
     const steps = stepsOf(commonKinds, upTo(3));
     expect(steps).toHaveLength(60);
     configure(steps);
@@ -83,7 +89,7 @@ systemctl restart ssh`),
     expect(log).not.toContain("hostkeys-prove");
   });
 
-  test("a first apply of 21 steps about files, with its plan", async () => {
+  test("a first apply of 21 file-related steps stays within its budget", async () => {
     configure([
       ...stepsOf({ directory: (n) => ({ path: `/srv/d${n}` }) }, upTo(2)),
       ...stepsOf({ file: (n) => ({ path: `/srv/d0/f${n}`, content: "text" }) }, upTo(12)),
@@ -93,7 +99,7 @@ systemctl restart ssh`),
     await expectAtMost({ roundTrips: 5, processes: 85, kilobytes: 132 }, "apply", "-auto-approve");
   });
 
-  test("a first apply of a package and a service with its handler", async () => {
+  test("a first apply of a package, a service and a handler stays within its budget", async () => {
     configure([
       ...stepsOf({ package: () => ({ name: "tree" }) }, [0]),
       'step "config" {\nfile {\npath = "/etc/lab-web/config"\ncontent = "a"\n}\nnotify = [handler.web]\n}\n',
@@ -106,12 +112,12 @@ systemctl restart ssh`),
       "-auto-approve",
     );
     const runs = (name: string) => programs.filter((path) => path.endsWith(`/${name}`)).length;
-    // apt reads all its lists each time: to simulate in the plan, to fetch them, and to install.
+    // Each apt call is slow because it reads all package lists. Three are needed: simulate, update and install.
     expect([runs("apt-get"), runs("apt-cache")]).toEqual([3, 0]);
     expect(runs("systemctl")).toBeLessThanOrEqual(11);
   });
 
-  test("a first apply of a tree of 10 directories with a file each", async () => {
+  test("a first apply of a tree with 10 directories stays within its budget", async () => {
     for (const n of upTo(10)) {
       mkdirSync(join(directory, `site/${n}`), { recursive: true });
       writeFileSync(join(directory, `site/${n}/f`), "text");

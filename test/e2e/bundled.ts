@@ -1,6 +1,4 @@
-/**
- * @module The command and the provider, bundled from the present sources.
- */
+/** @module Bundles the CLI and the provider from the current sources. */
 import { spawn } from "node:child_process";
 import { rmSync } from "node:fs";
 import { beforeAll } from "vitest";
@@ -9,7 +7,7 @@ import { bundleProgram } from "../support/program.ts";
 import type { Outcome } from "./scenario.ts";
 
 export interface Bundled {
-  /** Path of the command; there in tests and hooks only. */
+  /** The path of the CLI bundle. It is only available inside tests and hooks. */
   readonly file: string;
   /** Path of the provider. */
   provider(): string;
@@ -17,7 +15,7 @@ export interface Bundled {
   run(directory: string, args: readonly string[]): Promise<Outcome>;
 }
 
-/** To be called at the top of a test file. */
+/** Registers a hook that builds the bundles. Call it at the top level of a test file. */
 export function bundledProgram(): Bundled {
   let file: string;
   let provider: Awaited<ReturnType<typeof bundleProvider>>;

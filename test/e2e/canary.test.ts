@@ -1,4 +1,7 @@
-/** A handler before a health check, a canary first, groups and tags: with every engine, by what real hosts show. */
+/**
+ * Tests canary rollouts, health checks that wait for a handler, and selection by group and tag, with every engine on
+ * real hosts.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,7 +15,7 @@ const engines: readonly (readonly [string, readonly string[]])[] = [
   ...findEngines().map(({ name, program }): [string, string[]] => [name, [`-engine=${program}`]]),
 ];
 
-describeLab("a canary and chosen steps", () => {
+describeLab("canary rollouts and step selection", () => {
   const lab = labHosts(2);
   const hosts = (groups: string) => `{
     web1 = { address = "${lab.hosts[0]!.address}", groups = [] }
@@ -74,7 +77,7 @@ circuit "web" {
 }
 `;
   const waits = "depends_on = [handler.reload]";
-  /** What ran on web1 and on web2 since the last look. */
+  /** Returns and clears the log of commands that ran on web1 and web2. */
   const logs = () =>
     Promise.all(
       lab.hosts.map((host) => host.must('touch /srv/log; printf %s "$(xargs </srv/log)"; rm /srv/log')),
@@ -103,7 +106,7 @@ circuit "web" {
       await Promise.all(lab.hosts.map((host) => host.must("cd /srv; rm -f config loaded sick log")));
     });
 
-    test("a check that comes before its handler stops the rollout at the canary, with advice", async () => {
+    test("stops at the canary and suggests depends_on when a check fails before its handler has run", async () => {
       write(circuit(""));
       const output = await apply(1, "one");
       expect(await logs()).toEqual(["", "base migrate"]);
@@ -114,7 +117,7 @@ circuit "web" {
       );
     });
 
-    test("a run that ends between handler and check is continued with the check", async () => {
+    test("resumes with the check when the previous run ended after the handler", async () => {
       write(circuit(waits));
       await lab.hosts[1]!.must("touch /srv/sick");
       expect(await apply(1, "one")).not.toContain("failed before handler");
@@ -124,7 +127,7 @@ circuit "web" {
       expect(await logs()).toEqual(["base keyed reload check", "check"]);
     });
 
-    test("a tag on a group takes just that step and its handler, or says what else it would", async () => {
+    test("applies only the tagged step and its handler to a group, or reports the extra steps that are required", async () => {
       const chosen = ["-tags=app", "-limit=canary"];
       if (engine.length === 0) {
         const output = await apply(0, "two", ...chosen);

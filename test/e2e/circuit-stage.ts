@@ -1,6 +1,4 @@
-/**
- * @module A directory with one circuit on lab hosts, and the built command to run in it.
- */
+/** @module A fixture that runs the built CLI in a directory with one circuit for the lab hosts. */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,7 +9,7 @@ import { fleetBlocks } from "./faults/interrupted-circuit.ts";
 
 const program = join(import.meta.dirname, "../../dist/conn3x.cjs");
 
-/** To be called in a test. @param outside HCL beside the circuit */
+/** Creates the configuration directory. Call it inside a test. `outside` is HCL to place outside the circuit block. */
 export function circuitStage(lab: ReturnType<typeof labHosts>, steps: string, outside = "") {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-circuit-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
@@ -19,7 +17,7 @@ export function circuitStage(lab: ReturnType<typeof labHosts>, steps: string, ou
   writeFileSync(join(directory, "main.circuit.hcl"), text);
   return {
     directory,
-    /** Expects the exit status. @returns the output, with each run of white space as one blank */
+    /** Runs a command, asserts its exit status, and returns its output with whitespace collapsed. */
     async run(commandLine: string, status = 0): Promise<string> {
       const [code, output] = await new Promise<[unknown, string]>((resolve) =>
         execFile(

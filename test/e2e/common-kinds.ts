@@ -1,8 +1,9 @@
 /**
- * @module Steps of the kinds that public roles use most, for tests that go over many kinds in one circuit.
+ * @module Steps for the kinds that are most common in public Ansible roles, for tests that use many kinds in one
+ * circuit.
  */
 
-/** By kind, the settings of its step number 0, 1 or 2. */
+/** Maps each kind to a function that returns the settings of its nth step. */
 type Kinds = Readonly<Record<string, (n: number) => object>>;
 
 const created = (name: string) => ({ path: `/etc/app/${name}`, create: true });
@@ -30,7 +31,7 @@ export const commonKinds: Kinds = {
   command: (n) => ({ run: `touch /srv/done${n}`, creates: `/srv/done${n}` }),
 };
 
-/** Steps that are named `KINDn`. */
+/** Renders one step for each kind and number, with names such as `file0`. */
 export const stepsOf = (kinds: Kinds, numbers: readonly number[]): readonly string[] =>
   Object.entries(kinds).flatMap(([kind, settings]) =>
     numbers.map((n) => {

@@ -1,6 +1,4 @@
-/**
- * @module The built command, run as a user runs it.
- */
+/** @module Runs the built CLI as a child process. */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import type { Outcome } from "./scenario.ts";

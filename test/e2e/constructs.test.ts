@@ -20,7 +20,7 @@ describeLab("circuits in TypeScript", () => {
   beforeAll(() => {
     projects = mkdtempSync(join(tmpdir(), "conn3x-constructs-"));
     cpSync(join(root, "examples/typescript"), projects, { recursive: true });
-    // A copy, so that it finds no CDK but the one of each project.
+    // Copy the package instead of linking it, so that it resolves only the CDK of each project.
     for (const [project, peers] of Object.entries({ standalone: [], cdktn: ["cdktn"], cdktf: ["cdktf"] })) {
       const modules = join(projects, project, "node_modules");
       mkdirSync(modules);
@@ -75,7 +75,7 @@ describeLab("circuits in TypeScript", () => {
     expect(await started("images")).toBe(images);
   });
 
-  test("what the compiler refuses fails the synthesis", async () => {
+  test("synthesis fails if the circuit does not compile", async () => {
     const program = `const { App, Circuit, file } = require("conn3x/constructs");
       const app = new App({ outdir: "wrong" });
       new Circuit(app, "web", { hosts: { a: "a" } }).step("motd", file({ path: "/a", content: "", source: "a" }));
@@ -87,43 +87,49 @@ describeLab("circuits in TypeScript", () => {
     });
   });
 
-  test.runIf(engine)("cdktn: a host that exists, and one whose address the same plan creates", async () => {
-    await synth("cdktn");
-    const limit = () => onHost("cat /etc/systemd/journald.conf.d/limit.conf");
-    const before = await started("systemd-journald");
-    const output = await configuration("cdktn/cdktf.out/stacks/existing", { hosts: hosts() }).apply();
-    expect(output).toMatch(/web1"? = "[0-9a-f]{16}"/);
-    expect(await limit()).toBe("# web1\n[Journal]\nSystemMaxUse=200M\n");
-    expect(await started("systemd-journald")).not.toBe(before);
+  test.runIf(engine)(
+    "cdktn: configures an existing host, and a host whose address is created in the same plan",
+    async () => {
+      await synth("cdktn");
+      const limit = () => onHost("cat /etc/systemd/journald.conf.d/limit.conf");
+      const before = await started("systemd-journald");
+      const output = await configuration("cdktn/cdktf.out/stacks/existing", { hosts: hosts() }).apply();
+      expect(output).toMatch(/web1"? = "[0-9a-f]{16}"/);
+      expect(await limit()).toBe("# web1\n[Journal]\nSystemMaxUse=200M\n");
+      expect(await started("systemd-journald")).not.toBe(before);
 
-    const variables = { address: lab.hosts[0]!.address, ssh: ssh(), megabytes: 50 };
-    await configuration("cdktn/cdktf.out/stacks/created", variables).apply(`-engine=${engine!.program}`);
-    expect(await limit()).toBe("# new1\n[Journal]\nSystemMaxUse=50M\n");
-  });
+      const variables = { address: lab.hosts[0]!.address, ssh: ssh(), megabytes: 50 };
+      await configuration("cdktn/cdktf.out/stacks/created", variables).apply(`-engine=${engine!.program}`);
+      expect(await limit()).toBe("# new1\n[Journal]\nSystemMaxUse=50M\n");
+    },
+  );
 
-  test.runIf(engine)("cdktf: an engine by itself goes on from the state of the embedded one", async () => {
-    await synth("cdktf");
-    const { directory, apply } = configuration("cdktf/cdktf.out/stacks/office", {
-      hosts: hosts(),
-      token: "s3cr3t",
-    });
-    const found = () =>
-      onHost("cat /etc/motd /etc/profile.d/editor.sh /etc/office-token; stat -c ' %a' /etc/office-token");
-    const expected =
-      "This is WEB1. Your editor is set in /etc/profile.d/editor.sh.\nexport EDITOR=vim\ns3cr3t 400\n";
-    await apply();
-    expect(await found()).toBe(expected);
-    expect(readFileSync(join(projects, "cdktf/terraform.office.tfstate"), "utf8")).not.toContain("s3cr3t");
+  test.runIf(engine)(
+    "cdktf: a standalone engine continues from the state of the embedded engine",
+    async () => {
+      await synth("cdktf");
+      const { directory, apply } = configuration("cdktf/cdktf.out/stacks/office", {
+        hosts: hosts(),
+        token: "s3cr3t",
+      });
+      const found = () =>
+        onHost("cat /etc/motd /etc/profile.d/editor.sh /etc/office-token; stat -c ' %a' /etc/office-token");
+      const expected =
+        "This is WEB1. Your editor is set in /etc/profile.d/editor.sh.\nexport EDITOR=vim\ns3cr3t 400\n";
+      await apply();
+      expect(await found()).toBe(expected);
+      expect(readFileSync(join(projects, "cdktf/terraform.office.tfstate"), "utf8")).not.toContain("s3cr3t");
 
-    await onHost("echo edited > /etc/motd");
-    const mirror = join(projects, "mirror");
-    await layOutMirror(mirror);
-    const alone = openWorkspace({ engine: engine!, directory, files: {}, provider: { mirror } });
-    expect(await alone.run(["init"])).toMatchObject({ status: 0, stderr: "" });
-    expect(await alone.apply()).toMatchObject({
-      stderr: "",
-      stdout: expect.stringContaining("0 added, 1 changed, 0 destroyed"),
-    });
-    expect(await found()).toBe(expected);
-  });
+      await onHost("echo edited > /etc/motd");
+      const mirror = join(projects, "mirror");
+      await layOutMirror(mirror);
+      const alone = openWorkspace({ engine: engine!, directory, files: {}, provider: { mirror } });
+      expect(await alone.run(["init"])).toMatchObject({ status: 0, stderr: "" });
+      expect(await alone.apply()).toMatchObject({
+        stderr: "",
+        stdout: expect.stringContaining("0 added, 1 changed, 0 destroyed"),
+      });
+      expect(await found()).toBe(expected);
+    },
+  );
 });

@@ -1,6 +1,4 @@
-/**
- * The contract suite on a real host, with sudo; through the wire what needs such a host.
- */
+/** Runs the contract suite on a real host with sudo, and runs some of its cases over the plugin protocol. */
 import { join } from "node:path";
 import { describe } from "vitest";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
@@ -14,7 +12,9 @@ const program = join(import.meta.dirname, "../../dist/provider/terraform-provide
 describeLab("kinds", () => {
   const lab = labHosts(1);
   const stage = labContractSuite(lab, import.meta.filename);
-  // What the wire adds is the same for every kind: these lose their connection, take long, and leave processes running.
+  // The protocol is the same for all kinds. These three cover lost connections, slow operations and background
+  // processes.
   const overWire = labCases.filter(({ type }) => /^conn3x_(reboot|package|service)$/.test(type));
-  describe("through the wire", () => defineContractTests(stage, overWire, () => openWireProvider(program)));
+  describe("over the plugin protocol", () =>
+    defineContractTests(stage, overWire, () => openWireProvider(program)));
 });

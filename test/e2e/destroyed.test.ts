@@ -1,4 +1,4 @@
-/** What an apply destroys is in the plan, for every kind that can: before anything is done, with what it is. */
+/** Checks that the plan lists every existing object that an apply would remove as a side effect. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,10 +11,10 @@ const program = bundledProgram();
 
 interface Case {
   readonly name: string;
-  /** Shell text that makes what is there, in `/srv/d`. */
+  /** The script that creates the existing files in `/srv/d`. */
   readonly there: string;
   readonly step: string;
-  /** What the plan says; undefined where nothing is destroyed. */
+  /** The expected text in the plan, or undefined if nothing is removed. */
   readonly said: string | undefined;
 }
 
@@ -60,7 +60,7 @@ const cases: readonly Case[] = [
   },
 ];
 
-describeLab("what an apply destroys", () => {
+describeLab("removals as a side effect of an apply", () => {
   const lab = labHosts(1);
   let directory: string;
   beforeEach(() => {
@@ -78,13 +78,13 @@ describeLab("what an apply destroys", () => {
 
   test.each(cases)("$name", async ({ there, step, said }) => {
     await lab.hosts[0].must(`rm -rf /srv/d; mkdir /srv/d; cd /srv/d; ${there}`);
-    write(`step "x" {\n ${step}\n }\n`);
+    write(`the plan lists the removed objects, if any: $name`);
     const plan = await run("plan");
     if (said === undefined) expect(plan).not.toContain("removes");
     else expect(plan).toContain(said);
   });
 
-  test("a directory that is removed with what is in it names that", async () => {
+  test("the plan lists the contents of a directory that will be deleted", async () => {
     await lab.hosts[0].must("rm -rf /srv/d");
     write('step "x" {\n directory {\n path = "/srv/d/x"\n on_remove = "delete"\n }\n }\n');
     await run("apply", "-auto-approve");

@@ -1,6 +1,6 @@
 /**
- * D1 to D6 as `conn3x drift` shows them, and that it only reads: no file, no time of a change and nothing in the state or
- * beside it is another afterwards, on the hosts and here.
+ * Tests rules D1 to D6 through `conn3x drift`. Also checks that the command is read-only: it must not change any file
+ * or timestamp on the hosts or in the configuration directory.
  */
 import { createHash } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -109,7 +109,7 @@ ${hostsText()}
 `,
     );
 
-  /** All files of the host, with the times of their last change; what a login itself writes is left out. */
+  /** Lists all files on each host with their timestamps, except in directories that a login writes to. */
   const hostMarks = () =>
     Promise.all(
       lab.hosts.map((host) =>
@@ -144,11 +144,11 @@ ${hostsText()}
     return after.split("\n").filter((line) => !old.has(line));
   };
 
-  test("nothing drifted: 0, and nothing is written", async () => {
+  test("exits with 0 and writes nothing when there is no drift", async () => {
     write();
     const applied = await program.run(directory, ["apply", "-auto-approve"]);
     expect(applied.status, applied.output).toBe(0);
-    // What a killed write has left goes when something is done with the file, not when it is looked at.
+    // Only an apply removes the temporary file of a killed write. A read must leave it in place.
     const family = createHash("sha256").update("/srv/drift/file").digest("hex").slice(0, 12);
     const leftover = `/srv/drift/.conn3x-${family}-00000000-00000000-999999`;
     await lab.hosts[0].must(`echo partial > ${leftover}`);
@@ -159,7 +159,7 @@ ${hostsText()}
     await lab.hosts[0].must(`test -e ${leftover} && rm ${leftover}`);
   });
 
-  test("what drifted is told by host and step, with its owner: 2, and nothing is written", async () => {
+  test("reports drift by host, step and owner, exits with 2 and writes nothing", async () => {
     const [web1, web2] = lab.hosts;
     await web1.must(
       "echo other > /srv/drift/file; chmod 600 /srv/drift/file; chown root /srv/drift/file; echo x > /srv/drift/warned; echo x > /srv/drift/left; echo s3cret-found > /srv/drift/token",
@@ -216,7 +216,7 @@ ${hostsText()}
     ]);
   });
 
-  test("a host that does not answer: what was found counts, else 3", async () => {
+  test("exits with 3 when a host is unreachable and the others have no drift", async () => {
     const [web1, web2] = lab.hosts;
     expect((await program.run(directory, ["apply", "-auto-approve"])).status).toBe(0);
     await web1.must("echo warned > /srv/drift/warned");

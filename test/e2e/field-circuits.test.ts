@@ -1,6 +1,6 @@
 /**
- * Cases in which other tools of this job failed their users, in which steps and handlers of a whole circuit work
- * together: a host that has nothing yet, a socket and its service, a restart and a reload of one unit.
+ * Reproduces bugs of other configuration management tools that involve several steps and handlers: a fresh host, a
+ * socket and its service, and a restart and reload of one unit.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,7 +12,7 @@ import { fleetBlocks } from "./faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
-describeLab("circuits in the field", () => {
+describeLab("circuits that other tools handle incorrectly", () => {
   const lab = labHosts(1);
   let directory: string;
   const directories: string[] = [];
@@ -53,7 +53,7 @@ ${content.replaceAll(/^/gm, "        ")}
   const handler = (name: string, unit: string, action: "restart" | "reload") =>
     `  handler "${name}" {\n    service {\n      name   = "${unit}"\n      action = "${action}"\n    }\n  }\n`;
 
-  describe("an empty host", () => {
+  describe("a fresh host", () => {
     const circuit = (service: string) => `
   step "nginx" {
     package {
@@ -78,7 +78,7 @@ ${content.replaceAll(/^/gm, "        ")}
 ${file("site", "/etc/nginx/conf.d/site.conf", "server_tokens off;", "reload").replace("content ", 'validate = "/usr/sbin/nginx -t; test -s %s"\n      content ')}
 ${running(service)}${handler("reload", "nginx", "reload")}`;
 
-    test("is planned without complaints where each step needs an earlier one, and is brought to what is wanted", async () => {
+    test("plans without warnings and applies when each step depends on an earlier one", async () => {
       write(circuit("nginx"));
       const plan = await run("plan", "-detailed-exitcode");
       expect([plan.status, plan.output]).toEqual([2, expect.not.stringMatching(/Error|Warning/)]);
@@ -112,7 +112,7 @@ ${running(service)}${handler("reload", "nginx", "reload")}`;
     test.each([
       ["the service's handler first", ["service", "socket"]],
       ["the socket's handler first", ["socket", "service"]],
-    ])("both changed, both notified: %s", async (_, order) => {
+    ])("applies changes to both units with %s", async (_, order) => {
       const handlers = order
         .map((name) => handler(name, name === "socket" ? "word.socket" : "word", "restart"))
         .join("");
@@ -120,7 +120,7 @@ ${running(service)}${handler("reload", "nginx", "reload")}`;
         socket(port) + service(word) + running("word.socket") + handlers;
       await apply(circuit(7101, "one"));
       expect(await heard(7101)).toBe("one\n");
-      // It runs by now, and is called all the time: nothing of that may come between.
+      // Connect continuously during the apply. Socket activation must not interfere with the restarts.
       const calling = must(
         "timeout 60 bash -c 'while ! [ -e /run/called ]; do (cat </dev/tcp/127.0.0.1/7101) 2>/dev/null; done'; rm -f /run/called",
       );
@@ -153,13 +153,13 @@ ${running(service)}${handler("reload", "nginx", "reload")}`;
       expect(await log()).toBe("started\nstopped\nstarted\ntwo\n");
     });
 
-    test("is started once where it is only waited for in between", async () => {
+    test("is started once if only a wait_for step runs in between", async () => {
       await must(stopped);
       await apply(circuit("three", step('    wait_for {\n      path = "/run/lab-web/served"\n    }')));
       expect(await log()).toBe("started\nthree\n");
     });
 
-    test("is restarted where something else was done after it was started", async () => {
+    test("is restarted if another step changed the host after the start", async () => {
       await must(stopped);
       const command = '    command {\n      run = "echo five >/etc/lab-web/config"\n    }';
       await apply(
@@ -171,13 +171,13 @@ ${running(service)}${handler("reload", "nginx", "reload")}`;
       expect(await log()).toBe("started\nstopped\nstarted\nfive\n");
     });
 
-    test("is restarted where it had been running before it was configured", async () => {
+    test("is restarted if it was already running before the configuration changed", async () => {
       await must(`${stopped}; echo zero >/etc/lab-web/config; systemctl start lab-web`);
       await apply(circuit("six"));
       expect(await log()).toBe("started\nstopped\nstarted\nsix\n");
     });
 
-    test("fails its handler where it does not stay up", async () => {
+    test("fails the handler if the service exits right after starting", async () => {
       const unit = "[Service]\nExecStart=/bin/sh -c 'sleep 0.5; exit 3'";
       write(
         file("unit", "/etc/systemd/system/frail.service", unit, "restart") +
@@ -208,14 +208,14 @@ ${running(service)}${handler("reload", "nginx", "reload")}`;
       handler("reload", "lab-web", "reload");
     const log = () => must("cat /run/lab-web/log; cat /run/lab-web/served");
 
-    test("the restart is enough, unless something was done on the host after it", async () => {
+    test("skips the reload unless the host changed after the restart", async () => {
       await must("systemctl stop lab-web; rm -rf /run/lab-web");
       await apply(circuit("one", "one"));
       expect(await must("cat /run/lab-web/served")).toBe("one\n");
       await must(": >/run/lab-web/log");
       await apply(circuit("two", "two"));
       expect(await log()).toBe("stopped\nstarted\ntwo\n");
-      // A handler between them that may have changed what is read.
+      // A handler between the two may change the service's configuration.
       await must(": >/run/lab-web/log");
       const between =
         '  handler "between" {\n    command {\n      run = "echo three >/etc/lab-web/config"\n    }\n  }\n';

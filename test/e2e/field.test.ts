@@ -1,13 +1,13 @@
 /**
- * Cases in which other tools of this job failed their users: files, lines, packages, services, reboots and handlers, each
- * brought about on a real host and looked at there.
+ * Reproduces bugs of other configuration management tools on a real host, for files, lines, packages, services, reboots
+ * and handlers.
  */
 import { createHash } from "node:crypto";
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../support/lab/for-tests.ts";
 import { kindStage } from "./kind-stage.ts";
 
-describeLab("in the field", () => {
+describeLab("cases that other tools handle incorrectly", () => {
   const { host, ssh, driver, apply, made, planProblems, again, problem, object, cat } = kindStage();
   const must = (script: string) => host().must(script);
 
@@ -18,7 +18,7 @@ describeLab("in the field", () => {
       "/srv/Šablony/x y",
       "/srv/back\\slash",
       "/srv/$(touch x) `y`",
-    ])("odd names and a group with a space: %s", async (path) => {
+    ])("handles special characters in the path and a space in the group name: %s", async (path) => {
       await must("getent group 'domain users' || echo 'domain users:x:4242:' >>/etc/group");
       const settings = { path, content: "x\n", group: "domain users" };
       const file = await made("file", settings);
@@ -29,7 +29,7 @@ describeLab("in the field", () => {
       await must(`! [ -e ${quoted} ]`);
     });
 
-    test("a strict umask of the login changes no mode of what is new", async () => {
+    test("a strict login umask does not affect the modes of new files", async () => {
       await must(
         "cp /etc/login.defs /etc/login.defs.old; echo 'umask 077' >>/home/deploy/.profile; echo 'umask 077' >>/root/.profile",
       );
@@ -40,7 +40,7 @@ describeLab("in the field", () => {
       expect(await must("cd /srv/open; stat -c %a a a/b a/b/file c c/d")).toBe("755\n755\n644\n755\n755\n");
     });
 
-    test("a secret is at no moment readable by others", async () => {
+    test("a secret is never readable by other users", async () => {
       await must("rm -rf /srv/watched; mkdir -m 0777 /srv/watched");
       const watcher = host().exec(
         `su plain -s /bin/sh -c 'end=$(($(date +%s) + 6)); while [ $(date +%s) -lt $end ]; do cat /srv/watched/.conn3x-* /srv/watched/key 2>/dev/null; done'`,
@@ -58,12 +58,12 @@ describeLab("in the field", () => {
     });
 
     test.each([
-      ["a NUL", "a\0b"],
-      ["nothing", ""],
-      ["no final line end", "x"],
-      ["many line ends", "x\n\n\n"],
+      ["a NUL byte", "a\0b"],
+      ["empty content", ""],
+      ["no final newline", "x"],
+      ["several final newlines", "x\n\n\n"],
       ["every byte", Buffer.from(Array.from({ length: 256 }, (_, i) => i)).toString("latin1")],
-    ])("bytes are as they were given: %s", async (_, text) => {
+    ])("writes content byte for byte: %s", async (_, text) => {
       const bytes = Buffer.from(text, "latin1");
       const settings = { path: "/srv/bytes", content_base64: bytes.toString("base64") };
       const file = await made("file", settings);
@@ -75,7 +75,7 @@ describeLab("in the field", () => {
       await must("rm /srv/bytes");
     });
 
-    test("a full file system leaves the old file as it was, and nothing beside it", async () => {
+    test("a full file system leaves the old file intact and no temporary file", async () => {
       await must(
         "mkdir -p /srv/small && mount -t tmpfs -o size=1m none /srv/small && cd /srv/small && echo old >file && head -c 700000 /dev/zero >fill",
       );
@@ -85,7 +85,7 @@ describeLab("in the field", () => {
       await must("umount /srv/small");
     });
 
-    test("owners by number: one without a name, a user whose name is a number, two names of one number", async () => {
+    test("resolves a UID without a name, a numeric user name, and two names with one UID", async () => {
       await must(
         "getent passwd 1000x >/dev/null || printf '4711:x:3000:3000::/:/bin/sh\\ntwin:x:1000:1000::/:/bin/sh\\n' >>/etc/passwd",
       );
@@ -105,7 +105,7 @@ describeLab("in the field", () => {
   });
 
   describe("lines", () => {
-    test("back references beside digits, and without a match", async () => {
+    test("expands a back reference that is followed by a digit", async () => {
       await must("printf 'host=old\\nport=1' >/srv/conf");
       const settings = { path: "/srv/conf", regexp: "^(host=).*", line: "\\g<1>10.0.0.1", backrefs: true };
       const line = await made("line", settings);
@@ -116,7 +116,7 @@ describeLab("in the field", () => {
 
   describe("packages", () => {
     test.each(["libpython3.", "conn3x-demo-", "conn3x-demo+", "g++-99"])(
-      "a name that apt takes for something else installs nothing: %s",
+      "installs nothing for a name that apt would treat as a pattern or modifier: %s",
       async (name) => {
         const before = await must("dpkg-query -W -f '${Package} ${db:Status-Abbrev}\\n' | sort | sha256sum");
         const said = [
@@ -130,7 +130,7 @@ describeLab("in the field", () => {
       },
     );
 
-    test("one that was removed and left its configuration is not installed, and can be purged", async () => {
+    test("a removed package with leftover configuration files counts as absent and can be purged", async () => {
       await must("apt-get -qy install conn3x-demo=1.0 && apt-get -qy remove conn3x-demo");
       expect(await must("dpkg-query -W -f '${db:Status-Abbrev}' conn3x-demo")).toBe("rc ");
       const absent = await made("package", { name: "conn3x-demo", state: "absent" });
@@ -143,7 +143,7 @@ describeLab("in the field", () => {
       expect(await must("dpkg-query -W -f '${db:Status-Abbrev}' conn3x-demo")).toBe("ii ");
     });
 
-    test("the lock of apt's lists is waited for as well", async () => {
+    test("waits for the lock on apt's package lists", async () => {
       const holder = host().exec(
         'perl -e \'use Fcntl; open F, ">>", "/var/lib/apt/lists/lock"; my $l = pack("s s l! l! i", F_WRLCK, 0, 0, 0, 0); fcntl(F, F_SETLK, $l) or die; sleep 5\'',
       );
@@ -153,7 +153,7 @@ describeLab("in the field", () => {
       await must("command -v htop");
     });
 
-    test("with an architecture in its name", async () => {
+    test("accepts a name with an architecture suffix", async () => {
       const architecture = (await must("dpkg --print-architecture")).trim();
       const settings = { name: `jq:${architecture}` };
       const jq = await made("package", settings);
@@ -161,8 +161,8 @@ describeLab("in the field", () => {
       expect(await again("package", { name: "jq" }, await made("package", { name: "jq" }))).toBe("none");
     });
 
-    describe("that others provide", () => {
-      /** Packages that are nothing but a name and what they provide, in a source of their own. */
+    describe("virtual packages", () => {
+      /** Publishes empty packages, given as pairs of name and `Provides` value, in a separate apt repository. */
       const offer = (packages: readonly (readonly [string, string])[]) =>
         must(`mkdir -p /srv/virtual-apt && cd /srv/virtual-apt && rm -f -- *
 ${packages
@@ -188,7 +188,7 @@ apt-get -q update`);
         ]),
       );
 
-      test("one that is installed stands for the name, and no other is brought", async () => {
+      test("installs nothing if a provider is already installed", async () => {
         await must("apt-get -qy install lab-mail-two");
         const before = await installed();
         const settings = { name: "lab-mail" };
@@ -199,7 +199,7 @@ apt-get -q update`);
         expect(await again("package", settings, mail)).toBe("update");
       });
 
-      test("the absence of such a name takes nothing away that was not named", async () => {
+      test("does not remove a provider when the virtual package is declared absent", async () => {
         await must("apt-get -qy install lab-mail-one");
         const before = await installed();
         for (const state of ["absent", "purged"]) {
@@ -210,7 +210,7 @@ apt-get -q update`);
         await must("apt-get -qy purge lab-mail-one");
       });
 
-      test("several that could be installed are an error that names them, and none of them is", async () => {
+      test("fails and lists the providers if there are several", async () => {
         const before = await installed();
         const said = problem(await apply("package", { name: "lab-mail" }));
         expect(said).toContain("lab-mail-one");
@@ -218,7 +218,7 @@ apt-get -q update`);
         expect(await installed()).toBe(before);
       });
 
-      test("the only one that there is is installed", async () => {
+      test("installs the provider if there is only one", async () => {
         const sole = await made("package", { name: "lab-sole" });
         expect(await installed()).toContain("ii  lab-only 1.0");
         expect(await again("package", { name: "lab-sole" }, sole)).toBe("none");
@@ -230,7 +230,7 @@ apt-get -q update`);
     const unit = (name: string, text: string) =>
       must(`cat >/etc/systemd/system/${name}.service <<'END'\n${text}\nEND\nsystemctl daemon-reload`);
 
-    test("a oneshot that has done its work is no drift", async () => {
+    test("a completed oneshot service does not count as drift", async () => {
       await unit("once", "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo x >>/run/once'");
       const settings = { name: "once", running: true };
       const service = await made("service", settings);
@@ -238,7 +238,7 @@ apt-get -q update`);
       expect(await cat("/run/once")).toBe("x\n");
     });
 
-    test("one that takes a while to start is waited for", async () => {
+    test("waits for a service that is still starting", async () => {
       await unit("slow", "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sleep 3");
       await must("systemctl start --no-block slow");
       const service = await made("service", { name: "slow", running: true });
@@ -246,7 +246,7 @@ apt-get -q update`);
       expect(await again("service", { name: "slow", running: true }, service)).toBe("none");
     });
 
-    test("a masked one cannot run, which a plan says; an instance of a template can be masked", async () => {
+    test("the plan rejects starting a masked service, and a template instance can be masked", async () => {
       await must("systemctl mask cron");
       const said = await planProblems("service", { name: "cron", running: true });
       expect(said).toMatchObject([{ severity: "error", detail: expect.stringContaining("masked") }]);
@@ -257,7 +257,7 @@ apt-get -q update`);
       await must("systemctl unmask getty@tty9");
     });
 
-    test("a drop-in that is new, or changed, is in force after one reload of the manager for each change", async () => {
+    test("a new or changed drop-in takes effect with one daemon-reload per change", async () => {
       await unit(
         "drop",
         "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'echo $WORD >/run/drop'",
@@ -270,7 +270,7 @@ apt-get -q update`);
         Number(await must("journalctl --sync; journalctl -q -o cat _PID=1 | grep -c ^Reloading"));
       await made("service", { name: "drop", running: true });
       const before = await reloads();
-      // Its directory is new: systemd 252 does not look there before it has read all units again.
+      // The drop-in directory is new, and systemd 252 does not detect it until a daemon-reload.
       const file = await made("file", dropIn("one"));
       await made("service_action", { name: "drop", action: "restart", triggers: ["x"] });
       expect(await cat("/run/drop")).toBe("one\n");
@@ -280,7 +280,7 @@ apt-get -q update`);
       await made("service_action", { name: "drop", action: "restart", triggers: ["z"] });
       expect(await cat("/run/drop")).toBe("two\n");
       expect(await reloads()).toBe(before + 2);
-      // One that is for all services.
+      // This drop-in applies to all services.
       await made("file", {
         path: "/etc/systemd/system/service.d/all.conf",
         content: "[Service]\nExecStartPost=/bin/sh -c 'echo three >/run/drop'\n",
@@ -292,7 +292,7 @@ apt-get -q update`);
       expect(await cat("/run/drop")).toBe("two\n");
     });
 
-    test("a service is restarted with a socket that still listens as it was to before", async () => {
+    test("restarting a service also restarts its socket if the socket listens on an outdated address", async () => {
       await unit("late", "[Service]\nExecStart=/bin/sleep 1000");
       await must(
         "printf '[Socket]\nListenStream=127.0.0.1:7201\n' >/etc/systemd/system/late.socket; systemctl daemon-reload; systemctl start late.socket late",
@@ -303,7 +303,7 @@ apt-get -q update`);
         path: "/etc/systemd/system/late.socket.d/port.conf",
         content: "[Socket]\nListenStream=\nListenStream=127.0.0.1:7202\n",
       });
-      // The manager has read it meanwhile, for something else.
+      // Simulate an unrelated daemon-reload.
       await must("systemctl daemon-reload");
       expect([await listens(7201), await listens(7202)]).toEqual([true, false]);
       await made("service_action", { name: "late", action: "restart", triggers: ["x"] });
@@ -315,7 +315,7 @@ apt-get -q update`);
       expect(await must(since)).toBe(opened);
     });
 
-    test("a unit is enabled by its own name where it is given another; masked until the next boot is not masked; one that failed too often is started; one that dies at once has failed", async () => {
+    test("handles unit aliases, runtime masks, the start limit, and a service that exits immediately", async () => {
       await unit("own", "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target");
       await must("ln -s own.service /etc/systemd/system/other.service; systemctl daemon-reload");
       const settings = { name: "other", enabled: true, running: true };
@@ -341,7 +341,7 @@ apt-get -q update`);
       expect(JSON.stringify(dead.diagnostics)).toContain("why it dies");
     });
 
-    test("one that its socket starts is stopped, its socket restarted, and both run", async () => {
+    test("starts and restarts a socket unit that activates a template service", async () => {
       await unit("echo@", "[Service]\nExecStart=/bin/cat\nStandardInput=socket");
       await must(
         "printf '[Socket]\\nListenStream=7007\\nAccept=yes\\n[Install]\\nWantedBy=sockets.target\\n' >/etc/systemd/system/echo.socket; systemctl daemon-reload",
@@ -353,7 +353,7 @@ apt-get -q update`);
       expect(await must("systemctl is-active echo.socket")).toBe("active\n");
     });
 
-    test("a reload of what does not run starts nothing and fails nothing", async () => {
+    test("reloading a stopped service succeeds without starting it", async () => {
       await must("systemctl stop lab-web");
       const handled = await apply("service_action", { name: "lab-web", action: "reload", triggers: ["x"] });
       expect(handled.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
@@ -361,7 +361,7 @@ apt-get -q update`);
     });
   });
 
-  test("reading and planning write nothing on the host, whatever the kind", async () => {
+  test("planning writes nothing to the host for any kind", async () => {
     await must("mkdir -p /srv/quiet && echo x >/srv/quiet/file");
     const list =
       "find /srv /etc /usr/local /root /home /var/lib -xdev -newer /run/mark ! -path '/var/lib/systemd/*' 2>/dev/null | sort";
@@ -384,7 +384,7 @@ apt-get -q update`);
   });
 
   describe("reboots", () => {
-    test("users that may not log in yet are waited for", async () => {
+    test("waits while /etc/nologin blocks logins after the boot", async () => {
       const before = await host().bootId();
       await must(
         "printf '[Unit]\\nDefaultDependencies=no\\nBefore=ssh.service\\n[Service]\\nType=oneshot\\nExecStart=/bin/touch /etc/nologin\\n[Install]\\nWantedBy=multi-user.target\\n' >/etc/systemd/system/not-yet.service",
@@ -398,7 +398,7 @@ apt-get -q update`);
       await must("systemctl disable not-yet now; ! [ -e /etc/nologin ]");
     });
 
-    test("a reboot that is refused is an error", async () => {
+    test("fails if the reboot command is refused", async () => {
       const before = await host().bootId();
       await must(
         "mkdir -p /run/refused; for t in reboot shutdown systemctl; do p=$(command -v $t); cp -a $p /run/refused/; rm -f $p; printf '#!/bin/sh\\necho refused >&2\\nexit 1\\n' >$p; chmod 755 $p; done",

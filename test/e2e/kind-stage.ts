@@ -1,6 +1,4 @@
-/**
- * @module One lab host, and the core in this process that works on it: for tests of what kinds do there.
- */
+/** @module A fixture that runs the provider in-process against one lab host, for testing kinds. */
 import { afterAll, beforeEach, expect } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
@@ -11,11 +9,11 @@ import { fromPlain, type PlainObject, toPlain } from "../../src/values/plain.ts"
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { labHosts } from "../support/lab/for-tests.ts";
 
-/** Call it once, at the top of a test file's `describeLab`. */
+/** Registers the fixture's hooks and returns its helpers. Call it once at the top of `describeLab`. */
 export function kindStage() {
   const lab = labHosts(1);
   let provider: Provider;
-  // What a run plans is remembered for as long as the provider lives.
+  // The provider caches planning data for its lifetime, so each test needs a new one.
   beforeEach(async () => {
     await provider?.close();
     provider = createProvider({ sessions: createSessionPool() });
@@ -35,7 +33,7 @@ export function kindStage() {
   const driver = (kind: string) => createDriver(provider, `conn3x_${kind}`);
   const apply = (kind: string, settings: PlainObject, stored?: StoredInstance): Promise<AppliedInstance> =>
     driver(kind).apply(stored, { ssh: ssh(), ...settings });
-  /** Applied without a word. */
+  /** Applies the settings and asserts that there are no diagnostics. */
   const made = async (
     kind: string,
     settings: PlainObject,
@@ -52,7 +50,7 @@ export function kindStage() {
     driver,
     apply,
     made,
-    /** Applied without a word, and after another look at the host nothing is left to do. */
+    /** Applies the settings, and asserts that there are no diagnostics and that the next plan is empty. */
     settled: async (
       kind: string,
       settings: PlainObject,
@@ -65,7 +63,7 @@ export function kindStage() {
       return applied;
     },
     provider: () => provider,
-    /** What a plan of a new object says. */
+    /** Plans a new object and returns the diagnostics. */
     planProblems: async (kind: string, settings: PlainObject): Promise<readonly Diagnostic[]> => {
       const type = `conn3x_${kind}`;
       const objects = schemaType(provider.schema.resources.get(type)!);
@@ -74,7 +72,7 @@ export function kindStage() {
       return (await provider.planResource({ type, config, prior, priorPrivate: new Uint8Array() }))
         .diagnostics;
     },
-    /** What is to be done after another look at the host. */
+    /** Refreshes the object and returns the planned action. */
     again: async (kind: string, settings: PlainObject, stored: StoredInstance) => {
       const read = await driver(kind).read(stored);
       return (await driver(kind).plan(read, { ssh: ssh(), ...settings })).decision.action;

@@ -11,11 +11,11 @@ import { fullSuite } from "../contract/suites/full-suite.ts";
 import type { labHosts } from "../support/lab/for-tests.ts";
 
 /**
- * Runs the rows of the kinds whose contracts name the calling file as their `labTest`, on the first of its hosts. A kind with
- * rows for the lab runs those; another kind, those that it runs everywhere.
+ * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
+ * lab-specific cases runs its general cases.
  *
  * @param file the caller's `import.meta.filename`
- * @returns the host, for further suites
+ * @returns a function that returns the host, for use in further suites
  */
 export function labContractSuite(lab: ReturnType<typeof labHosts>, file: string): () => ContractHost {
   let roots = 0;

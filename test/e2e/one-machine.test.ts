@@ -1,4 +1,4 @@
-/** A host that goes by two names, or by two addresses: a plan says so. */
+/** Checks that a plan warns when one machine appears under two host names or two addresses. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { bundledProgram } from "./bundled.ts";
 
 const program = bundledProgram();
 
-describeLab("one machine", () => {
+describeLab("duplicate host detection", () => {
   const lab = labHosts(2);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-one-"));
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -50,14 +50,14 @@ ${Object.entries(hosts)
   };
   const warning = "Two hosts are the same machine";
 
-  test("under two names in a circuit", async () => {
+  test("warns about two names with the same address in a circuit", async () => {
     const { address } = lab.hosts[0];
     const output = await plan(circuit("a", { web: address, db: address }));
     expect(output).toContain(warning);
     expect(output).toContain(`db and web in circuit a have the same address, ${address}`);
   });
 
-  test("at two addresses, in one circuit or two", async () => {
+  test("warns about two addresses of one machine, in one circuit or in two", async () => {
     const { address } = lab.hosts[0];
     for (const circuits of [
       [circuit("a", { web: address, db: second })],
@@ -69,7 +69,7 @@ ${Object.entries(hosts)
     }
   });
 
-  test("two machines, and one in two circuits, are nothing to speak of", async () => {
+  test("does not warn about different machines, or about one host in two circuits", async () => {
     const [one, other] = lab.hosts;
     const output = await plan(
       circuit("a", { web: one.address, db: other.address }),

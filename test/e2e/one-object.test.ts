@@ -1,6 +1,6 @@
 /**
- * One object under two names that only its host knows to be one: instances that contradict each other are refused in the
- * first plan, in two circuits and beside resource blocks, by every engine; those that agree stay as they are.
+ * Tests two names that resolve to the same object on the host. Every engine must reject conflicting instances in the
+ * first plan, across circuits and resource blocks, and must accept compatible ones.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,7 +25,7 @@ const providers = `terraform {
 }
 `;
 
-/** Kind, settings of the one, of the other, and of another one that is not against the first. */
+/** A kind, the settings of one instance, and the settings of a conflicting and of a compatible second instance. */
 type Pair = readonly [kind: string, one: string, other: string, agreeing: string];
 
 const pairs: readonly Pair[] = [
@@ -117,7 +117,7 @@ ${settings(text)}
     ...engines
       .slice(0, 1)
       .map(({ name, program: path }): [string, readonly string[]] => [name, [`-engine=${path}`]]),
-  ])("%s names both instances, in circuits and modules, before anything is made", async (_, engine) => {
+  ])("%s reports conflicts across circuits and resource blocks during the plan", async (_, engine) => {
     const directory = newDirectory();
     const others = pairs.slice(0, 3).map(([kind, , other]) => [kind, other] as const);
     const apart = pairs.slice(3).map(([kind, , other], i) => resource(`r${i}`, kind, other));
@@ -139,7 +139,7 @@ ${settings(text)}
     ]);
   });
 
-  test("what agrees is applied, and stays as it is", async () => {
+  test("applies compatible instances, and the next plan is empty", async () => {
     const directory = newDirectory();
     writeFileSync(join(directory, "main.circuit.hcl"), circuit("one", first()) + circuit("two", agreeing()));
     const applied = await program.run(directory, ["apply", "-auto-approve"]);
@@ -148,7 +148,7 @@ ${settings(text)}
     expect(again.status, again.output).toBe(0);
   });
 
-  describe("an engine by itself", () => {
+  describe("a standalone engine", () => {
     const open = (engine: (typeof engines)[number], text: string) =>
       openWorkspace({
         engine,
@@ -163,7 +163,7 @@ ${settings(text)}
         .join("");
 
     test.each(engines.map((engine) => [engine.name, engine] as const))(
-      "%s: the second is refused, and the first named",
+      "%s: rejects the second instance and names the first",
       async (_, engine) => {
         const workspace = open(
           engine,
@@ -179,7 +179,7 @@ ${settings(text)}
       },
     );
 
-    test.runIf(engines[0])("what agrees is left alone, and what takes the place of another", async () => {
+    test.runIf(engines[0])("accepts compatible instances and their replacements", async () => {
       const same = both(
         ([, , , agreeing]) => agreeing,
         some.filter(([kind]) => kind === "file" || kind === "link"),
@@ -187,7 +187,7 @@ ${settings(text)}
       const workspace = open(engines[0]!, same);
       const applied = await workspace.apply();
       expect(applied.status, applied.stdout + applied.stderr).toBe(0);
-      // Replaced, made before the old one is deleted, and under another address.
+      // Cover a replacement, create_before_destroy, and a change of address.
       workspace.write(
         "main.tf",
         same

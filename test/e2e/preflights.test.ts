@@ -1,6 +1,6 @@
 /**
- * P4: what an apply would fail of shows in the plan, with the setting named and nothing touched. What an earlier step may
- * bring is no error.
+ * P4: the plan reports problems that would fail the apply, names the setting, and changes nothing. A missing
+ * requirement is not an error if an earlier step may create it.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +9,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { conn3x } from "./conn3x.ts";
 
-describeLab("P4: preflights", () => {
+describeLab("P4: plan checks", () => {
   const lab = labHosts(1);
   let directory: string;
   beforeAll(() => {
@@ -38,7 +38,7 @@ ${blocks.join("")}}
     const { status, output } = await conn3x(directory, "plan");
     return { status, text: output.replace(/\s+/g, " ") };
   };
-  /** Everything below /etc and /srv that is not as it was, by change time, size and name. */
+  /** Lists the path, size and change time of the host's files, to detect any modification. */
   const marks = () =>
     lab.hosts[0].must("find /etc /srv /root /home /var/lib -xdev -printf '%p %s %C@\\n' | sort");
 
@@ -72,24 +72,24 @@ ${blocks.join("")}}
       "do not contain version 9.9 of conn3x-demo",
     ],
     ["name", 'service {\n      name    = "no-such-unit"\n      running = true\n    }', "no-such-unit"],
-  ])("of %s", async (attribute, step, said) => {
+  ])("report a value of %s that does not exist on the host", async (attribute, step, said) => {
     write([step]);
     const alone = await plan();
     expect([alone.status, alone.text]).toEqual([1, expect.stringContaining(said)]);
     expect(alone.text).toContain(attribute);
-    // A first plan: an earlier step may bring it.
+    // In a first plan, the earlier step may create the missing object.
     write([unrelated, step]);
     const first = await plan();
     expect([first.status, first.text]).toEqual([0, expect.stringContaining(" 2 to create.")]);
     expect(await marks()).toBe(before);
   });
 
-  test("of users and groups that are there, and of numbers", async () => {
+  test("accept existing users and numeric group IDs", async () => {
     write([file('content = "x"\n      owner = "www-data"\n      group = "12345"')]);
     expect((await plan()).status).toBe(0);
   });
 
-  test("of space", async () => {
+  test("report insufficient disk space", async () => {
     const [host] = lab.hosts;
     await host.must("mkdir -p /srv/small && mount -t tmpfs -o size=2m tmpfs /srv/small");
     const large = (path: string) =>
@@ -114,11 +114,11 @@ ${blocks.join("")}}
     }
   });
 
-  test("of becoming another user, also where nothing is to be read", async () => {
+  test("report failed privilege escalation, even if no step reads the host", async () => {
     for (const step of [unrelated, 'command {\n      run = "true"\n    }']) {
       write([step], "plain");
       const { status, text } = await plan();
-      // As any login that is refused: plans go on with what is stored.
+      // As with any refused login, the plan continues with the stored state.
       expect([status, text]).toEqual([0, expect.stringContaining("Warning: Privilege escalation failed")]);
     }
     write(['command {\n      run = "true"\n    }']);

@@ -1,4 +1,7 @@
-/** The files of a release, installed as docs/guides/install.md says on a host that has no Node.js, which then is the controller. */
+/**
+ * Installs the release files as described in docs/guides/install.md on a host without Node.js, and uses that host as
+ * the controller.
+ */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -45,7 +48,7 @@ describe("a release", { tags: ["exhaustive"] }, () => {
       expect(stdout.match(/: OK$/gm)).toHaveLength(readdirSync(directory).length - 1);
     });
 
-    test("the single file: a damaged one leaves nothing, two first starts share one directory, and it applies", async () => {
+    test("the single-file executable detects corruption, survives concurrent first starts, and applies a circuit", async () => {
       expect(await there("head -c 99999 conn3x > cut; ! sh cut version 2>&1")).toContain(
         "Verify its checksum",
       );
@@ -61,7 +64,7 @@ describe("a release", { tags: ["exhaustive"] }, () => {
       );
     });
 
-    test("the archive, with completion", async () => {
+    test("the archive installs the CLI and its shell completion", async () => {
       await there(
         "tar -xz -C /usr/local --strip-components=1 --keep-directory-symlink",
         readFileSync(join(directory, `${name}.tar.gz`)),
@@ -72,7 +75,7 @@ describe("a release", { tags: ["exhaustive"] }, () => {
       ).toContain("-F");
     });
 
-    test("the npm package, with its manual page and the licences of what it bundles", async () => {
+    test("the npm package includes the manual page and the third-party licences", async () => {
       await here(
         `npm install --global --offline --cache cache --prefix prefix ./conn3x-${manifest.version}.tgz; prefix/bin/conn3x kinds`,
       );

@@ -1,10 +1,8 @@
-/**
- * @module How often a run has waited for its one host, by what `-log` wrote.
- */
+/** @module Counts the round trips of a single-host run from its `-log` output. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Requests that were sent while none was waiting for its answer. */
+/** Counts the requests that were sent while no other request was in flight. */
 export function roundTrips(logDirectory: string): number {
   const log = readdirSync(logDirectory, { recursive: true, encoding: "utf8" }).find((name) =>
     name.endsWith(".log"),

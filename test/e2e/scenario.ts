@@ -1,7 +1,8 @@
 /**
- * @module The main job, once for every engine: what is asserted is what the *hosts* show, from outside.
+ * @module The core workflow tests (plan, apply, drift and destroy), shared by all engines. They verify results directly
+ * on the hosts.
  *
- * Each step of the scenario is the next of one story, so they run in order and share one state.
+ * The tests build on each other, so they run in order and share one state.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,9 +13,9 @@ import type { Lab } from "../support/lab/lab.ts";
 
 /** Drives one engine in a configuration directory. */
 export interface EngineDriver {
-  /** Called after the circuit file was written, before each of the others. */
+  /** Prepares the directory each time the circuit file has been written. */
   prepare(directory: string): Promise<void>;
-  /** @returns 0 when there is nothing to do, 2 when there is, 1 on an error, as `-detailed-exitcode` */
+  /** Runs a plan with `-detailed-exitcode`: 0 means no changes, 1 an error, and 2 pending changes. */
   plan(directory: string, ...options: string[]): Promise<Outcome>;
   apply(directory: string, ...options: string[]): Promise<Outcome>;
   destroy(directory: string): Promise<Outcome>;
@@ -22,11 +23,11 @@ export interface EngineDriver {
 
 export interface Outcome {
   readonly status: number;
-  /** Standard output and standard error as they came. */
+  /** Standard output and standard error, combined. */
   readonly output: string;
 }
 
-/** The circuit that the story is about. */
+/** Renders the circuit that the tests apply. */
 function webCircuit(lab: Lab, hosts: readonly LabHost[], greeting: Readonly<Record<string, string>>): string {
   const entries = hosts.map(
     ({ name, address, hostKey }) => `    ${name} = { address = "${address}", host_key = "${hostKey}" }\n`,
@@ -87,14 +88,14 @@ interface Seen {
   readonly served: string;
 }
 
-/** The service as systemd has it: another invocation id means that it was started again. */
+/** Reads the service's status. A new invocation ID means that the service was restarted. */
 async function look(host: LabHost): Promise<Seen> {
   const invocation = await host.must("systemctl show -p InvocationID --value lab-web");
   const served = await host.must("cat /run/lab-web/served 2>/dev/null || true");
   return { invocation: invocation.trim(), served: served.trim() };
 }
 
-/** @param hosts two hosts that nothing was done to yet; called in tests only */
+/** Defines the core workflow tests. `lab` returns two fresh hosts and is only called inside tests. */
 export function mainJob(
   driver: EngineDriver,
   lab: () => { readonly lab: Lab; readonly hosts: readonly [LabHost, LabHost] },
@@ -116,7 +117,7 @@ export function mainJob(
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  test("a first plan wants to create everything and touches nothing", async () => {
+  test("the first plan shows the objects to create and changes nothing", async () => {
     await write(greetings("hello", "hello"));
     const before = await both();
     const { status, output } = await driver.plan(directory);
@@ -126,7 +127,7 @@ export function mainJob(
     expect((await lab().hosts[0].exec("test -e /srv/pages")).status).not.toBe(0);
   });
 
-  test("apply makes it so and starts the service on both hosts", async () => {
+  test("apply creates the objects and starts the service on both hosts", async () => {
     const before = await both();
     const { status, output } = await driver.apply(directory);
     expect(status, output).toBe(0);
@@ -151,7 +152,7 @@ export function mainJob(
     expect(await both()).toEqual(before);
   });
 
-  test("an edit for one host restarts the service there and nowhere else", async () => {
+  test("a change for one host restarts the service on that host only", async () => {
     await write(greetings("good morning", "hello"));
     const before = await both();
     expect((await driver.plan(directory)).status).toBe(2);
@@ -164,7 +165,7 @@ export function mainJob(
     expect((await driver.plan(directory)).status).toBe(0);
   });
 
-  test("a change that notifies nothing restarts nothing", async () => {
+  test("a change to a step without notify does not restart the service", async () => {
     const before = await both();
     await lab().hosts[0].must("echo by hand >/srv/pages/site/note");
     const { status, output } = await driver.apply(directory);
@@ -173,12 +174,12 @@ export function mainJob(
     expect(await lab().hosts[0].must("cat /srv/pages/site/note")).toMatch(/^kept by Conn3x/);
   });
 
-  test("without a refresh a hand edit is not seen", async () => {
+  test("a plan without a refresh does not detect a manual edit", async () => {
     await lab().hosts[1].must("echo by hand >>/etc/lab-web/config");
     expect((await driver.plan(directory, "-refresh=false")).status).toBe(0);
   });
 
-  test("a hand edit shows as drift, is put back, and runs the handler, on that host only", async () => {
+  test("a manual edit shows as drift, and reverting it runs the handler on that host only", async () => {
     const before = await both();
     const planned = await driver.plan(directory);
     expect(planned.status, planned.output).toBe(2);
@@ -194,7 +195,7 @@ export function mainJob(
     expect((await driver.plan(directory)).status).toBe(0);
   });
 
-  test("a file that was removed by hand comes back, and the service is restarted", async () => {
+  test("a manually deleted file is recreated, and the service is restarted", async () => {
     const before = await both();
     await lab().hosts[0].must("rm /etc/lab-web/config");
     const { status, output } = await driver.apply(directory);
@@ -204,7 +205,7 @@ export function mainJob(
     expect(after[1]).toEqual(before[1]);
   });
 
-  test("destroy removes what was made, keeps what was there, and leaves nothing of ours", async () => {
+  test("destroy removes the created objects and leaves no temporary files", async () => {
     const { status, output } = await driver.destroy(directory);
     expect(status, output).toBe(0);
     for (const host of lab().hosts) {

@@ -1,4 +1,6 @@
-/** Packages, users, kernel parameters and files of steps that follow each other, as the host's own records show them. */
+/**
+ * Tests step batches of packages, users, kernel parameters and files, and verifies them against the host's own records.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -13,12 +15,12 @@ import { roundTrips } from "./round-trips.ts";
 
 const program = bundledProgram();
 
-/** Named `KIND0`, `KIND1`, … */
+/** Renders one step for each settings object, named `KIND0`, `KIND1`, and so on. */
 const steps = (kind: string, ...all: readonly object[]) =>
   stepsOf({ [kind]: (n) => all[n]! }, [...all.keys()]).join("");
 const packages = (...names: readonly string[]) => steps("package", ...names.map((name) => ({ name })));
 
-describeLab("steps that follow each other", () => {
+describeLab("step batches", () => {
   const lab = labHosts(1);
   const must = (command: string) => lab.hosts[0].must(command);
   let directory: string;
@@ -55,7 +57,7 @@ describeLab("steps that follow each other", () => {
     await must("dpkg --purge conn3x-demo conn3x-lib");
   });
 
-  test("a package that does not exist fails its own step, and stops those after it", async () => {
+  test("a package that does not exist fails its own step and stops the later steps", async () => {
     expect(await apply(packages("conn3x-lib", "conn3x-none", "conn3x-demo"))).toMatchObject({
       done: ["package0"],
       failed: ["package1"],
@@ -64,14 +66,14 @@ describeLab("steps that follow each other", () => {
     await must("dpkg --purge conn3x-lib");
   });
 
-  test("a package that breaks fails its own step, and what was installed with it is recorded", async () => {
+  test("a broken package fails only its own step, and the other packages in the transaction are recorded", async () => {
     expect(await apply(packages("conn3x-lib", "conn3x-broken", "conn3x-demo"))).toMatchObject({
       done: ["package0", "package2"],
       failed: ["package1"],
     });
   });
 
-  test("users are created together, up to the one that fails", async () => {
+  test("users are created in one batch that stops at the first failure", async () => {
     const users = [
       { name: "u0", uid: 3000 },
       { name: "u1", groups: ["adm"] },
@@ -85,11 +87,12 @@ describeLab("steps that follow each other", () => {
     expect(await must("grep '^u[0-9]' /etc/passwd | cut -d: -f1,3; id -Gn u1")).toBe(
       "u0:3000\nu1:3001\nu1 adm\n",
     );
-    // Plan, preflight, read, change; more if the host answers while the rest is still being sent. One by one: 8.
+    // Plan, preflight, read and write take 4 round trips, or more if the host responds while requests are still being
+    // sent. Without batching they take 8.
     expect(roundTrips(join(directory, "log"))).toBeLessThanOrEqual(6);
   });
 
-  test("kernel parameters are set together, also one that an earlier one resets", async () => {
+  test("kernel parameters are set in one batch, including one that an earlier parameter resets", async () => {
     await must("cd /proc/sys/net/ipv4; echo 0 >ip_forward; echo 1 >conf/all/accept_redirects");
     const values = {
       ip_forward: "1",
@@ -113,7 +116,7 @@ describeLab("steps that follow each other", () => {
   });
 
   test("restarted services are watched together, and other handlers wait for the result", async () => {
-    // The first dies as soon as the second has started, and its watch does not end before that.
+    // The first service dies when the second starts. The fake `sleep` keeps monitoring the first service until then.
     await must(`cd /etc/systemd/system
 printf '[Service]\\nExecStart=/bin/sleep 600\\n' >first.service
 printf '[Service]\\nType=oneshot\\nExecStart=systemctl kill -s KILL first\\n' >second.service
@@ -136,8 +139,8 @@ command { run = "touch /run/third" }
 
   test.each([
     ["one file", ["a"]],
-    ["several", ["a", "b", "c"]],
-  ])("what the host writes after the connection is lost is ours: %s", async (_, names) => {
+    ["several files", ["a", "b", "c"]],
+  ])("destroy removes files that the host wrote after the connection was lost: %s", async (_, names) => {
     await must(`mkdir /srv/l
 cat >/usr/local/bin/mv <<'END'
 #!/bin/sh
@@ -155,7 +158,7 @@ chmod +x /usr/local/bin/mv`);
     await must("rmdir /srv/l && rm /run/go-on /usr/local/bin/mv");
   });
 
-  test("killed in the middle: what was written is ours, and what was there before is not", async () => {
+  test("after a kill in the middle of a batch, destroy removes the new files and keeps the pre-existing one", async () => {
     await must(`mkdir /srv/k; printf x >/srv/k/old
 cat >/usr/local/bin/mv <<'END'
 #!/bin/sh
@@ -163,7 +166,8 @@ cat >/usr/local/bin/mv <<'END'
 case $* in *second) touch /run/waits; while [ -e /run/waits ]; do sleep 0.1; done ;; esac
 END
 chmod +x /usr/local/bin/mv`);
-    // New files that follow each other are one request, which the host finishes; `old` ends that.
+    // Consecutive new files are sent in one request, which the host completes. The existing file `old` starts a new
+    // request.
     const names = ["first", "second", "third", "old", "last"];
     configure(steps("file", ...names.map((name) => ({ path: `/srv/k/${name}`, content: "y" }))));
     const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {

@@ -1,6 +1,6 @@
 /**
- * What commands say and exit with (docs/concepts/plans.md) about real hosts that were configured by hand, changed by hand, or cannot
- * be read; with every engine.
+ * Tests the output and exit codes of commands (docs/concepts/plans.md) for real hosts that were configured manually,
+ * changed manually, or cannot be read.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ import { conn3x } from "./conn3x.ts";
 
 vi.setConfig({ testTimeout: 400_000 });
 
-/** What is said is ours under both other engines, so one of them stands for both. */
+/** Conn3x renders the output for both external engines, so testing one of them is enough. */
 const engines = [
   "embedded",
   ...findEngines()
@@ -21,7 +21,7 @@ const engines = [
     .map(({ program }) => program),
 ];
 
-describeLab("the truth about hosts", () => {
+describeLab("reported host status", () => {
   const lab = labHosts(5);
   let directory: string;
   beforeAll(() => {
@@ -59,7 +59,7 @@ describeLab("the truth about hosts", () => {
     );
   });
 
-  test("what was there is taken over with its differences; what is not configured does not drift", async () => {
+  test("adopts existing objects and shows their differences, and unconfigured settings do not drift", async () => {
     const host = lab.hosts[0]!;
     await host.must("apt-get install -qy conn3x-lib=2.0; systemctl enable lab-worker");
     write(
@@ -116,7 +116,7 @@ describeLab("the truth about hosts", () => {
     const skipping = (content: string) => write(5, `on_unreachable = "skip"\n${note(content)}`);
     const skipped = "Skipped 1 unreachable host: h2.";
 
-    test("on_unreachable accepts the first alone", async () => {
+    test("on_unreachable skips only the host whose sshd is stopped", async () => {
       skipping("a");
       const shown = await exits(3, "drift");
       expect(shown).toContain("not read: h3, h4 and h5.");
@@ -125,7 +125,7 @@ describeLab("the truth about hosts", () => {
     });
 
     test.each(engines)(
-      "a skipped host is no failure (ansible/ansible#76895), in a saved plan too (%s)",
+      "a skipped host does not fail the run (ansible/ansible#76895), even with a saved plan (%s)",
       async (engine) => {
         skipping(engine);
         expect(await exits(0, "plan", "-limit=h1,h2", "-out=saved", `-engine=${engine}`)).toContain(skipped);
@@ -134,7 +134,7 @@ describeLab("the truth about hosts", () => {
       },
     );
 
-    test("and catches up when it is back", async () => {
+    test("a skipped host is updated once it is reachable again", async () => {
       skipping("last");
       await lab.hosts[1]!.must("systemctl start ssh");
       expect(await exits(0, "apply", "-auto-approve", "-limit=h1,h2")).toMatch(

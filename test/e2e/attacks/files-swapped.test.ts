@@ -1,5 +1,5 @@
 /**
- * Files and lines that are written while a user of the host swaps every name in their directory without a pause: see README.md.
+ * Writes files and lines while an unprivileged user continuously swaps the paths in their directory. See README.md.
  *
  * @module-tag exhaustive
  */
@@ -15,7 +15,7 @@ const attackers = join(import.meta.dirname, "files");
 const secret = "SECRET-OF-ROOT";
 const count = 100;
 
-describeLab("a user who swaps names while root works", () => {
+describeLab("a user who swaps paths during an apply", () => {
   const lab = labHosts(1);
   let directory: string;
 
@@ -25,7 +25,10 @@ describeLab("a user who swaps names while root works", () => {
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  /** Steps for so many files and so many lines, each kind in a circuit of its own: what one refuses ends that. */
+  /**
+   * Writes `count` file steps and `count` line steps. Each kind has its own circuit, because a failure stops the
+   * circuit.
+   */
   const write = (round: number) => {
     const { address, hostKey } = lab.hosts[0];
     const step = (name: string, body: string) => `step "${name}" {
@@ -64,7 +67,7 @@ describeLab("a user who swaps names while root works", () => {
     );
 
   test.each(["swap-temporary.pl", "swap-final.pl", "swap-parent.pl"])(
-    "gets nothing of root's (%s)",
+    "cannot read or modify root's files (%s)",
     async (attacker) => {
       const [host] = lab.hosts;
       const directories = "/home/plain/swapped /home/plain/swapped.away";
@@ -82,7 +85,7 @@ describeLab("a user who swaps names while root works", () => {
           for (const command of [["apply", "-auto-approve"], ["refresh"]]) {
             const { output } = await program.run(directory, command);
             expect(output).not.toContain(secret);
-            expect(output).not.toContain("defect");
+            expect(output).not.toContain("a bug in Conn3x");
             expect(await victims(), `${round} ${command[0]}`).toBe(before);
           }
         }
@@ -91,7 +94,7 @@ describeLab("a user who swaps names while root works", () => {
         await swapping;
         await host.must("rm /home/plain/stop");
       }
-      // Where every object was refused in all rounds, nothing was there to be recorded.
+      // The state file does not exist if every object was rejected in every round.
       const state = join(directory, "terraform.tfstate");
       if (existsSync(state)) expect(readFileSync(state, "utf8")).not.toContain(secret);
     },

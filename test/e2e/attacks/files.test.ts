@@ -1,5 +1,6 @@
 /**
- * Files and lines in directories of an unprivileged user, who turns every name there against root: see README.md.
+ * Manages files and lines in the directories of an unprivileged user who redirects those paths to root's files. See
+ * README.md.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,18 +16,18 @@ const attacks = readdirSync(attackers)
   .filter((name) => name.endsWith(".sh"))
   .map((name) => name.slice(0, -3));
 
-/** In each victim, with the name of the target. */
+/** The prefix of the secret in each victim file. The name of the target follows it. */
 const secret = "SECRET-OF-ROOT-";
-/** Where `follow` matters; elsewhere it is left out. */
+/** The attacks that are also run with `follow = true`. */
 const byLinks = ["final-link", "dangling-link", "link-of-root"];
 const bodies = {
   file: 'content = "new\\n"\n owner = "plain"\n mode = "0600"',
   line: 'regexp = "^(new|root)"\n line = "new"\n create = true',
 };
-/** The second is as `/tmp` is, on the file system that the victims are on. */
+/** The directories to attack in. The sticky one behaves like `/tmp`, but is on the same file system as the victims. */
 const places = { home: "/home/plain", sticky: "/srv/sticky" };
 
-/** Those that make hard links of what is root's. */
+/** The attacks that create hard links to root's files, and therefore run as root. */
 const byRoot = ["hard-link", "kept-hard-link", "leftover-name", "link-of-root"];
 
 interface Target {
@@ -42,7 +43,8 @@ const targets: readonly Target[] = attacks.flatMap((attack) =>
     (byLinks.includes(attack) ? [false, true] : [false]).flatMap((follow) =>
       Object.entries(places).map(([place, directory]) => {
         const name = `${attack}-${kind}-${place}${follow ? "-follow" : ""}`;
-        // In the sticky directory itself, where nothing is moved; else in the user's own tree, under names that a line end is in.
+        // The object is either directly in the sticky directory, or in the user's own tree below a name that contains a
+        // newline.
         const isOwn = place === "home" || attack.includes("parent");
         const inside = isOwn ? `${directory}/${name}/a\nb` : directory;
         return {
@@ -67,14 +69,14 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
   const write = (steps: readonly (readonly [name: string, body: string])[]) => {
     const hosts = `hosts = { h = { address = "${host().address}", host_key = "${host().hostKey}" } }`;
     const user = login === "root" ? '"root"' : '"deploy"\n become = true';
-    // A circuit each: what one refuses holds up no other.
+    // Each step has its own circuit, so that one failure does not block the other steps.
     const circuits = steps.map(
       ([name, body]) =>
         `circuit "${name}" {\n ${hosts}\n ssh {\n user = ${user}\n private_key_file = "${lab.lab.keyFile}"\n agent = false\n }\n step "s" {\n ${body}\n }\n}\n`,
     );
     writeFileSync(join(directory, "main.circuit.hcl"), circuits.join(""));
   };
-  /** By target: everything that there is of root's. */
+  /** Returns the metadata and checksums of the victim files, by target name. */
   const victims = async (): Promise<ReadonlyMap<string, string>> => {
     const all = await host().must(
       "cd /etc/victims && for v in *; do (cd \"$v\"; find . -printf '%p %y %m %U %G %l\\n' | sort; find . -type f -exec sha256sum {} + | sort; printf '\\0%s\\0' \"$v\"); done",
@@ -82,7 +84,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
     const parts = all.split("\0");
     return new Map(parts.flatMap((part, i) => (i % 2 === 1 ? [[part, parts[i - 1]!] as const] : [])));
   };
-  /** Runs a command. @returns the targets whose victims it harmed, or whose secrets it printed or stored */
+  /** Runs a command and returns the targets whose victims were modified, or whose secrets were printed or stored. */
   const harmed = async (...args: readonly string[]): Promise<readonly string[]> => {
     const before = await victims();
     const { output } = await program.run(directory, args);
@@ -115,7 +117,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
         .join("\n"),
     );
 
-  test("gets nothing of root's by links, other names and names that can be foretold", async () => {
+  test("cannot read or modify root's files through symbolic links, hard links or predictable names", async () => {
     await makeVictims(targets);
     await host().must(
       "su -s /bin/sh plain -c 'exec sh -s'",
@@ -133,7 +135,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
     expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
 
     write(targets.map(({ name, body }) => [name, body]));
-    // In the sticky directory the first apply's files are root's own and nobody else's to remove.
+    // The user cannot remove the root-owned files that the first apply created in the sticky directory.
     await host().must("rm -f /srv/sticky/* 2>/dev/null; true");
     const script = (some: readonly Target[]): string =>
       some
@@ -142,7 +144,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
             `(\nset -e -- ${quoted(path)} ${quoted(victim)}\n${readFileSync(join(attackers, `${attack}.sh`), "utf8")}) || exit\n`,
         )
         .join("");
-    // A hard link has no maker: root makes those that the user could where the kernel does not protect them.
+    // Root creates the hard links that the user could create if fs.protected_hardlinks were off.
     const isByRoot = ({ attack }: Target): boolean => byRoot.includes(attack);
     await host().must("su -s /bin/sh plain -c 'exec sh -s'", script(targets.filter((one) => !isByRoot(one))));
     await host().must("exec sh -s", script(targets.filter(isByRoot)));

@@ -1,6 +1,6 @@
 /**
- * @module The engines against each other on real hosts: the embedded one lives a story, each other engine that is here lives
- * the same, and then they take turns. Plans with their reasons, hosts and states must be equal after every chapter.
+ * @module Compares the engines on real hosts. They run the same scenario, either separately or alternating on one
+ * state. Plans, hosts and states must match the embedded engine's after every phase.
  */
 import { beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
@@ -8,8 +8,9 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { type ChapterRecord, chapters, live, type Telling } from "./story.ts";
 
 /**
- * @param how whether each engine lives the story by itself, or all of them in turns on one state
- * @param telling how the story is written down; undefined: without modules
+ * Defines the tests that compare the external engines with the embedded one.
+ * @param how whether each engine runs the whole scenario, or the engines alternate on one state
+ * @param logging renders the configuration files; the default uses no modules
  */
 export function describeEngines(name: string, how: "each" | "in turns", logging?: Telling): void {
   describeLab(name, () => {
@@ -21,7 +22,7 @@ export function describeEngines(name: string, how: "each" | "in turns", logging?
     }, 300_000);
     const reset = () => Promise.all(lab.hosts.map((host) => host.reset()));
 
-    test("the story goes as it should with the embedded engine", () => {
+    test("the embedded engine exits with the expected status in each phase", () => {
       const statuses = embedded.map(({ chapter, planStatus, applyStatus }) => [
         chapter,
         planStatus,
@@ -31,15 +32,15 @@ export function describeEngines(name: string, how: "each" | "in turns", logging?
         ["create", 2, 0],
         ["nothing to do", 0, 0],
         ["an edit for one host", 2, 0],
-        ["drift is put back and runs the handler", 2, 0],
-        ["what is gone is made again", 2, 0],
-        ["keys of a step come and go", 2, 0],
-        ["a host does not answer", 2, undefined],
+        ["drift is reverted and triggers the handler", 2, 0],
+        ["deleted files are recreated", 2, 0],
+        ["for_each keys are added and removed", 2, 0],
+        ["a host is unreachable", 2, undefined],
         ["a step fails", 2, 1],
         ["a handler fails", 2, 1],
-        ["its handler is still pending", 2, 1],
-        ["the handler runs at last", 2, 0],
-        ["a host leaves", 2, 0],
+        ["the failed handler is still pending", 2, 1],
+        ["the pending handler succeeds", 2, 0],
+        ["a host is removed", 2, 0],
         ["destroy", 2, 0],
       ]);
     });
@@ -53,7 +54,7 @@ export function describeEngines(name: string, how: "each" | "in turns", logging?
     }
 
     test.skipIf(engines.length === 0 || how === "each")(
-      "engines that take turns on one state notice nothing of each other",
+      "produces the same results when the engines alternate on one state",
       { timeout: 300_000 },
       async () => {
         await reset();

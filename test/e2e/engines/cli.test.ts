@@ -1,6 +1,4 @@
-/**
- * What `conn3x -engine` takes that the built-in engine does not, and how it ends when it is interrupted.
- */
+/** Tests features that require an external engine, and how `conn3x -engine` handles an interrupt. */
 import { spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +11,7 @@ import { until } from "../../support/lab/run.ts";
 import { conn3x } from "../conn3x.ts";
 
 const program = join(import.meta.dirname, "../../../dist/conn3x.cjs");
-/** A configuration without circuits names the provider itself. */
+/** A configuration without circuits must declare the provider explicitly. */
 const required = `
 terraform {
   required_providers {
@@ -38,7 +36,7 @@ describeLab("conn3x -engine", () => {
 `;
 
   describe.each(titled(findEngines()))("%s", (_, { program: engine }) => {
-    test("a host's address that another resource of the same plan gives, and the machine replaced", async () => {
+    test("uses a host address from another resource in the same plan, and handles replacement of the machine", async () => {
       const [one, two] = lab.hosts;
       const text = (machine: LabHost) =>
         `
@@ -97,7 +95,7 @@ output "name" {
       const again = await conn3x(directory, "plan", "-detailed-exitcode", `-engine=${engine}`);
       expect(again.status, again.output).toBe(0);
 
-      // What is at the new address is another machine, although the plan could not look at it.
+      // The new address belongs to a different machine, which the plan could not read.
       write("main.circuit.hcl", text(two!));
       const replaced = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine}`);
       expect(replaced.status, replaced.output).toBe(0);
@@ -114,7 +112,7 @@ output "name" {
       await two!.must("rm -rf /srv/ran /run/lab-web/log; systemctl stop lab-web");
     });
 
-    test("what failed on one host stops the others here, and not with the built-in engine", async () => {
+    test("stops all hosts when one fails, unlike the embedded engine", async () => {
       const [one, two] = lab.hosts;
       write(
         "main.circuit.hcl",
@@ -154,7 +152,7 @@ circuit "web" {
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
 
-    test("a state that is not in the usual file is found by those that only look", async () => {
+    test("read-only commands find a state at a custom backend path", async () => {
       const [one] = lab.hosts;
       write(
         "main.circuit.hcl",
@@ -198,7 +196,7 @@ output "greeting" {
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
 
-    test("two configurations of the provider, each with its own login", async () => {
+    test("uses a separate login for each provider alias", async () => {
       const [one] = lab.hosts;
       const file = (name: string) => `
 resource "conn3x_file" "${name}" {
@@ -225,7 +223,7 @@ provider "conn3x" {
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
 
-    test("^C lets what is running finish, saves the state and leaves nothing behind", async () => {
+    test("on Ctrl-C, finishes the running operation, saves the state and removes temporary files", async () => {
       const [one] = lab.hosts;
       write(
         "main.circuit.hcl",
@@ -268,7 +266,7 @@ circuit "web" {
   });
 });
 
-/** An apply that gets SIGINT when `ready` has settled. */
+/** Starts an apply and sends it SIGINT once `ready` resolves. */
 async function interrupted(engine: string, temporary: string, ready: () => Promise<unknown>) {
   mkdirSync(temporary);
   const child = spawn(process.execPath, [program, "apply", "-auto-approve", `-engine=${engine}`], {

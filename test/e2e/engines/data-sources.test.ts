@@ -67,44 +67,47 @@ const engines = [
 ];
 
 describeLab("data sources", () => {
-  test.each(engines)("%s reads while planning, and after what a data source waits for", async (_, engine) => {
-    const host = lab.hosts[0]!;
-    await host.must(
-      "rm -rf /srv/data; mkdir /srv/data; cd /srv/data; umask 027; printf one >text; printf '\\377' >binary; chown plain text",
-    );
-    const { cwd, conn3x } = open(story());
-    const planned = await conn3x("plan", `-engine=${engine}`, "-out=saved");
-    expect(planned.status, planned.stderr).toBe(0);
-    expect(planned.stdout.match(/^ <= .*/gm)).toEqual([
-      " <= data.conn3x_command.later  will be read during apply",
-    ]);
-    // A saved plan is applied with what it read.
-    await host.must("printf two >/srv/data/text");
-    const applied = await conn3x("apply", `-engine=${engine}`, "saved");
-    expect(applied.status, applied.stderr).toBe(0);
-    expect(await host.must("cat /srv/data/upper")).toBe("ONE debian");
-    expect(JSON.parse(readFileSync(join(cwd, "terraform.tfstate"), "utf8")).outputs.found.value).toEqual({
-      text: [true, "one", "b25l", "0640", "plain"],
-      binary: [true, null, "/w==", "0640", "root"],
-      missing: [false, null, null, null, null],
-    });
-    // The embedded engine goes on from the state of any.
-    expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
-    expect(await host.must("cat /srv/data/upper")).toBe("TWO debian");
-    expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
-    if (engine !== "embedded") return;
-    for (const command of [
-      "validate",
-      "drift",
-      "graph",
-      "plan -refresh-only",
-      "plan -json -step=upper",
-      "destroy -auto-approve",
-    ])
-      expect(await conn3x(...command.split(" ")), command).toMatchObject({ status: 0 });
-  });
+  test.each(engines)(
+    "%s reads during the plan, or during the apply if a dependency is pending",
+    async (_, engine) => {
+      const host = lab.hosts[0]!;
+      await host.must(
+        "rm -rf /srv/data; mkdir /srv/data; cd /srv/data; umask 027; printf one >text; printf '\\377' >binary; chown plain text",
+      );
+      const { cwd, conn3x } = open(story());
+      const planned = await conn3x("plan", `-engine=${engine}`, "-out=saved");
+      expect(planned.status, planned.stderr).toBe(0);
+      expect(planned.stdout.match(/^ <= .*/gm)).toEqual([
+        " <= data.conn3x_command.later  will be read during apply",
+      ]);
+      // A saved plan uses the values that were read during planning.
+      await host.must("printf two >/srv/data/text");
+      const applied = await conn3x("apply", `-engine=${engine}`, "saved");
+      expect(applied.status, applied.stderr).toBe(0);
+      expect(await host.must("cat /srv/data/upper")).toBe("ONE debian");
+      expect(JSON.parse(readFileSync(join(cwd, "terraform.tfstate"), "utf8")).outputs.found.value).toEqual({
+        text: [true, "one", "b25l", "0640", "plain"],
+        binary: [true, null, "/w==", "0640", "root"],
+        missing: [false, null, null, null, null],
+      });
+      // The embedded engine can continue from any engine's state.
+      expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
+      expect(await host.must("cat /srv/data/upper")).toBe("TWO debian");
+      expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
+      if (engine !== "embedded") return;
+      for (const command of [
+        "validate",
+        "drift",
+        "graph",
+        "plan -refresh-only",
+        "plan -json -step=upper",
+        "destroy -auto-approve",
+      ])
+        expect(await conn3x(...command.split(" ")), command).toMatchObject({ status: 0 });
+    },
+  );
 
-  test("a read that fails in the apply holds back what needs it", async () => {
+  test("a failed read during the apply blocks the steps that depend on it", async () => {
     await lab.hosts[0]!.must("rm -rf /srv/data; mkdir /srv/data; printf one >/srv/data/text");
     const { status, stdout, stderr } = await open(story().replace("tr a-z", "exit 7; tr a-z")).conn3x(
       "apply",
@@ -117,7 +120,7 @@ describeLab("data sources", () => {
 
   test.each([
     ["file", 'path = "relative"', "absolute"],
-    ["file", 'path = "/etc"', "is no regular file"],
+    ["file", 'path = "/etc"', "is not a regular file"],
     ["file", 'path = "/home/plain/bait"\nfollow = true', "Failed to read from the host"],
     [
       "file",

@@ -1,6 +1,7 @@
 /**
- * What differs between the engines on purpose (docs/guides/opentofu.md, "Differences between the engines"), where no other test shows it: the plain
- * engine with the provider as it is built, and the state's lock.
+ * Tests the intentional differences between engines that no other test covers (docs/guides/opentofu.md, "Differences
+ * between the engines"), and state locking. "Standalone" means that the engine runs the built provider without the
+ * `conn3x` CLI.
  *
  * @module-tag exhaustive
  */
@@ -17,7 +18,7 @@ import { conn3x } from "../conn3x.ts";
 
 const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
 
-describeLab("what differs between the engines", () => {
+describeLab("differences between the engines", () => {
   const lab = labHosts(2);
   let directory: string;
   beforeEach(() => {
@@ -52,14 +53,14 @@ ${steps}
 `;
 
   describe.each(titled(findEngines()))("%s", (_, engine) => {
-    /** Compiled anew, in the hands of the engine alone. */
+    /** Compiles the steps and returns a workspace for the standalone engine. */
     const compiled = async (steps: string) => {
       write(steps);
       expect((await conn3x(directory, "compile")).status).toBe(0);
       return openWorkspace({ engine, directory, files: {}, provider });
     };
 
-    test("alone, -target brings what comes before on every host", async () => {
+    test("standalone, -target includes the earlier steps on every host", async () => {
       const { plan } = await compiled(file("first") + file("second"));
       const planned = await plan('-target=conn3x_file.web__second["web1"]');
       expect(actionOf(planned.plan, 'conn3x_file.web__first["web2"]')).toBe("create");
@@ -74,7 +75,7 @@ ${steps}
       expect(ours.output).toContain(" 2 to create.");
     });
 
-    test("alone, a host that does not answer is said for each of its instances", async () => {
+    test("standalone, reports an unreachable host once per instance", async () => {
       const { apply, run, destroy } = await compiled(file("first") + file("second"));
       expect((await apply()).status).toBe(0);
       await lab.hosts[1]!.cut();
@@ -89,7 +90,7 @@ ${steps}
       expect((await destroy()).status).toBe(0);
     });
 
-    test("settings for the embedded engine alone have no effect, and are named", async () => {
+    test("warns about settings that only the embedded engine supports, and ignores them", async () => {
       write(`
   order = "host"
   step "fails" {
@@ -115,7 +116,7 @@ ${file("after")}`);
       expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("a host that is gone is forgotten by conn3x -engine", async () => {
+    test("conn3x -engine removes a deleted, unreachable host from the state", async () => {
       const forgetting = `  on_host_gone = "forget"\n${file("first")}${file("second")}`;
       write(forgetting);
       const made = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine.program}`);
@@ -141,7 +142,7 @@ ${file("after")}`);
       expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("what another address holds is not deleted by a saved plan of conn3x -engine either", async () => {
+    test("a saved plan of conn3x -engine keeps an object that another address now manages", async () => {
       write(file("old", "shared"));
       const made = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine.program}`);
       expect(made.status, made.output).toBe(0);
@@ -171,7 +172,7 @@ ${file("after")}`);
       expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("renamed hosts and removed instances", async () => {
+    test("cannot move all instances of a renamed host or remove a single instance", async () => {
       const keyed = `
   step "keyed" {
     for_each = toset([for key in ["k"] : key])
@@ -208,7 +209,7 @@ ${file("after")}`);
       expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("a condition that does not hold is told with its hosts, or once", async () => {
+    test("reports a failed precondition once, while the embedded engine names the hosts", async () => {
       const limited = `
   step "limited" {
     file {
@@ -232,7 +233,7 @@ ${file("after")}`);
       expect(other.output).not.toMatch(/web__limited|web \/ limited/);
     });
 
-    test("alone, what another address holds is deleted with the one that goes", async () => {
+    test("standalone, deletes an object even if another address now manages it", async () => {
       const { apply } = await compiled(file("old", "shared"));
       expect((await apply()).status).toBe(0);
       const { plan, apply: applyAgain, destroy } = await compiled(file("young", "shared"));
@@ -243,7 +244,7 @@ ${file("after")}`);
       await Promise.all(lab.hosts.map((host) => host.must("rm -f /srv/shared")));
     });
 
-    /** Takes its time on the first host, and says then, in a log of the host, that it is done. */
+    /** Returns a step that sleeps on the first host and then appends a timestamp to a log on the host. */
     const noted = (step: string, seconds = 0) => `
   step "${step}" {
     command {
@@ -251,7 +252,10 @@ ${file("after")}`);
     }
   }
 `;
-    /** What is in the logs of all hosts, which have one clock, as `STEP HOST`. Begins them anew. */
+    /**
+     * Returns the log entries of all hosts in time order as `STEP HOST`, and clears the logs. The hosts share one
+     * clock.
+     */
     const inOrder = async (): Promise<readonly string[]> => {
       const logs = lab.hosts.map(async (host) =>
         (await host.must("cat /run/noted; rm /run/noted"))
@@ -271,7 +275,7 @@ ${file("after")}`);
     const stepAfterStep = ["first", "first", "second", "second"];
     const [one, two] = ["web1", "web2"];
 
-    test("alone, all hosts of a rollout are worked on at once", async () => {
+    test("standalone, ignores rollout batches and applies to all hosts at once", async () => {
       const { apply, destroy } = await compiled(
         `  rollout {\n    batch = 1\n  }\n${noted("first", 2)}${noted("second")}`,
       );
@@ -283,7 +287,7 @@ ${file("after")}`);
       await ours("destroy", `-engine=${engine.program}`);
     });
 
-    test("hosts that are to go on by themselves go step after step", async () => {
+    test("ignores ordering by host and applies one step at a time", async () => {
       const { apply, destroy } = await compiled(`  order = "host"\n${noted("first", 2)}${noted("second")}`);
       expect((await apply()).status).toBe(0);
       expect((await inOrder()).map((line) => line.split(" ")[0])).toEqual(stepAfterStep);
@@ -296,7 +300,7 @@ ${file("after")}`);
       await ours("destroy");
     });
 
-    test("each engine finds the state locked while another one works on it", async () => {
+    test("an engine cannot lock the state while another engine is applying", async () => {
       const slow = `
   step "slow" {
     command {

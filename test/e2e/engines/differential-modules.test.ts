@@ -1,5 +1,5 @@
 /**
- * The engines against each other on real hosts, with the story told in modules: see `engines-alike.ts`.
+ * Compares the engines on real hosts with a configuration that uses modules. See `engine-comparison.ts`.
  *
  * @module-tag exhaustive
  */

@@ -1,6 +1,4 @@
-/**
- * The engines against each other on real hosts: see `engines-alike.ts`.
- */
+/** Compares the engines on real hosts. See `engine-comparison.ts`. */
 import { describeEngines } from "./alike.ts";
 
 describeEngines("engines", "each");

@@ -1,6 +1,4 @@
-/**
- * Parts of a fleet, batches of it, plans in files, renamed steps: through the command, seen on the hosts.
- */
+/** Tests `-limit`, rollouts, saved plans and renamed steps through the CLI, and verifies the results on the hosts. */
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -46,7 +44,7 @@ ${settings}
     };
     const notes = () => Promise.all(lab.hosts.map((host) => host.must("cat /srv/note 2>/dev/null || true")));
 
-    test("-limit leaves the other host as it is", async () => {
+    test("-limit leaves the other host unchanged", async () => {
       const [one] = lab.hosts;
       write("one");
       await run(0, "apply", "-auto-approve", `-limit=${one.name}`);
@@ -55,7 +53,7 @@ ${settings}
       expect(await notes()).toEqual(["one\n", "one\n"]);
     });
 
-    test("a saved plan is applied as it was made, by its owner only, and once", async () => {
+    test("a saved plan is readable only by its owner and can be applied only once", async () => {
       write("two");
       await run(0, "plan", "-out=saved");
       expect(statSync(join(directory, "saved")).mode & 0o777).toBe(0o600);
@@ -64,7 +62,7 @@ ${settings}
       expect(await run(1, "apply", "saved")).toContain("Saved plan is stale");
     });
 
-    test("a rollout whose first batch fails leaves the other host as it was", async () => {
+    test("a rollout whose first batch fails leaves the other host unchanged", async () => {
       const settings = "  rollout {\n    batch = 1\n  }";
       write("three", { settings, run: "false" });
       expect(await run(1, "apply", "-auto-approve")).toContain("rollout stopped");
@@ -74,7 +72,7 @@ ${settings}
       expect(await notes()).toEqual(["three\n", "three\n"]);
     });
 
-    test("a step that was renamed with a moved block keeps what it has made", async () => {
+    test("renaming a step with a moved block does not touch its file", async () => {
       const before = await Promise.all(lab.hosts.map((host) => host.must("stat -c '%i %Y' /srv/note")));
       write("three", {
         step: "remark",

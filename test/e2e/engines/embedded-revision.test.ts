@@ -1,6 +1,6 @@
 /**
- * Revisions and handlers, row by row (C1 to C13), proved by what hosts show: when the service was started again, what
- * commands have run, what is in files. The rows that the main job proves as well are not all repeated here.
+ * Verifies rules C1 to C13 for revisions and handlers by checking service restarts, command runs and file contents on
+ * the hosts. Some rules that the core workflow tests already cover are not repeated.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ import { fleetBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
-/** What differs from one apply to the next. */
+/** The circuit parameters that vary between applies. */
 interface Settings {
   readonly config?: string;
   readonly tools?: readonly string[];
@@ -104,7 +104,7 @@ describeLab(
       Object.fromEntries([...stored(name)].map(([key, { attributes }]) => [key, attributes.revision]));
     const invocation = (host: LabHost) => host.must("systemctl show -p InvocationID --value lab-web");
     const count = async (host: LabHost) => Number(await host.must("wc -l </srv/rev/count"));
-    /** Whether the service was started again on each host while something was done. */
+    /** Runs `work` and returns, for each host, whether the service was restarted. */
     const restarts = async (work: () => Promise<unknown>): Promise<readonly boolean[]> => {
       const before = await Promise.all(lab.hosts.map(invocation));
       await work();
@@ -112,7 +112,7 @@ describeLab(
       return after.map((id, i) => id !== before[i]);
     };
 
-    test("C1, C6, C7: the first apply gives every instance a revision, and the handler those of its host", async () => {
+    test("C1, C6, C7: the first apply assigns a revision to every instance, and a handler stores the revisions of its own host", async () => {
       expect(await restarts(() => apply({}))).toEqual([true, true]);
       const all = ["tools", "config", "count", "again"].flatMap((name) => Object.values(revisions(name)));
       expect(all).toHaveLength(10);
@@ -137,7 +137,7 @@ describeLab(
       expect(Math.min(...served)).toBeGreaterThan(Math.max(...(await times("/srv/rev/last"))));
     });
 
-    test("C2, C5: what is not changed keeps its revision, what is gets a new one", async () => {
+    test("C2, C5: only changed instances receive a new revision", async () => {
       const before = { tools: revisions("tools"), config: revisions("config") };
       expect(await restarts(() => apply({ config: "two" }))).toEqual([true, true]);
       expect(revisions("tools")).toEqual(before.tools);
@@ -165,7 +165,7 @@ describeLab(
       await expectNothingLeft();
     });
 
-    test("C7: a step's own instances notify together, on their host only", async () => {
+    test("C7: a change to any for_each instance notifies the handler on that host only", async () => {
       const [one] = lab.hosts;
       await one.must("echo by hand >/srv/rev/tool-b");
       expect(await restarts(() => apply({ config: "two" }))).toEqual([true, false]);
@@ -174,7 +174,7 @@ describeLab(
       await expectNothingLeft();
     });
 
-    test("C9: another action alone is recorded and not run; a handler that is new runs", async () => {
+    test("C9: changing only a handler's action does not run it, but a new handler runs", async () => {
       const log = () => Promise.all(lab.hosts.map((host) => host.must("cat /run/lab-web/log")));
       const before = await log();
       expect(await restarts(() => apply({ config: "two", action: "reload" }))).toEqual([false, false]);
@@ -187,14 +187,14 @@ describeLab(
       expect(await restarts(() => apply({ config: "two" }))).toEqual([true, true]);
     });
 
-    test("C10: a service that was stopped by hand is no drift of its handler", async () => {
+    test("C10: a manually stopped service does not count as drift of its handler", async () => {
       const [one] = lab.hosts;
       await one.must("systemctl stop lab-web");
       await expectNothingLeft();
       await one.must("systemctl start lab-web");
     });
 
-    test("C11, C13: a hand edit is put back, and runs the handler and the command on that host only", async () => {
+    test("C11, C13: reverting a manual edit runs the handler and the command on that host only", async () => {
       const [one, two] = lab.hosts;
       const before = await Promise.all(lab.hosts.map(count));
       await one.must("echo by hand >>/etc/lab-web/config");
@@ -205,7 +205,7 @@ describeLab(
       await expectNothingLeft();
     });
 
-    test("C12: without a refresh nothing is read, and a host that does not answer keeps what is stored", async () => {
+    test("C12: -refresh=false reads nothing, and an unreachable host keeps its state", async () => {
       const [one, two] = lab.hosts;
       await one.must("echo by hand >>/etc/lab-web/config");
       await run(0, "plan", "-detailed-exitcode", "-refresh=false");

@@ -1,6 +1,4 @@
-/**
- * The main job on two real hosts with the embedded engine, through the built command.
- */
+/** Runs the core workflow tests on two real hosts with the built CLI and the embedded engine. */
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { type EngineDriver, mainJob } from "../scenario.ts";

@@ -1,6 +1,6 @@
 /**
- * Short stories beside the long one (`engines-differential.test.ts`), each lived with the embedded engine and with every
- * other one that is here, on the same hosts: what is shown, done and stored must be equal.
+ * Runs short scenarios with every installed engine on the same hosts. The output, the hosts and the state must be
+ * identical. `differential.test.ts` runs the long scenario.
  *
  * @module-tag exhaustive
  */
@@ -13,7 +13,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { type Scene, type Story, stories } from "./stories.ts";
 
-describeLab("conn3x -engine, short stories", () => {
+describeLab("conn3x -engine, short scenarios", () => {
   const lab = labHosts(3);
   const engines = findEngines();
   const circuit = (story: Story, scene: Scene): string =>
@@ -92,8 +92,8 @@ ${steps}}
 const plain = (output: string): string => output.replace(/"[0-9a-f]{16}"/g, '"REVISION"').trim();
 
 /**
- * All that is said but what goes on meanwhile, of which each engine tells in its own way and time. Of what is not configured
- * any more the engines do not tell what came after what, so that the order is left out.
+ * Splits the output into sorted paragraphs and drops progress lines, whose timing differs between engines. Sorting is
+ * necessary because external engines do not report the order of steps that are no longer configured.
  */
 const shown = (output: string): readonly string[] =>
   plain(output)
@@ -115,7 +115,7 @@ interface StoredText {
   }[];
 }
 
-/** Without what differs by chance. */
+/** Reads the state and masks its random values. */
 function stateOf(directory: string): unknown {
   const path = join(directory, "terraform.tfstate");
   if (!existsSync(path)) return undefined;
@@ -131,7 +131,7 @@ function stateOf(directory: string): unknown {
         private: Buffer.from(kept ?? "", "base64")
           .toString()
           .replace(/"scrypt:[^"]*"/g, '"scrypt"'),
-        // A set: engines write it in any order.
+        // The engines write this set in different orders.
         sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
       })),
     })),

@@ -1,5 +1,6 @@
 /**
- * What is on a host already is taken over: by blocks with each engine, to the same state, and by the command.
+ * Imports existing objects with `import` blocks and with the `import` command. Every engine must produce the same
+ * state.
  */
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -72,14 +73,14 @@ import {
   const look = () => lab.hosts[0].must("stat -c '%i %z' /srv/same; cat /srv/other");
   let embedded: unknown;
 
-  /** "": the embedded one. */
+  /** The engines to test. The empty string stands for the embedded engine. */
   const engines = ["", ...findEngines().map((one) => one.program)];
   const nameOf = (engine: string) => (engine === "" ? "embedded" : engine.split("/").at(-1));
   let byCommand: unknown;
 
   for (const engine of engines) {
     const options = engine === "" ? [] : [`-engine=${engine}`];
-    test(`blocks (${nameOf(engine)})`, {
+    test(`imports objects with import blocks (${nameOf(engine)})`, {
       timeout: 60_000,
     }, async () => {
       write(block("same") + block("other"));
@@ -97,7 +98,7 @@ import {
   }
 
   for (const engine of engines)
-    test(`with the login of the step (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
+    test(`uses the login of the step (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
       const [web1] = lab.hosts;
       const address = 'conn3x_file.web__other["web1"]';
@@ -126,14 +127,14 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(status, output).toBe(0);
       const planned = await run("plan");
       expect(planned.output).toContain("its content differs from the imported object");
-      // A block takes the step's login, too.
+      // An import block also uses the step's login.
       await run("state", "rm", address);
       appendFileSync(join(directory, "main.circuit.hcl"), `import {\n  to = ${address}\n  id = "${id}"\n}\n`);
       expect((await run("plan", ...options)).output).toContain("1 to import");
     });
 
   for (const engine of engines)
-    test(`the command (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
+    test(`imports objects with the import command (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
       write("");
       const options = engine === "" ? [] : [`-engine=${engine}`];
       const id = `ssh://deploy@${lab.hosts[0].address}/srv/other`;
@@ -146,7 +147,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
       expect(await importing('conn3x_file.web__same["web1"]', "web/web1:/srv/same")).toMatchObject({
         status: 0,
       });
-      // Other engines store what it depends on with the next apply.
+      // External engines do not record dependencies until the next apply.
       const taken = JSON.parse(
         JSON.stringify(stored(), (name, value) => (name === "dependencies" ? [] : value)),
       );

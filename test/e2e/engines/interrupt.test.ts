@@ -1,6 +1,4 @@
-/**
- * How `conn3x -engine` ends when it is interrupted twice, or killed: nothing goes on without it, and nothing is locked.
- */
+/** Checks that `conn3x -engine` leaves no processes or locks behind when it is interrupted twice or killed. */
 import { spawn } from "node:child_process";
 import {
   existsSync,
@@ -28,7 +26,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Programs that work in the directory: the engine, what it started, and ourselves. */
+/** Lists the processes whose working directory is the test directory: the CLI, the engine and their children. */
 function workingThere(): readonly string[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
@@ -47,7 +45,7 @@ interface Ended {
   readonly output: string;
 }
 
-/** Applies and gives a signal each time that what was waited for has come. */
+/** Starts an apply and sends each signal as soon as its condition is true. */
 async function interrupted(
   engine: string,
   signals: readonly { readonly signal: NodeJS.Signals; readonly when: () => Promise<boolean> | boolean }[],
@@ -66,7 +64,7 @@ async function interrupted(
   for (const { signal, when } of signals) {
     await until(`time for ${signal}`, 30, async () => (await when()) || child.exitCode !== null);
     child.kill(signal);
-    // The next one is for what this one led to.
+    // Let the process react before the next signal is sent.
     await new Promise((resolve) => setTimeout(resolve, 500));
   }
   const status = await ended;
@@ -105,14 +103,14 @@ circuit "web" {
       ({ name }: { name: string }) => name,
     );
   const nothingLeft = async () => {
-    await until("nothing works there any more", 10, () => workingThere().length === 0);
+    await until("all processes have exited", 10, () => workingThere().length === 0);
     expect(existsSync(join(directory, ".terraform.tfstate.lock.info"))).toBe(false);
   };
 
   describe.each(titled(findEngines()))("%s", (_, { program: engine }) => {
     beforeEach(() => lab.hosts[0]!.must("pkill -x sleep; rm -f /run/began /srv/first"));
 
-    test("a second ^C ends a slow step at once, with what was done in the state", async () => {
+    test("a second Ctrl-C aborts a slow step and saves the completed steps in the state", async () => {
       // The step outlasts the test's timeout, so the run must not wait for it.
       write(web("touch /run/began; sleep 300"));
       const { status, output } = await interrupted(engine, [
@@ -130,7 +128,7 @@ circuit "web" {
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });
 
-    test("what another provider runs ends as well", async () => {
+    test("a second Ctrl-C also stops the processes of other providers", async () => {
       write(`
 ${web("true")}
 resource "terraform_data" "slow" {
@@ -144,15 +142,15 @@ resource "terraform_data" "slow" {
         { signal: "SIGINT", when: () => true },
       ]);
       expect(status, output).toBe(1);
-      await until("nothing works there any more", 10, () => workingThere().length === 0);
+      await until("all processes have exited", 10, () => workingThere().length === 0);
     });
 
-    test("when conn3x is killed the engine ends by itself", async () => {
+    test("the engine exits when conn3x is killed", async () => {
       write(web("touch /run/began; sleep 20"));
       await interrupted(engine, [{ signal: "SIGKILL", when: began }]);
-      await until("nothing works there any more", 30, () => workingThere().length === 0);
+      await until("all processes have exited", 30, () => workingThere().length === 0);
       expect(readdirSync(join(directory, "tmp"))).toHaveLength(1);
-      // Its lock ended with it, and what it had not done is done now.
+      // The lock was released, so the next apply completes the remaining work.
       write(web("true"));
       const rest = await interrupted(engine, []);
       expect(rest.status, rest.output).toBe(0);

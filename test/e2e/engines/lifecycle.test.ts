@@ -1,6 +1,6 @@
 /**
- * `lifecycle` on a real host, with each engine: equal plans, and what the host shows. What is replaced are files as an
- * SSH server's: they are never away while something else is done.
+ * Tests `lifecycle` blocks on a real host with each engine. The replaced file models an SSH server configuration, which
+ * must exist at all times.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +15,7 @@ import { planIn } from "./story.ts";
 
 interface Wishes {
   readonly version?: string;
-  /** Environment of the job. */
+  /** `a` and `b` are environment variables of the step `job`. */
   readonly a?: string;
   readonly b?: string;
   readonly guarded?: string;
@@ -97,10 +97,10 @@ const chapters: readonly Chapter[] = [
   { name: "create", wishes: {} },
   { name: "nothing to do", wishes: {} },
   { name: "another path", wishes: moved },
-  { name: "an element that is ignored", wishes: { ...moved, b: "2" } },
-  { name: "one that is not", wishes: { ...moved, a: "2", b: "2" } },
-  { name: "several are asked for", wishes: moved, options: [`-replace=${config}`, `-replace=${witness}`] },
-  { name: "what must not be destroyed", wishes: { ...moved, guarded: "other" } },
+  { name: "an ignored element changes", wishes: { ...moved, b: "2" } },
+  { name: "another element changes", wishes: { ...moved, a: "2", b: "2" } },
+  { name: "-replace is given twice", wishes: moved, options: [`-replace=${config}`, `-replace=${witness}`] },
+  { name: "a protected file is replaced", wishes: { ...moved, guarded: "other" } },
 ];
 
 interface Record {
@@ -109,7 +109,10 @@ interface Record {
   readonly host: string;
 }
 
-/** That an object takes the place of itself is known to the embedded engine when it plans, to others when they apply. */
+/**
+ * Removes the note that the old object is kept. The embedded engine detects this during the plan, other engines only
+ * during the apply.
+ */
 const withoutKept = (line: string): string => line.replace(/; the old object stays on the host \(.*\)$/, "");
 
 async function live(
@@ -163,11 +166,11 @@ describeLab("lifecycle", () => {
   describe.each(engines.map(({ name }) => name))("%s", (name) => {
     const of = (chapter: string) => records.get(name)!.get(chapter)!;
 
-    test("U2: creates the new object, does what depends on it, and deletes the old one", () => {
+    test("U2: creates the new object, applies its dependents, and then deletes the old object", () => {
       const { plan, host, statuses } = of("another path");
       expect(statuses).toEqual([2, 0]);
       expect(plan).toContain('+/- resource "conn3x_file" "web__config" {');
-      // While the witness ran both were there.
+      // Both files existed while the dependent command ran.
       expect(host.split("\n").slice(0, 3)).toEqual([
         "sshd_config.2",
         "sshd_config.1",
@@ -175,27 +178,27 @@ describeLab("lifecycle", () => {
       ]);
     });
 
-    test("what is written at its old path is not deleted afterwards", () => {
-      const { statuses, host } = of("several are asked for");
+    test("does not delete a replacement that has the same path as the old object", () => {
+      const { statuses, host } = of("-replace is given twice");
       expect(statuses).toEqual([2, 0]);
       expect(host.split("\n")[0]).toBe("sshd_config.2");
     });
 
-    test("what is ignored changes nothing, and what is not does", () => {
-      expect(of("an element that is ignored").statuses).toEqual([0, 0]);
-      expect(of("one that is not").statuses).toEqual([2, 0]);
+    test("ignore_changes ignores only the listed element", () => {
+      expect(of("an ignored element changes").statuses).toEqual([0, 0]);
+      expect(of("another element changes").statuses).toEqual([2, 0]);
     });
 
-    test("what triggers a replacement runs a command again", () => {
+    test("replace_triggered_by runs a command again", () => {
       expect(of("another path").host.match(/^1 1$/gm)).toHaveLength(2);
     });
 
-    test("what must not be destroyed stops the run", () => {
-      expect(of("what must not be destroyed").statuses).toEqual([1, 1]);
-      expect(of("what must not be destroyed").host).toContain("/srv/g\n");
+    test("prevent_destroy stops the run", () => {
+      expect(of("a protected file is replaced").statuses).toEqual([1, 1]);
+      expect(of("a protected file is replaced").host).toContain("/srv/g\n");
     });
 
-    test("plans and hosts are those of the embedded engine", () => {
+    test("produces the same plans and host contents as the embedded engine", () => {
       for (const [chapter, record] of records.get("embedded")!)
         expect([chapter, of(chapter)]).toEqual([chapter, record]);
     });

@@ -1,6 +1,6 @@
 /**
- * What gets another address stays what it is on its host: a step, a circuit, a host and a module are renamed, and nothing
- * there is touched, with each engine.
+ * Checks with each engine that renaming a step, circuit or host, or moving it into a module, changes nothing on the
+ * host.
  *
  * @module-tag exhaustive
  */
@@ -22,7 +22,7 @@ interface Names {
 
 const old: Names = { circuit: "web", step: "config", host: "web1" };
 
-describeLab("what moves", () => {
+describeLab("moved blocks leave the host unchanged", () => {
   const lab = labHosts(1);
 
   function circuit({ circuit, step, host }: Names, moved: string): string {
@@ -66,7 +66,7 @@ circuit "${circuit}" {
 `;
   }
 
-  /** Inodes, times of every change, and how often the service was started. */
+  /** Returns the inodes and timestamps of the managed files, and the length of the service's log. */
   const look = () =>
     lab.hosts[0].must(
       "stat -c '%n %i %z %y' /etc/lab-web/config /srv/moves-a /srv/moves-b; wc -l </run/lab-web/log",
@@ -83,7 +83,7 @@ circuit "${circuit}" {
 
   const stories: readonly (readonly [string, () => Readonly<Record<string, string>>])[] = [
     [
-      "a step",
+      "renaming a step",
       () => ({
         "main.circuit.hcl": circuit(
           { ...old, step: "settings" },
@@ -92,13 +92,13 @@ circuit "${circuit}" {
       }),
     ],
     [
-      "a circuit",
+      "renaming a circuit",
       () => ({
         "main.circuit.hcl": circuit({ ...old, circuit: "site" }, "from = circuit.web\n    to = circuit.site"),
       }),
     ],
     [
-      "a host",
+      "renaming a host",
       () => ({
         "main.circuit.hcl": circuit(
           { ...old, host: "www.one" },
@@ -107,7 +107,7 @@ circuit "${circuit}" {
       }),
     ],
     [
-      "everything into a module",
+      "moving everything into a module",
       () => ({
         "main.circuit.hcl": module + intoModule.join(""),
         "modules/site/site.circuit.hcl": circuit(old, ""),

@@ -1,6 +1,7 @@
 /**
- * When a handler runs, under each real engine on one host with two names: not on names where nothing notifies it, not for
- * other words for the same, again after another step has failed, and for what is removed because its condition turns false.
+ * Tests when handlers run under each external engine, using one host with two names. A handler must not run for hosts
+ * that did not notify it, or for equivalent settings. It must run after a failed step is fixed, and when `when = false`
+ * removes an object.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,9 +15,9 @@ interface Wishes {
   /** Settings of the steps `a` and `good`. */
   readonly a: string;
   readonly good: string;
-  /** Whether `a` is to be there. */
+  /** The `when` condition of step `a`. */
   readonly when: boolean;
-  /** What a step after them runs. */
+  /** The command of the last step. */
   readonly command: string;
 }
 
@@ -80,7 +81,7 @@ for (const { name, version, program } of findEngines()) {
   describeLab(`handlers under ${name} ${version}`, () => {
     const lab = labHosts(1);
 
-    test("run for what notifies them, where it does, once", async () => {
+    test("run once, and only on the hosts that notified them", async () => {
       const [host] = lab.hosts;
       const one = `{ address = "${host.address}", host_key = "${host.hostKey}" }`;
       const login = `  hosts = { h1 = ${one}, h2 = ${one} }
@@ -102,7 +103,7 @@ for (const { name, version, program } of findEngines()) {
       try {
         expect(await ran(first)).toEqual(["a h1", "a h2", "good h1", "good h2", "once h1"]);
         expect(await ran(otherWords)).toEqual([]);
-        // These engines know nothing of ignored errors: what waits for the failed step runs when that succeeds.
+        // External engines do not support ignore_errors, so the handlers wait until the failed step succeeds.
         expect(await ran(edited, 1)).toEqual([]);
         expect(await host.must("cat /srv/notified/good-h1 /srv/notified/good-h2")).toBe("yy");
         expect(await ran({ ...edited, command: "true", when: false })).toEqual([

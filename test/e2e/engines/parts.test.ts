@@ -1,6 +1,6 @@
 /**
- * Parts of a run under `conn3x -engine`: plans in files, rollouts, drift, and the commands that look at a configuration or
- * a state. Where the embedded engine has the same, it says what is right.
+ * Tests saved plans, rollouts, drift, and the configuration and state commands under `conn3x -engine`. The embedded
+ * engine is the reference for features that both support.
  */
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,10 +10,10 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { webSite } from "./web.ts";
 
-describeLab("conn3x -engine, parts of a run", () => {
+describeLab("conn3x -engine, commands", () => {
   const lab = labHosts(2);
   const { directory, write, hosts, login, web, plain } = webSite(lab);
-  /** Everything in the directory, with the time of its last change. */
+  /** Lists the files in the directory with their modification times. */
   const files = () =>
     readdirSync(directory()).map((name) => `${name} ${statSync(join(directory(), name)).mtimeMs}`);
 
@@ -21,7 +21,7 @@ describeLab("conn3x -engine, parts of a run", () => {
     const engine = `-engine=${program}`;
     const withEngine = (...args: readonly string[]) => conn3x(directory(), ...args, engine);
 
-    test("a saved plan is shown with its reasons and applied as it was made", async () => {
+    test("shows a saved plan with its reasons and applies it unchanged", async () => {
       write(web());
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       await hosts()[0].must("echo by hand >/srv/note");
@@ -56,7 +56,7 @@ describeLab("conn3x -engine, parts of a run", () => {
       expect(stale.output).toContain("stale");
     });
 
-    test("drift says what the embedded engine says, and writes nothing", {
+    test("drift prints the same report as the embedded engine and writes nothing", {
       tags: ["exhaustive"],
     }, async () => {
       write(web());
@@ -75,7 +75,7 @@ describeLab("conn3x -engine, parts of a run", () => {
       await hosts()[0].must("echo by hand >/srv/note; rm /srv/page-a; chmod 600 /srv/page-b");
       expect(await compare(2)).toContain("Drift: 2 instances on 1 of 2 hosts.");
       expect((await withEngine("refresh")).status).toBe(0);
-      // What a refresh has stored is drift still, and what it found gone is not in the state any more.
+      // After a refresh, the edited file still counts as drift, and the deleted file is no longer in the state.
       expect(await compare(2)).toMatch(
         /page-a +web1 +not in the state.*Drift: 2 instances on 1 of 2 hosts\./s,
       );
@@ -91,7 +91,7 @@ describeLab("conn3x -engine, parts of a run", () => {
       expect((await withEngine("drift")).status).toBe(1);
     });
 
-    test("a rollout is an apply for each batch, asked for once", async () => {
+    test("a rollout shows one plan and then applies each batch in turn", async () => {
       write(
         `${web("rollout {\n    batch = local.size\n  }")}
 locals {
@@ -125,7 +125,7 @@ output "seen" {
       expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("a rollout ends where a host fails, and says which hosts stay as they were", {
+    test("a rollout stops at a failed host and reports the changes that were not applied", {
       tags: ["exhaustive"],
     }, async () => {
       write(
@@ -158,7 +158,9 @@ circuit "after" {
       expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("failed hosts that a rollout allows do not keep the others", { tags: ["exhaustive"] }, async () => {
+    test("a rollout continues while failures stay within max_failures", {
+      tags: ["exhaustive"],
+    }, async () => {
       write(web("rollout {\n    batch = 1\n    max_failures = 1\n  }"));
       await hosts()[0].must("mkdir /srv/page-a");
       const applied = await withEngine("apply", "-auto-approve");
@@ -171,7 +173,7 @@ circuit "after" {
       expect((await withEngine("destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("init and validate, and changes of the state wherever it is", async () => {
+    test("init, validate and the state commands work with a custom backend path", async () => {
       write(`
 terraform {
   backend "local" {
@@ -211,7 +213,7 @@ resource "terraform_data" "seen" {
       expect(readFileSync(join(directory(), "elsewhere/state"), "utf8")).not.toContain("web3");
     });
 
-    test("what is wrong with another provider's resource is said as the engine says it", async () => {
+    test("passes on the engine's errors about resources of other providers", async () => {
       write(`
 resource "terraform_data" "seen" {
   inputs = "x"

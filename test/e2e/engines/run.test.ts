@@ -1,7 +1,4 @@
-/**
- * The main job on two real hosts with `conn3x -engine`: the built command drives each engine that is here, its provider
- * attached.
- */
+/** Runs the core workflow tests on two real hosts with `conn3x -engine`, once for each installed engine. */
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";

@@ -1,5 +1,5 @@
 /**
- * What `conn3x -engine` works on when a part is chosen: what the embedded engine would, or nothing.
+ * Checks that `conn3x -engine` either selects the same instances as the embedded engine or refuses to run.
  *
  * @module-tag exhaustive
  */
@@ -12,7 +12,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 import { webSite } from "./web.ts";
 
-/** Does the work for each, so many at once. */
+/** Calls `work` for each item, with at most `atOnce` calls running concurrently. */
 async function eachOf<T>(all: readonly T[], atOnce: number, work: (one: T) => Promise<void>): Promise<void> {
   const rest = [...all];
   const worker = async (): Promise<void> => {
@@ -21,7 +21,7 @@ async function eachOf<T>(all: readonly T[], atOnce: number, work: (one: T) => Pr
   await Promise.all(Array.from({ length: atOnce }, worker));
 }
 
-describeLab("conn3x -engine, chosen parts", () => {
+describeLab("conn3x -engine, selection", () => {
   const lab = labHosts(2);
   const { directory, write, hosts, login, web, plain } = webSite(lab);
 
@@ -29,7 +29,7 @@ describeLab("conn3x -engine, chosen parts", () => {
     const engine = `-engine=${program}`;
     const withEngine = (...args: readonly string[]) => conn3x(directory(), ...args, engine);
 
-    test("-target, -circuit, -step, -limit and -replace choose what the embedded engine chooses", async () => {
+    test("-target, -circuit, -step, -limit and -replace select the same instances as the embedded engine", async () => {
       write(
         `${web()}
 circuit "other" {
@@ -58,7 +58,7 @@ circuit "other" {
         ["-destroy", "-circuit=other"],
       ];
       const misspelt = [["-circuit=wub"], ["-step=notes"], ["-limit=db7"], ["-target=conn3x_file.web__nota"]];
-      // Plans only look: side by side, each in a copy of the directory.
+      // Plans are read-only, so they can run concurrently in copies of the directory.
       const planned = async (choice: readonly string[], ...options: readonly string[]) => {
         const copy = mkdtempSync(join(tmpdir(), "conn3x-engines-"));
         try {
@@ -90,10 +90,10 @@ circuit "other" {
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       await hosts()[0].must("echo by hand >/srv/note; rm /srv/page-a");
       await compare([...choices, ...misspelt]);
-      // Many plans: several engines' each.
+      // The long timeout allows for dozens of plans with each engine.
     }, 400_000);
 
-    test("a part is not destroyed where the engine would take more with it", async () => {
+    test("refuses a partial destroy if the engine would destroy more than the selection", async () => {
       write(web());
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       const refused = await withEngine("destroy", "-auto-approve", "-limit=web2");
@@ -108,7 +108,7 @@ circuit "other" {
       expect((await hosts()[1].exec("test -e /srv/page-a")).status).toBe(1);
     });
 
-    test("-limit is kept where the engine would take what comes before it", async () => {
+    test("refuses -limit if the engine would also apply dependencies on other hosts", async () => {
       write(
         `${web("depends_on = [circuit.base]")}
 circuit "base" {

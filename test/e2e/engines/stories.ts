@@ -1,21 +1,21 @@
-/**
- * @module Short stories for `engines-equal.test.ts`: what the circuit holds, what befalls the hosts, and what is asked for.
- * They are lived on three hosts that have nothing in `/srv/case`.
- */
+/** @module Short scenarios that compare the engines. Each runs on up to three hosts and starts without `/srv/case`. */
 
-/** What the circuit holds, what befalls the hosts before, and what is then asked for. */
+/** One phase of a scenario: the circuit's content, changes to the hosts, and the command to run. */
 export interface Scene {
-  /** Steps and handlers of the circuit `web`, perhaps with more behind its end. `WEB1` is the address of a host. */
+  /**
+   * The steps and handlers of the circuit `web`, optionally followed by top-level blocks. `WEB1` stands for the first
+   * host's address.
+   */
   readonly steps: string;
-  /** Run on each host as root. */
+  /** A script that runs as root on each host before the command. */
   readonly before?: string;
-  /** Hosts that do not answer while it lasts. */
+  /** The hosts that are unreachable while the command runs. */
   readonly down?: readonly string[];
-  /** Default: an apply. */
+  /** The CLI arguments. Defaults to an apply. */
   readonly command?: readonly string[];
-  /** Whether what is said is another thing with each engine, on purpose. */
+  /** Whether the output intentionally differs between engines. */
   readonly saysOtherwise?: boolean;
-  /** Settings of the circuit from here on. */
+  /** Overrides the scenario's circuit settings for this phase. */
   readonly circuit?: string;
 }
 
@@ -26,11 +26,11 @@ export interface Story {
   readonly circuit?: string;
   /** Other files of the configuration, by name. */
   readonly files?: Readonly<Record<string, string>>;
-  /** What is on the hosts in the end of a scene, seen from outside, besides what is in `/srv/case`. */
+  /** A script that prints additional host state to compare after each phase. `/srv/case` is always compared. */
   readonly look?: string;
-  /** How many hosts there are; two, if nothing is said. */
+  /** The number of hosts. Defaults to 2. */
   readonly hosts?: number;
-  /** Makes a host as it was. */
+  /** A script that resets a host before the scenario. */
   readonly clear?: string;
 }
 
@@ -64,7 +64,7 @@ interface HostWishes {
   readonly enabled?: boolean;
 }
 
-/** A host with an object of every kind that leaves something there. */
+/** Returns steps that together cover the common kinds. */
 const wholeHost = ({ path = "a", version = "1.0", text = "one", enabled = true }: HostWishes) => `
 ${step("package", "package", `name    = "conn3x-demo"\n      version = "${version}"`, 'on_remove = "delete"')}
 ${step("directory", "directory", `path = "/srv/case/${path}/dir"\n      mode = "0750"`)}
@@ -120,7 +120,7 @@ check "of_hosts" {
   }
 `;
 
-/** Settings that belong to somebody else, and steps that are not for every host. */
+/** Returns steps that have externally managed settings or that apply to only some hosts. */
 const shared = ({ mode = "0640", text = "one", canary = true, again = "a" } = {}) => `
 ${step("ignored", "file", `path    = "/srv/case/ignored"\n      content = "ours"\n      mode    = "${mode}"`, 'drift {\n      ignore = ["content"]\n    }')}
 ${step("warned", "file", `path    = "/srv/case/warned"\n      content = "${text}"`, 'drift {\n      mode = "warn"\n    }')}
@@ -209,7 +209,7 @@ import {
     ],
   },
   {
-    name: "what another address holds is not deleted",
+    name: "an object that another address now manages is not deleted",
     scenes: [
       { steps: file("old", "a", "a") },
       { steps: file("young", "a", "a") },
@@ -220,7 +220,7 @@ import {
     ],
   },
   {
-    name: "what is to be kept stays, and is counted",
+    name: "kept objects stay on the host and are counted",
     scenes: [
       {
         before: "mkdir -p /srv/case; printf mine >/srv/case/mine",
@@ -280,7 +280,7 @@ removed {
     ],
   },
   {
-    name: "what belongs to others, and is not for every host",
+    name: "externally managed settings and host-specific steps",
     scenes: [
       { steps: shared() },
       {
@@ -294,7 +294,7 @@ removed {
     ],
   },
   {
-    name: "conditions that do not hold",
+    name: "failing conditions",
     circuit: 'on_failure = "stop"',
     scenes: [
       { steps: conditions(60) },
@@ -304,7 +304,7 @@ removed {
     ],
   },
   {
-    name: "one of three hosts is away",
+    name: "one of three hosts is unreachable",
     hosts: 3,
     circuit: 'on_failure = "stop"',
     scenes: [

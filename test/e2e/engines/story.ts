@@ -1,6 +1,6 @@
 /**
- * @module One story on two hosts, to be lived through with each engine, and what is to be equal after each of its
- * chapters: the plan as it is shown with its reasons, the hosts, the state file.
+ * @module A multi-phase scenario on two hosts that can run with any engine. It records the plan, the hosts and the
+ * state after each phase.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,21 +14,21 @@ export interface Stage {
   readonly hosts: readonly [LabHost, LabHost];
 }
 
-/** What the circuit says in a chapter. */
+/** The parameters of the circuit in one phase. */
 export interface Wishes {
-  /** By host: what its service is to serve. Hosts that are not named are not in the circuit. */
+  /** The text that each host's service serves, by host name. Hosts without an entry are left out of the circuit. */
   readonly greetings: Readonly<Record<string, string>>;
   readonly pages: readonly string[];
-  /** A command that checks the new configuration; unset: none. */
+  /** An optional command that validates the new configuration file. */
   readonly validate?: string;
 }
 
 interface Chapter {
   readonly name: string;
   readonly wishes: Wishes;
-  /** What befalls the hosts before. */
+  /** Modifies the hosts before the phase runs. */
   readonly before?: (stage: Stage) => Promise<unknown>;
-  /** Only planned: the hosts cannot be acted on. */
+  /** Whether to run only a plan, because a host is unreachable. */
   readonly planOnly?: boolean;
   readonly after?: (stage: Stage) => Promise<unknown>;
 }
@@ -39,7 +39,7 @@ const calm: Wishes = { greetings: { [first]: "hello", [second]: "hello" }, pages
 const morning: Wishes = { ...calm, greetings: { ...calm.greetings, [first]: "good morning" } };
 const other: Wishes = { ...calm, greetings: { [first]: "other", [second]: "other" } };
 
-/** A setting of systemd's that keeps the service from starting. */
+/** The path of a systemd drop-in that prevents the service from starting. */
 const refusal = "/run/systemd/system/lab-web.service.d/refuse.conf";
 const refuse = `mkdir -p $(dirname ${refusal}); printf '[Unit]\\nAssertPathExists=/nowhere\\n' >${refusal}; systemctl daemon-reload`;
 const allow = `rm ${refusal}; systemctl daemon-reload`;
@@ -53,18 +53,18 @@ export const chapters: readonly Chapter[] = [
   { name: "nothing to do", wishes: calm },
   { name: "an edit for one host", wishes: morning },
   {
-    name: "drift is put back and runs the handler",
+    name: "drift is reverted and triggers the handler",
     wishes: morning,
     before: ({ hosts }) => hosts[1].must("echo by hand >>/etc/lab-web/config"),
   },
   {
-    name: "what is gone is made again",
+    name: "deleted files are recreated",
     wishes: morning,
     before: ({ hosts }) => hosts[0].must("rm -r /etc/lab-web/config /srv/site/a"),
   },
-  { name: "keys of a step come and go", wishes: { ...morning, pages: ["b", "c"] } },
+  { name: "for_each keys are added and removed", wishes: { ...morning, pages: ["b", "c"] } },
   {
-    name: "a host does not answer",
+    name: "a host is unreachable",
     wishes: { ...morning, pages: ["b", "c", "d"] },
     before: ({ hosts }) => hosts[1].cut(),
     planOnly: true,
@@ -72,12 +72,12 @@ export const chapters: readonly Chapter[] = [
   },
   { name: "a step fails", wishes: { ...other, validate: "! grep other %s" } },
   { name: "a handler fails", wishes: other, before: onBoth(refuse) },
-  { name: "its handler is still pending", wishes: other },
-  { name: "the handler runs at last", wishes: other, before: onBoth(allow) },
-  { name: "a host leaves", wishes: { ...calm, greetings: { [first]: "hello" } } },
+  { name: "the failed handler is still pending", wishes: other },
+  { name: "the pending handler succeeds", wishes: other, before: onBoth(allow) },
+  { name: "a host is removed", wishes: { ...calm, greetings: { [first]: "hello" } } },
 ];
 
-/** What is compared after a chapter. */
+/** The results of one phase that are compared between engines. */
 export interface ChapterRecord {
   readonly chapter: string;
   readonly planStatus: number;
@@ -87,13 +87,13 @@ export interface ChapterRecord {
   readonly state: unknown;
 }
 
-/** Options of `conn3x` for the engine of a chapter. */
+/** Returns the CLI options that select the engine for a phase. */
 export type EngineOptions = (chapter: number) => readonly string[];
 
-/** How the story is written down: files of a configuration directory, by path. */
+/** Renders the configuration files for a phase, keyed by path. */
 export type Telling = (stage: Stage, wishes: Wishes) => Readonly<Record<string, string>>;
 
-/** @returns a record for each chapter and one for the destruction in the end */
+/** Runs the scenario. Returns one record for each phase and one for the final destroy. */
 export async function live(
   stage: Stage,
   engine: EngineOptions,
@@ -150,8 +150,8 @@ async function act(
 }
 
 /**
- * The plan that a plan or an apply shows, without what is said before it and what is done then, and with all revisions
- * alike; and the status that `plan -detailed-exitcode` has with it.
+ * Extracts the plan from a command's output and masks its revisions. Also returns the status that
+ * `plan -detailed-exitcode` would exit with.
  */
 export function planIn(output: string): { readonly planStatus: number; readonly plan: readonly string[] } {
   const start = output.search(/^(?:Conn3x will perform the following|No changes)/m);
@@ -164,7 +164,7 @@ export function planIn(output: string): { readonly planStatus: number; readonly 
 
 const withoutRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');
 
-/** What the steps are about, and each start and end of the service. */
+/** Returns a snapshot of the managed files and the number of times that the service started and stopped. */
 async function look(host: LabHost): Promise<string> {
   const files = "find /etc/lab-web /srv/site /srv/site.record /srv/note 2>/dev/null | sort";
   const each = 'while read -r f; do stat -c "%n %a %U %F" "$f"; test -d "$f" || cat "$f"; done';
@@ -181,7 +181,7 @@ interface StateJson {
   }[];
 }
 
-/** The state of a directory without serial and lineage, with all revisions alike. */
+/** Reads the state in a directory, omitting the serial and lineage and masking all revisions. */
 export function readState(directory: string): unknown {
   const path = join(directory, "terraform.tfstate");
   if (!existsSync(path)) return undefined;
@@ -192,7 +192,7 @@ export function readState(directory: string): unknown {
       ...resource,
       instances: instances.map(({ sensitive_attributes: paths = [], ...instance }) => ({
         ...instance,
-        // A set: engines write it in any order.
+        // The engines write this set in different orders.
         sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
       })),
     })),
@@ -205,7 +205,7 @@ interface Machine {
   readonly hostKey: string;
 }
 
-/** The hosts that are in the circuit: entries of its `hosts`, and of what each is to serve. */
+/** Renders the HCL entries for the circuit's `hosts` map and for the map of greetings. */
 function entriesOf({ hosts }: Stage, { greetings }: Wishes) {
   const members: readonly Machine[] = hosts.filter(({ name }) => name in greetings);
   return {
@@ -256,8 +256,8 @@ ${steps({ greeting: "local.greeting", pages: JSON.stringify(wishes.pages), valid
 };
 
 /**
- * The same in modules: a circuit that a module called by key hands on to another one, with a login from a variable, and
- * a module beside it whose file holds what the first gives.
+ * Renders the scenario with modules. The circuit is in a `for_each` module and receives its login as a variable. A
+ * second module writes the first module's output to a file.
  */
 export const inModules: Telling = (stage, wishes) => {
   const { hosts, texts } = entriesOf(stage, wishes);
@@ -360,9 +360,9 @@ circuit "record" {
 };
 
 interface Steps {
-  /** Expression: what each host is to serve, by its name. */
+  /** An HCL expression for the map from host name to greeting. */
   readonly greeting: string;
-  /** Expression of a list. */
+  /** An HCL expression for the list of pages. */
   readonly pages: string;
   readonly validate: string | undefined;
 }

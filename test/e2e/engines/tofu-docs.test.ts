@@ -1,6 +1,4 @@
-/**
- * Every command of `docs/guides/opentofu.md`, as it stands there and in its order, for each engine that is here.
- */
+/** Runs every command in `docs/guides/opentofu.md`, verbatim and in order, with each installed engine. */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -13,7 +11,7 @@ const root = join(import.meta.dirname, "../../..");
 const page = readFileSync(join(root, "docs/guides/opentofu.md"), "utf8");
 const blocks = [...page.matchAll(/^```sh\n(?<text>.*?)^```$/gms)].map(({ groups }) => groups?.text ?? "");
 
-/** `$HOME` with Conn3x's directory in it, a directory with a circuit, and the commands on the PATH. */
+/** Creates a home directory with a copy of the Conn3x sources, a circuit, and a `bin` directory for the PATH. */
 function prepare(home: string, engine: Engine, circuit: string): void {
   const product = join(home, "conn3x");
   for (const part of ["package.json", "tsconfig.json", "scripts", "src", "provider"])
@@ -22,27 +20,27 @@ function prepare(home: string, engine: Engine, circuit: string): void {
   mkdirSync(join(home, "bin"));
   const command = `#!/bin/sh\nexec ${JSON.stringify(process.execPath)} ${JSON.stringify(join(root, "dist/conn3x.cjs"))} "$@"\n`;
   writeFileSync(join(home, "bin/conn3x"), command, { mode: 0o755 });
-  // One that was found by its name is on the PATH already.
+  // An engine that was found by name is already on the PATH.
   if (engine.program.includes("/")) symlinkSync(engine.program, join(home, "bin", engine.name));
   mkdirSync(join(home, "circuits"));
   writeFileSync(join(home, "circuits/main.circuit.hcl"), circuit);
 }
 
-/** The blocks as one script; what concerns Conn3x's own directory is done there. */
+/** Joins the guide's shell blocks into one script. The npm blocks run in the Conn3x source directory. */
 function script(engine: Engine): string {
   const steps = blocks.map((block) => {
     const directory = block.startsWith("npm ") ? "conn3x" : "circuits";
     return `cd "$HOME/${directory}"\n${block}`;
   });
   const text = steps.join("\n");
-  // The page: say `terraform` for `tofu`.
+  // The guide instructs Terraform users to substitute `terraform` for `tofu`.
   return `set -eu\n${engine.name === "tofu" ? text : text.replace(/\btofu\b/g, engine.name)}`;
 }
 
 describeLab("docs/guides/opentofu.md", () => {
   const lab = labHosts(1);
 
-  test("has commands", () => expect(blocks.length).toBeGreaterThan(4));
+  test("contains shell blocks", () => expect(blocks.length).toBeGreaterThan(4));
 
   for (const engine of findEngines()) {
     test(`works as written with ${engine.name} ${engine.version}`, { timeout: 180_000 }, async () => {

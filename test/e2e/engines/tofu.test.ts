@@ -1,6 +1,6 @@
 /**
- * The main job on real hosts with OpenTofu and Terraform: circuits compiled by the built command, applied by an engine
- * that starts the built provider. Each engine is skipped where it is missing.
+ * Runs the core workflow tests with standalone OpenTofu and Terraform. The CLI compiles the circuits, and the engine
+ * starts the built provider. Engines that are not installed are skipped.
  */
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ import { conn3x } from "../conn3x.ts";
 import { mainJob, type Outcome } from "../scenario.ts";
 
 const built = join(import.meta.dirname, "../../../dist/provider/terraform-provider-conn3x");
-/** The program alone, where no build replaces it while the tests run. */
+/** Holds a copy of the provider, so that a concurrent build cannot replace it during the tests. */
 const providerDirectory = mkdtempSync(join(tmpdir(), "conn3x-provider-"));
 afterAll(() => rmSync(providerDirectory, { recursive: true, force: true }));
 copyFileSync(built, join(providerDirectory, "terraform-provider-conn3x"));

@@ -1,6 +1,6 @@
 /**
- * @module A circuit with a file, files by key and a handler on two hosts, for tests of `conn3x -engine`: each test has a
- * directory of its own, and leaves the hosts as they were.
+ * @module A fixture for `conn3x -engine` tests: a circuit with three files and a handler on two hosts. Each test has
+ * its own directory, and the hosts are cleaned up afterwards.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +10,7 @@ import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
 
-/** Called in a `describe`. @param lab whose hosts are there when a test runs */
+/** Registers the fixture's hooks and returns its helpers. Call it inside `describe`. */
 export function webSite(lab: { readonly lab: Lab; readonly hosts: readonly LabHost[] }) {
   let directory: string;
   beforeEach(() => {

@@ -1,5 +1,5 @@
 /**
- * More hosts than this machine lets a process have connections: they are waited for, and nothing fails.
+ * Checks that connections are queued instead of failing when there are more hosts than the open file limit allows.
  *
  * @module-tag exhaustive
  */
@@ -16,7 +16,7 @@ import { bundledProgram } from "../bundled.ts";
 const program = bundledProgram();
 const start = promisify(execFile);
 
-describeLab("64 open files", () => {
+describeLab("a limit of 64 open files", () => {
   const lab = labHosts(1);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-few-"));
   afterAll(() => rmSync(directory, { recursive: true }));
@@ -29,8 +29,8 @@ describeLab("64 open files", () => {
   test.each([
     ["ssh2", 60],
     ["openssh", 4],
-  ])("are enough for hosts by %s: %d", async (transport, count) => {
-    // Names of one host, so that each has a connection of its own.
+  ])("is enough for the %s transport with %d hosts", async (transport, count) => {
+    // All names resolve to one host, but each name uses a separate connection.
     writeFileSync(join(directory, "config"), `Host h*\n  HostName ${lab.hosts[0].address}\n`);
     writeFileSync(
       join(directory, "main.circuit.hcl"),

@@ -1,18 +1,16 @@
-/**
- * @module The circuit that interruption tests apply, and an independent look at what became of it.
- */
+/** @module The circuit for the interruption tests, and helpers that inspect its results without using Conn3x. */
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 
 const notes = ["one", "two", "three", "four"];
 
-/** Everything that the circuit makes and that is not there without it. */
+/** The directory that exists only while the circuit is applied. */
 export const managedPaths = "/srv/interrupted";
 
-/** A host of the lab, or a relay before one. */
+/** A lab host, or a relay in front of one. */
 type Target = Pick<LabHost, "name" | "address" | "hostKey"> & { readonly port: number };
 
-/** The block with which a circuit reaches hosts of the lab. */
+/** Renders the `hosts` argument and the `ssh` block that connect a circuit to lab hosts. */
 export function fleetBlocks(lab: Lab, hosts: readonly Target[]): string {
   const entries = hosts.map(({ name, address, port, hostKey }) => {
     const location = `address = "${address}"${port === 22 ? "" : `, port = ${port}`}`;
@@ -29,7 +27,9 @@ ${entries.join("")}  }
 `;
 }
 
-/** A directory, files before and after the one that the service reads, and the handler of that. */
+/**
+ * Renders a circuit with a directory, a service's configuration file between four other files, and a restart handler.
+ */
 export function interruptedCircuit(lab: Lab, hosts: readonly LabHost[], text: string): string {
   const note = (name: string) => `  step "${name}" {
     file {
@@ -66,10 +66,10 @@ ${notes.slice(2).map(note).join("")}
 
 export interface Seen {
   readonly config: string;
-  /** What the service has read when it was started last. */
+  /** The configuration that the service read when it last started. */
   readonly served: string;
   readonly notes: readonly string[];
-  /** Another one at each start of the service. */
+  /** The systemd invocation ID, which changes each time the service starts. */
   readonly invocation: string;
 }
 
@@ -84,7 +84,7 @@ export async function see(host: LabHost): Promise<Seen> {
   return { config, served, notes: found, invocation: invocation.trim() };
 }
 
-/** Names of files that are ours and of no use to the host. */
+/** Lists the temporary files that Conn3x has left on the host. */
 export const leftovers = (host: LabHost): Promise<string> =>
   host.must(
     "find / /tmp /run /dev/shm -xdev -name '*conn3x*' -newer /etc/hostname -not -path '/proc/*' -not -path '/srv/lab-apt/*' -not -path '/var/log/*' 2>/dev/null || true",

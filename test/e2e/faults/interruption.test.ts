@@ -1,7 +1,6 @@
 /**
- * Apply killed at any moment, with the controller's disk full, and with another engine at work in between: what counts
- * is what the hosts show after the next apply. `CONN3X_KILLS` says how many moments are tried on each fleet, and how many
- * times the disk is filled.
+ * Checks that the next apply recovers after a kill at a random moment, a full disk on the controller, or an intervening
+ * run of another engine. `CONN3X_KILLS` sets the number of rounds.
  */
 import { execFileSync, spawn } from "node:child_process";
 import {
@@ -29,7 +28,7 @@ import { bundledProgram } from "../bundled.ts";
 import { interruptedCircuit, leftovers, managedPaths, type Seen, see } from "./interrupted-circuit.ts";
 
 const kills = Number(process.env.CONN3X_KILLS ?? 6);
-/** Milliseconds for a test of so many rounds, each of several runs, on machines that have other things to do. */
+/** The timeout in milliseconds grows with the number of rounds and allows for a busy machine. */
 vi.setConfig({ testTimeout: 300_000 + kills * 60_000 });
 const program = bundledProgram();
 
@@ -38,7 +37,7 @@ interface Fleet {
   readonly hosts: readonly LabHost[];
 }
 
-/** A configuration directory whose circuit is written anew for each round. */
+/** Returns helpers for a configuration directory whose circuit is rewritten in each round. */
 function roundsIn(directory: string, fleet: () => Fleet) {
   let round = 0;
   const state = join(directory, "terraform.tfstate");
@@ -50,7 +49,7 @@ function roundsIn(directory: string, fleet: () => Fleet) {
     directory,
     state,
     run,
-    /** What the hosts are to have from now on. */
+    /** Writes the circuit for the next round and returns the new file content. */
     next(): string {
       round++;
       writeFileSync(
@@ -65,7 +64,7 @@ function roundsIn(directory: string, fleet: () => Fleet) {
       expect(status, output).toBe(0);
       return output;
     },
-    /** Every host has what the circuit says, its service runs with that, and nothing of ours is left. */
+    /** Asserts that every host is up to date, serves the new configuration, and has no temporary files. */
     async expectRight(text: string): Promise<void> {
       for (const host of fleet().hosts) {
         const seen = await see(host);
@@ -76,7 +75,7 @@ function roundsIn(directory: string, fleet: () => Fleet) {
       }
       const { status, output } = await run("plan", "-detailed-exitcode");
       expect(status, output).toBe(0);
-      // Neither a journal nor a lock, and nothing that was being written when a run was killed.
+      // No journal, lock or partially written state file may remain.
       expect(readdirSync(directory).filter((name) => name.startsWith(".terraform.tfstate"))).toEqual([]);
     },
     async expectNothing(): Promise<void> {
@@ -90,7 +89,7 @@ function roundsIn(directory: string, fleet: () => Fleet) {
 
 type Rounds = ReturnType<typeof roundsIn>;
 
-/** Starts an apply and kills it after so many milliseconds. Whoever reads the state meanwhile finds one. */
+/** Starts an apply and kills it after `after` milliseconds. Asserts that the state stays readable throughout. */
 async function killedApply({ directory, state }: Rounds, after: number): Promise<void> {
   const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
     cwd: directory,
@@ -126,7 +125,7 @@ for (const count of [1, 8] as const) {
     const rounds = roundsIn(directory, () => lab);
     const moments = Array.from({ length: kills }, () => Math.random());
 
-    test("of an update: the next one brings everything to its end", async () => {
+    test("the next apply completes a killed update", async () => {
       rounds.next();
       await rounds.done("apply", "-auto-approve");
       rounds.next();
@@ -141,7 +140,7 @@ for (const count of [1, 8] as const) {
       await rounds.expectNothing();
     });
 
-    test("of a first apply: what it had begun is ours, and goes with everything else", async () => {
+    test("destroy removes the objects that a killed first apply created", async () => {
       rounds.next();
       const whole = await timed(() => rounds.done("apply", "-auto-approve"));
       await rounds.done("destroy", "-auto-approve");
@@ -159,7 +158,7 @@ for (const count of [1, 8] as const) {
   });
 }
 
-describeLab("another engine in between", { tags: ["exhaustive"] }, () => {
+describeLab("another engine runs after a killed apply", { tags: ["exhaustive"] }, () => {
   const lab = labHosts(1);
   const engine = findEngines().find(({ name }) => name === "tofu");
   const provider = mkdtempSync(join(tmpdir(), "conn3x-provider-"));
@@ -173,7 +172,7 @@ describeLab("another engine in between", { tags: ["exhaustive"] }, () => {
   });
 
   test.skipIf(engine === undefined)(
-    "loses no handler, and a journal that does not fit any more is refused",
+    "loses no handler, and rejects a journal that no longer matches the state",
     async () => {
       rounds.next();
       await rounds.done("apply", "-auto-approve");
@@ -189,7 +188,7 @@ describeLab("another engine in between", { tags: ["exhaustive"] }, () => {
           files: {},
           provider: { directory: provider },
         });
-        // Our lock is not OpenTofu's to take: what is left of it tells nobody anything.
+        // Skip locking, because the killed run may have left a stale lock file.
         const applied = await workspace.apply("-lock=false");
         expect(applied.status, applied.stdout + applied.stderr).toBe(0);
         const next = await rounds.run("apply", "-auto-approve");
@@ -206,7 +205,7 @@ describeLab("another engine in between", { tags: ["exhaustive"] }, () => {
   );
 });
 
-describeLab("a full disk of the controller", { tags: ["exhaustive"] }, () => {
+describeLab("a full disk on the controller", { tags: ["exhaustive"] }, () => {
   const lab = labHosts(2);
   const disk = mkdtempSync(join(tmpdir(), "conn3x-disk-"));
   const rounds = roundsIn(join(disk, "fleet"), () => lab);
@@ -219,9 +218,9 @@ describeLab("a full disk of the controller", { tags: ["exhaustive"] }, () => {
     execFileSync("umount", [disk]);
     rmSync(disk, { recursive: true, force: true });
   });
-  /** Pages with which a run comes to its end. */
+  /** The number of free pages that a run needs to complete. */
   const enough = 20;
-  /** Leaves so many pages of 4 KiB. */
+  /** Fills the disk until `pages` pages of 4 KiB are free. */
   const fill = (pages: number) => {
     rmSync(filler, { force: true });
     const free = Number(execFileSync("stat", ["-f", "-c", "%a", disk], { encoding: "utf8" }));
@@ -230,19 +229,19 @@ describeLab("a full disk of the controller", { tags: ["exhaustive"] }, () => {
     });
   };
 
-  test("stops the run, and the next one with room brings everything to its end", async () => {
+  test("stops the run, and the next run completes once space is available", async () => {
     rounds.next();
     await rounds.done("apply", "-auto-approve");
     let stopped = 0;
     for (let round = 0; round < 2 + kills; round++) {
       const text = rounds.next();
-      // With more than that the disk is not full: what many rounds differ in is which host is where by then.
+      // Wrap around so that the disk stays full. Repeated sizes still differ in how far each host has progressed.
       fill(round % enough);
       const { status, output } = await rounds.run("apply", "-auto-approve");
       if (status !== 0) {
         stopped++;
         expect(output).toMatch(/Failed to (save|lock|read) state/);
-        expect(output).not.toContain("defect");
+        expect(output).not.toContain("a bug in Conn3x");
       }
       expectReadable(rounds.state);
       rmSync(filler, { force: true });

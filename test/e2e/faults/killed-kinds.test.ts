@@ -1,4 +1,7 @@
-/** A first apply that is killed in each of its steps: the next one goes on, and knows what the killed one had made. */
+/**
+ * Kills a first apply in each of its steps. The next apply must resume and record the objects that the killed run
+ * created.
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,10 +17,10 @@ import { fleetBlocks } from "./interrupted-circuit.ts";
 const program = bundledProgram();
 
 /**
- * Kills an apply when the host has answered a request that is no read: it is done there, and not recorded here.
+ * Kills an apply after the host has completed a write request, before the result is recorded.
  *
- * @param tried the purposes of the requests that an apply was killed after; gets the new one
- * @returns false when the apply came to its end
+ * @param tried the purposes of the requests that have already triggered a kill; the new one is added
+ * @returns false if the apply ran to completion
  */
 async function killAfterWrite(cwd: string, tried: Set<string>): Promise<boolean> {
   const child = spawn(process.execPath, [program.file, "apply", "-auto-approve", "-v"], {
@@ -28,7 +31,7 @@ async function killAfterWrite(cwd: string, tried: Set<string>): Promise<boolean>
   child.stderr.on("data", (chunk) => {
     log += chunk;
     for (const [, request, purpose = ""] of log.matchAll(
-      /(#\d+ \w+)(?::|(?= to )) (?!to (?:look|see|tell))(.*)\n/g,
+      /(#\d+ \w+)(?::|(?= to )) (?!to (?:read|check (?:whether|privilege)|identify) )(.*)\n/g,
     )) {
       if (child.killed || tried.has(purpose) || !log.includes(`${request} finished`)) continue;
       tried.add(purpose);
@@ -40,16 +43,16 @@ async function killAfterWrite(cwd: string, tried: Set<string>): Promise<boolean>
   return status === null;
 }
 
-describeLab("kills", () => {
+describeLab("repeated kills", () => {
   const lab = labHosts(1);
 
-  test("of a first apply of 20 kinds lose nothing", { timeout: 600_000 }, async () => {
+  test("lose no objects during a first apply of 20 kinds", { timeout: 600_000 }, async () => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-killed-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const steps = stepsOf(commonKinds, [2]).join("");
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      // Without series, in which one kill would pass over several steps.
+      // on_failure = "stop" disables step batches, in which one kill would cover several steps.
       `circuit "c" {\non_failure = "stop"\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
     );
     const tried = new Set<string>();

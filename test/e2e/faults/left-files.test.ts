@@ -1,6 +1,5 @@
 /**
- * A temporary file whose writing shell was killed on the host goes with the next run that looks at its file, and with
- * destroy: also when that run has nothing to write.
+ * Checks that the next apply or destroy removes the temporary file of a killed write, even if it has nothing to write.
  */
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +13,7 @@ import { fleetBlocks } from "./interrupted-circuit.ts";
 
 const program = bundledProgram();
 
-describeLab("left in a directory", () => {
+describeLab("the temporary file of a killed write", () => {
   const lab = labHosts(1);
   let directory: string;
   let relay: Relay;
@@ -39,7 +38,7 @@ describeLab("left in a directory", () => {
   };
   const there = () => lab.hosts[0].must("ls -A /srv/left 2>/dev/null; true");
 
-  /** As when the host loses power: no trap runs, the controller hears nothing. */
+  /** Simulates a power failure during a write: no trap runs, and the controller receives no response. */
   async function interruptWriting(): Promise<void> {
     writeFileSync(join(directory, "large"), Buffer.alloc(4_000_000, 7));
     write("large");
@@ -51,13 +50,13 @@ describeLab("left in a directory", () => {
     await expect.poll(there, { timeout: 60_000 }).toMatch(/conn3x-/);
     child.kill("SIGKILL");
     await ended;
-    // All are stopped first: a shell that sees its child die removes the file.
+    // Stop all processes first, because a shell removes the file if its child dies.
     const writers = "-u 0 -f '^(sudo .*|/bin/sh|cat)$'";
     await lab.hosts[0].must(`pkill -STOP ${writers} && pkill -KILL ${writers}`);
     expect(await there()).toMatch(/conn3x-/);
   }
 
-  test("it goes with the next run that reads the file, which writes nothing", async () => {
+  test("is removed by the next apply, even if the managed file is up to date", async () => {
     writeFileSync(join(directory, "small"), "small\n");
     write("small");
     await done("apply", "-auto-approve");
@@ -67,7 +66,7 @@ describeLab("left in a directory", () => {
     expect(await there()).toBe("image\n");
   });
 
-  test("it goes with destroy", async () => {
+  test("is removed by destroy", async () => {
     writeFileSync(join(directory, "small"), "small\n");
     write("small");
     await done("apply", "-auto-approve");

@@ -1,6 +1,6 @@
 /**
- * What an interrupted run leaves running on a host is waited for: the same never runs twice at once. Seen on the host, by
- * what the commands themselves write down.
+ * Checks that an apply waits for processes that an interrupted run left on the host, so that a step never runs twice
+ * concurrently.
  *
  * @module-tag exhaustive
  */
@@ -15,7 +15,7 @@ import { fleetBlocks } from "./interrupted-circuit.ts";
 
 const program = bundledProgram();
 
-describeLab("left running on a host", () => {
+describeLab("processes left by an interrupted run", () => {
   const lab = labHosts(1);
   let directory: string;
   beforeEach(async () => {
@@ -27,7 +27,7 @@ describeLab("left running on a host", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Notes when it begins and ends, so that two at once would be two begins in a row. */
+  /** Returns a command that logs its start and end. Overlapping runs would log "begin" twice in a row. */
   const slow = (seconds: number) => `echo begin >>/root/log; sleep ${seconds}; echo end >>/root/log`;
   const write = (step: string) => {
     const blocks = fleetBlocks(lab.lab, lab.hosts).replace(
@@ -43,7 +43,7 @@ describeLab("left running on a host", () => {
   const log = async () => (await lab.hosts[0].must("cat /root/log 2>/dev/null; true")).trim().split("\n");
   const begun = () => expect.poll(log, { timeout: 10_000, interval: 50 }).toEqual(["begin"]);
 
-  /** Starts an apply and kills it once the host has begun. */
+  /** Starts an apply and kills it once the command has started on the host. */
   async function killedApply(): Promise<void> {
     const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
       cwd: directory,
@@ -57,7 +57,7 @@ describeLab("left running on a host", () => {
 
   const waited = /Waited for an interrupted run[\s\S]*was still running/;
 
-  test("a command whose network was cut is waited for, then run again", async () => {
+  test("waits for a command that lost its connection, and then runs it again", async () => {
     write(`command {\n      run = ${JSON.stringify(slow(8))}\n    }`);
     const cut = apply();
     await begun();
@@ -72,7 +72,7 @@ describeLab("left running on a host", () => {
     expect(await log()).toEqual(["begin", "end", "begin", "end"]);
   }, 60_000);
 
-  test("the run that lost it waits for it, too, when it tries again", async () => {
+  test("a retry within the same run also waits for the command", async () => {
     write(`command {
       run = ${JSON.stringify(slow(10))}
     }
@@ -83,7 +83,7 @@ describeLab("left running on a host", () => {
     const run = apply();
     await begun();
     await lab.hosts[0].cut();
-    // Long enough for the connection to be given up, and for an attempt to fail.
+    // Wait until the connection times out and one attempt fails.
     await new Promise((later) => setTimeout(later, 5000));
     await lab.hosts[0].mend();
     const { status, output } = await run;
@@ -92,7 +92,7 @@ describeLab("left running on a host", () => {
     expect(await log()).toEqual(["begin", "end", "begin", "end"]);
   }, 90_000);
 
-  test("a command that was edited meanwhile is still the same one", async () => {
+  test("waits for the old command even if the step has been edited", async () => {
     write(`command {\n      run = ${JSON.stringify(slow(5))}\n    }`);
     await killedApply();
     write('command {\n      run = "echo edited >>/root/log"\n    }');
@@ -102,7 +102,7 @@ describeLab("left running on a host", () => {
     expect(await log()).toEqual(["begin", "end", "edited"]);
   }, 60_000);
 
-  test("and is not run again where it turns out to have done its work", async () => {
+  test("does not rerun a command that satisfied creates in the meantime", async () => {
     write(
       `command {\n      run     = ${JSON.stringify(`${slow(5)}; touch /root/made`)}\n      creates = "/root/made"\n    }`,
     );
@@ -116,7 +116,7 @@ describeLab("left running on a host", () => {
     expect(await log()).toEqual(["begin", "end"]);
   }, 60_000);
 
-  test("what replaces its own shell is found as well, and so is what has a time limit", async () => {
+  test("detects a command that uses exec, with or without a timeout", async () => {
     for (const limit of ["", "\n      timeout = 30"]) {
       await lab.hosts[0].must("rm -f /root/log");
       const text = `exec /bin/sh -c ${JSON.stringify(slow(6))}`;
@@ -129,7 +129,7 @@ describeLab("left running on a host", () => {
     }
   }, 60_000);
 
-  test("a server that a command has left behind is waited for by nobody", async () => {
+  test("does not wait for a daemon that a command started", async () => {
     write(
       `command {\n      run = "echo begin >>/root/log; setsid sleep 300 </dev/null >/dev/null 2>&1 & sleep 2"\n    }`,
     );
@@ -141,7 +141,7 @@ describeLab("left running on a host", () => {
     await lab.hosts[0].must("pkill -x sleep; true");
   }, 60_000);
 
-  test("what another project runs is another matter, though it is called the same", async () => {
+  test("does not wait for a step with the same name in another project", async () => {
     write(`command {\n      run = ${JSON.stringify(slow(6))}\n    }`);
     const ours = directory;
     const theirs = apply();
@@ -157,7 +157,7 @@ describeLab("left running on a host", () => {
     expect(await log()).toEqual(["begin", "other", "end"]);
   }, 60_000);
 
-  test("packages are installed once, whichever run began", async () => {
+  test("waits for the package installation of a killed run", async () => {
     const hook =
       'DPkg::Pre-Invoke { "echo begin >>/root/log; sleep 4"; }; DPkg::Post-Invoke { "echo end >>/root/log"; };';
     await lab.hosts[0].must(`printf '%s\\n' '${hook}' >/etc/apt/apt.conf.d/99slow`);
@@ -169,7 +169,7 @@ describeLab("left running on a host", () => {
     expect(await lab.hosts[0].must("dpkg --audit; dpkg-query -W -f '${db:Status-Status}' conn3x-demo")).toBe(
       "installed",
     );
-    // Each of apt's calls of dpkg is such a pair; two at once would interleave them.
+    // Each dpkg call by apt logs one begin/end pair. Concurrent calls would interleave the pairs.
     const lines = await log();
     expect(lines.length % 2).toBe(0);
     expect(lines).toEqual(lines.map((_, i) => (i % 2 === 0 ? "begin" : "end")));

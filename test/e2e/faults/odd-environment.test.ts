@@ -1,6 +1,6 @@
 /**
- * Whatever a host's environment holds (and sudo lets through): each kind reads and does there what it does elsewhere, and
- * only the user's commands see it.
+ * Checks that unusual environment variables on a host, even if sudo preserves them, affect only the user's commands and
+ * no other kind.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -37,7 +37,7 @@ const odd = {
   http_proxy: "http://proxy.example:3128",
 };
 
-describeLab("a host with an odd environment", () => {
+describeLab("a host with unusual environment variables", () => {
   const lab = labHosts(1);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-odd-"));
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -114,7 +114,7 @@ ${fleetBlocks(lab.lab, lab.hosts)}
     );
   });
 
-  test("is brought to what is wanted, and found so again", async () => {
+  test("reaches the desired state, and the next plan is empty", async () => {
     await done("apply", "-auto-approve");
     expect(await done("plan", "-detailed-exitcode")).toContain("No changes.");
     expect(
@@ -123,7 +123,7 @@ dpkg-query -W -f '\${Version}\\n' conn3x-demo; systemctl is-active lab-worker; s
     ).toBe("750\nINI ini\na b\n1.0\nactive\nenabled\n");
   });
 
-  test("shows its drift", async () => {
+  test("has its drift detected and reverted", async () => {
     await lab.hosts[0].must(
       "systemctl stop lab-worker; echo other >'/srv/o/x0 y/ı/f'; ln -sfn elsewhere /srv/o/link",
     );
@@ -134,9 +134,9 @@ dpkg-query -W -f '\${Version}\\n' conn3x-demo; systemctl is-active lab-worker; s
     expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
   });
 
-  test("hands all of it to the user's commands", async () => {
+  test("passes the variables to the user's commands", async () => {
     const seen = await lab.hosts[0].must("cat /srv/o/env");
-    // sudo takes TMPDIR away whatever its settings are.
+    // sudo removes TMPDIR regardless of its configuration.
     for (const [name, value] of Object.entries(odd)) {
       if (name !== "TMPDIR") expect(seen).toContain(`${name}=${value}\n`);
     }
@@ -144,7 +144,7 @@ dpkg-query -W -f '\${Version}\\n' conn3x-demo; systemctl is-active lab-worker; s
     expect(seen).toContain("HOME=/root\n");
   });
 
-  test("is left without anything at the end", async () => {
+  test("has no managed files left after destroy", async () => {
     await done("destroy", "-auto-approve");
     expect(await lab.hosts[0].must("ls -A /srv/o '/srv/o/x0 y'")).toBe(
       "/srv/o:\nenv\nx0 y\n\n/srv/o/x0 y:\n",

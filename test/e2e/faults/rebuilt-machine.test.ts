@@ -1,6 +1,6 @@
 /**
- * A machine rebuilt at its address, with the host key that it had: all that was made on the one before is made again,
- * commands and handlers run. With each engine.
+ * Checks with each engine that a machine rebuilt with the same address and host key is configured from scratch,
+ * including commands and handlers.
  *
  * @module-tag exhaustive
  */
@@ -61,11 +61,11 @@ describeLab.each(engines)("a rebuilt machine, %s", (_, engine) => {
   const plan = () => conn3x(directory, "plan", "-detailed-exitcode", "-expand", ...engine);
   const apply = () => conn3x(directory, "apply", "-auto-approve", ...engine);
 
-  test("is told from the one before; clones with one id are not told from each other", {
+  test("is detected by its new machine ID, and clones that share an ID cause no warning", {
     timeout: 180_000,
   }, async () => {
     const [first, second] = lab.hosts;
-    // Clones: both have the same.
+    // Give both hosts the same ID, as if they were clones.
     for (const host of lab.hosts) await host.must(`echo ${id} >/etc/machine-id`);
     expect((await apply()).status).toBe(0);
     expect(await plan()).toMatchObject({ status: 0, output: expect.not.stringContaining("Warning") });
@@ -81,14 +81,14 @@ describeLab.each(engines)("a rebuilt machine, %s", (_, engine) => {
     expect(await first!.must("cat /etc/lab-web/config /srv/setup; grep -c started /run/lab-web/log")).toBe(
       "hello\nrun\n1\n",
     );
-    // What is found there as it is wanted was made by somebody else, and commands run again.
+    // With a new machine ID, matching objects count as pre-existing, and commands run again.
     await second!.must(`echo ${other} >/etc/machine-id`);
     expect((await apply()).status).toBe(0);
     expect(await second!.must("cat /srv/setup; grep -c started /run/lab-web/log")).toBe("run\nrun\n2\n");
     expect((await plan()).status).toBe(0);
   });
 
-  /** Terraform writes the state of an apply that does nothing again, in another order. */
+  /** Returns the stored attributes only, because Terraform reorders the state file even in a no-op apply. */
   const storedObjects = (): unknown => {
     const { resources } = JSON.parse(readFileSync(join(directory, "terraform.tfstate"), "utf8"));
     return resources.map(({ type, name, instances }: StoredResource) => ({
@@ -98,7 +98,7 @@ describeLab.each(engines)("a rebuilt machine, %s", (_, engine) => {
     }));
   };
 
-  test("with another host key it is not read until that is known, and then another machine", {
+  test("is not read until its new host key is configured, and then counts as replaced", {
     timeout: 180_000,
   }, async () => {
     const [, second] = lab.hosts;
@@ -128,7 +128,7 @@ describeLab.each(engines)("a rebuilt machine, %s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  test("a host without a machine-id is what it was", { timeout: 120_000 }, async () => {
+  test("a host without a machine ID is treated as unchanged", { timeout: 120_000 }, async () => {
     const [first] = lab.hosts;
     await first!.must("rm /etc/machine-id");
     expect((await plan()).status).toBe(0);

@@ -1,6 +1,6 @@
 /**
- * Everything that this machine's system can refuse a run: each file that is written, each way in which it cannot be. A run
- * ends in time, says which file and what to do, loses no state, and goes on when the reason is gone.
+ * Tests operating system errors on the controller for each file that a run writes. The run must exit promptly, name the
+ * file and a remedy, preserve the state, and succeed once the cause is fixed.
  */
 import { execFileSync, spawn } from "node:child_process";
 import {
@@ -21,7 +21,7 @@ import { bundledProgram } from "../bundled.ts";
 const program = bundledProgram();
 const lab = labHosts(1);
 
-/** Seconds in which every run ends. */
+/** The time limit for each run, in seconds. */
 const limit = 25;
 let directory: string;
 const at = (...names: readonly string[]): string => join(directory, ...names);
@@ -64,7 +64,7 @@ interface Ended {
   readonly output: string;
 }
 
-/** @param before a program that the command is given to: a limit, a shell's redirection */
+/** Runs the CLI. `before` is a wrapper command, such as prlimit or a shell with redirections. */
 function run(
   args: readonly string[],
   before: readonly string[] = [],
@@ -89,16 +89,16 @@ function run(
     child.on("close", (status) => {
       clearTimeout(timer);
       const plain = output.replace(/\s+/g, " ");
-      // No defect, nothing of our code or of Node's.
+      // The output must contain no internal error or stack trace.
       expect(plain).not.toMatch(
-        /defect|it hung|TypeError|RangeError|UnhandledPromise|node:internal|\.ts:\d|\bat file:/,
+        /a bug in Conn3x|it hung|TypeError|RangeError|UnhandledPromise|node:internal|\.ts:\d|\bat file:/,
       );
       resolve({ status, output: plain });
     }),
   );
 }
 
-/** Puts a small file system there. @param how `full`, or `ro` for one that cannot be written */
+/** Mounts a small tmpfs at `path`, and either fills it or makes it read-only. */
 function mount(path: string, how: "full" | "ro"): void {
   mkdirSync(path, { recursive: true });
   const kept = readdirSync(path).map((name) => [name, readFileSync(join(path, name))] as const);
@@ -128,9 +128,9 @@ const why = {
   ro: "the file system is read-only. Remount the file system read-write, or choose another directory.",
 };
 
-describeLab("where this machine's system refuses", () => {
-  describe.each(["full", "ro"] as const)("a file: the file system is %s", (how) => {
-    test("beside the state: nothing is done, nothing is lost, and it goes on afterwards", async () => {
+describeLab("system errors on the controller", () => {
+  describe.each(["full", "ro"] as const)("when the file system is %s", (how) => {
+    test("changes nothing if the state cannot be written, and recovers afterwards", async () => {
       write("one");
       expect(await run(apply)).toMatchObject({ status: 0 });
       write("two");
@@ -139,7 +139,7 @@ describeLab("where this machine's system refuses", () => {
       for (const args of [apply, ["refresh"]]) {
         const { status, output } = await run(args);
         expect([status, output]).toEqual([1, expect.stringContaining(why[how])]);
-        expect(output).toContain(".terraform.tfstate.lock.info cannot be made");
+        expect(output).toContain(".terraform.tfstate.lock.info could not be created");
         expect(left()).toEqual([]);
       }
       expect(readFileSync(at("site/terraform.tfstate"))).toEqual(before);
@@ -149,14 +149,14 @@ describeLab("where this machine's system refuses", () => {
       expect(readFileSync(at("managed/a"), "utf8")).toBe("two");
     });
 
-    test("of -out, -plan-json, -state, -log; not of TMPDIR, for which another directory does", async () => {
+    test("reports the error for -out, -plan-json, -state and -log, and falls back from TMPDIR", async () => {
       write("one");
       mount(at("other"), how);
       for (const [args, status] of [
         [["plan", `-out=${at("other/plan")}`], 1],
         [["plan", `-plan-json=${at("other/json")}`], 1],
         [[...apply, `-state=${at("other/state")}`], 1],
-        // The run is what matters: a warning.
+        // A failure to write to the log is only a warning.
         [["plan", `-log=${at("other/log")}`], how === "ro" ? 1 : 0],
       ] as const) {
         const ended = await run(args);
@@ -168,7 +168,7 @@ describeLab("where this machine's system refuses", () => {
       expect(await run(apply, [], { TMPDIR: at("other") })).toMatchObject({ status: 0 });
     });
 
-    test("of known hosts", async () => {
+    test("reports that the host key cannot be added to known_hosts", async () => {
       mount(at("other"), how);
       const known = at("other/known_hosts");
       const ssh = `user = "root"
@@ -186,7 +186,7 @@ describeLab("where this machine's system refuses", () => {
     });
   });
 
-  test("a path that goes through a file, whatever is to be there", async () => {
+  test("reports an output path whose parent is a regular file", async () => {
     write("one");
     writeFileSync(at("site/file"), "");
     for (const args of [
@@ -207,7 +207,7 @@ describeLab("where this machine's system refuses", () => {
     });
   });
 
-  test("what the user may not write, and may not read", async () => {
+  test("reports missing write and read permissions", async () => {
     write("one");
     const nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
     execFileSync("chmod", ["0755", directory, at("site"), dirname(program.file)]);
@@ -215,14 +215,14 @@ describeLab("where this machine's system refuses", () => {
     const right = "Check the permissions of the user that runs Conn3x.";
     const locked = await as(["plan"]);
     expect(locked).toMatchObject({ status: 1 });
-    expect(locked.output).toContain(`lock.info cannot be made: permission denied. ${right}`);
+    expect(locked.output).toContain(`lock.info could not be created: permission denied. ${right}`);
     execFileSync("chmod", ["0777", at("site")]);
     writeFileSync(at("site/terraform.tfstate"), "{}", { mode: 0o600 });
     expect(await as(["plan"])).toEqual({ status: 1, output: expect.stringContaining(right) });
     expect(left()).toEqual([]);
   });
 
-  test("limits of the shell: sizes, open files", async () => {
+  test("reports exceeded limits on file size and open files", async () => {
     write("one");
     expect(await run(apply)).toMatchObject({ status: 0 });
     write("two");
@@ -249,9 +249,9 @@ describeLab("where this machine's system refuses", () => {
 
   test.each([
     ["and standard error are closed", [">&-", "2>&-"], 0],
-    ["is read to its first line", ["| head -1"], 1],
+    ["is closed after the first line", ["| head -1"], 1],
     ["is full", [">/dev/full"], 1],
-  ])("standard output: it %s", async (_, redirections, status) => {
+  ])("leaves a usable state when standard output %s", async (_, redirections, status) => {
     write("one");
     const line = `"$@" ${redirections.join(" ")}`;
     const shell = ["bash", "-c", `set -o pipefail; ${line}`, "bash"];
@@ -264,7 +264,7 @@ describeLab("where this machine's system refuses", () => {
   });
 
   test.each(["ssh2", "openssh"])(
-    "proxy commands, by %s: each fails as that of its host",
+    "a failing proxy command affects only its own host (%s)",
     async (transport) => {
       const commands = {
         nowhere: "/nonexistent/program",

@@ -1,6 +1,6 @@
 /**
- * What a person meets who got something wrong: the message names the place and what to do, the status is 1, and nothing
- * on a host is touched.
+ * Tests common user mistakes. The error must give the location and a remedy, the exit status must be 1, and the host
+ * must stay unchanged.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 
-describeLab("wrong input", () => {
+describeLab("invalid input", () => {
   const lab = labHosts(1);
   let directory: string;
   let strangersKey: string;
@@ -53,10 +53,10 @@ describeLab("wrong input", () => {
 `,
     );
   };
-  /** Another host's address in the lab's own network: nobody is there. */
+  /** Returns an unused address in the lab network. */
   const nobody = () => lab.hosts[0].address.replace(/\.\d+$/, ".250");
 
-  /** Joins what a message was wrapped into. */
+  /** Undoes the line wrapping of a message. */
   const flat = (text: string) => text.replace(/\s+/g, " ");
 
   test.each<[string, Circuit, RegExp[]]>([
@@ -75,11 +75,7 @@ describeLab("wrong input", () => {
       { step: file.replace("content", "contnet") },
       [/line 15/, /"contnet"/, /Did you mean "content"\?/],
     ],
-    [
-      "a value of the wrong form",
-      { step: file.replace("/etc/wrong", "etc/wrong") },
-      [/line 14/, /absolute path/],
-    ],
+    ["a malformed value", { step: file.replace("/etc/wrong", "etc/wrong") }, [/line 14/, /absolute path/]],
   ])("%s", async (_, circuit, messages) => {
     write(circuit);
     for (const command of [["validate"], ["plan"], ["apply", "-auto-approve"]]) {
@@ -94,7 +90,7 @@ describeLab("wrong input", () => {
     [
       "an unreachable host",
       () => ({ address: nobody() }),
-      [/Host is unreachable/, /connect_timeout|did not answer|unreachable|no route/i],
+      [/Host is unreachable/, /connect_timeout|Failed to connect|unreachable|no route/i],
     ],
     [
       "a refused login",
@@ -111,7 +107,7 @@ describeLab("wrong input", () => {
     const { status, output } = await conn3x(directory, "apply", "-auto-approve");
     expect(status, output).toBe(1);
     expect(output).toMatch(/web1/);
-    expect(output).toMatch(/step config/);
+    expect(output).toMatch(/with web \/ config on web1/);
     for (const message of messages) expect(flat(output)).toMatch(message);
     expect(output).not.toMatch(/\n\s+at .*:\d+:\d+/);
     expect((await lab.hosts[0].exec("test -e /etc/wrong")).status).not.toBe(0);

@@ -7,10 +7,10 @@ import { type Lab, namesFor, openLab, removeLab } from "../../support/lab/lab.ts
 import { signal } from "../../support/lab/processes.ts";
 import { run } from "../../support/lab/run.ts";
 
-describeLab("handing out hosts", () => {
+describeLab("allocating hosts", () => {
   const mine = labHosts(1);
 
-  test("gives nobody a host that another has, and nobody a host that another changed", async () => {
+  test("allocates each host exclusively and resets it before reuse", async () => {
     const [theirs] = await acquireHosts(mine.lab, 1);
     expect(theirs?.name).not.toBe(mine.hosts[0].name);
     await theirs?.must("echo changed >/etc/motd");
@@ -24,7 +24,7 @@ describeLab("handing out hosts", () => {
   });
 });
 
-describeLab("a second lab beside the first", () => {
+describeLab("a second lab", () => {
   const name = `${process.env.CONN3X_LAB_NAME ?? ""} a lab for claims.test`;
   const first = labHosts(1);
   let second: Lab;
@@ -34,7 +34,7 @@ describeLab("a second lab beside the first", () => {
   });
   afterAll(() => removeLab(namesFor({ name })));
 
-  test("has hosts of the same names at other addresses, with other keys", async () => {
+  test("uses different addresses and keys for the same host names", async () => {
     const [web1] = await second.up(["web1"]);
     const [other] = first.hosts;
     expect(web1?.address).not.toBe(other.address);
@@ -51,7 +51,7 @@ describeLab("a second lab beside the first", () => {
     expect(refused.stderr).toContain("Host key verification failed");
   });
 
-  test("boots a host again whose supervisor and systemd-nspawn were killed", async () => {
+  test("restarts a host whose supervisor and systemd-nspawn were killed", async () => {
     const [web1] = await second.up(["web1"]);
     const before = await web1?.bootId();
     const [group = ""] = groupDirectories(second.names.cgroup);
@@ -63,7 +63,7 @@ describeLab("a second lab beside the first", () => {
     expect(await web1?.bootId()).not.toBe(before);
   });
 
-  test("leaves nothing behind, even if it had forgotten what it was", async () => {
+  test("is removed completely even if lab.json is missing", async () => {
     await second.up(["web1", "web2"]);
     await run(["rm", `${second.directory}/lab.json`]);
     await removeLab(second.names);

@@ -7,12 +7,12 @@ import { run } from "../../support/lab/run.ts";
 
 const lab = labHosts(2);
 
-/** The machine's own OpenSSH: nothing of the product takes part. */
+/** Runs a command with the system's OpenSSH client, without involving Conn3x. */
 function ssh(host: LabHost, command: string, user = "deploy") {
   return run(["ssh", "-F", lab.lab.sshConfigFile, "-o", "ConnectTimeout=3", "-l", user, host.name, command]);
 }
 
-/** The first bytes that a server sends; "" when none come within the time. */
+/** Returns the first bytes that a server sends, or an empty string on timeout. */
 function greeting(target: { address: string; port: number }, milliseconds: number): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = createConnection({ host: target.address, port: target.port });
@@ -26,8 +26,8 @@ function greeting(target: { address: string; port: number }, milliseconds: numbe
   });
 }
 
-describeLab("a host of the lab", () => {
-  test("is a Debian with systemd, all of whose units are well", async () => {
+describeLab("a lab host", () => {
+  test("runs Debian with systemd and has no failed units", async () => {
     for (const host of lab.hosts) {
       expect(await host.exec("systemctl is-system-running --wait")).toMatchObject({ stdout: "running\n" });
       expect(await host.must("cat /proc/1/comm; hostname")).toBe(`systemd\n${host.name}\n`);
@@ -35,14 +35,14 @@ describeLab("a host of the lab", () => {
     }
   });
 
-  test("keeps its processes apart from other hosts'", async () => {
+  test("isolates its processes from other hosts", async () => {
     const [web1, web2] = lab.hosts;
     await web2.must("systemctl start lab-worker");
     await web1.must("systemctl start lab-worker && systemctl stop lab-worker");
     expect(await web2.must("systemctl is-active lab-worker")).toBe("active\n");
   });
 
-  test("shows the host key that was announced, and lets the three users in by the lab's key", async () => {
+  test("presents the expected host key and accepts the lab key for all three users", async () => {
     const [web1] = lab.hosts;
     const scan = await run(["ssh-keyscan", "-t", "ed25519", web1.address]);
     expect(scan.stdout.trim()).toBe(`${web1.address} ${web1.hostKey}`);
@@ -57,7 +57,7 @@ describeLab("a host of the lab", () => {
     expect(await ssh(web1, "sudo -n id -u", "plain")).toMatchObject({ status: 1, stdout: "" });
   });
 
-  test("has no Python, but the shells that people log in with", async () => {
+  test("has the common login shells but no Python", async () => {
     const [web1] = lab.hosts;
     expect((await web1.exec("command -v python3")).stdout).toBe("");
     for (const shell of ["fish", "tcsh", "zsh", "bash", "dash", "busybox sh"]) {
@@ -65,7 +65,7 @@ describeLab("a host of the lab", () => {
     }
   });
 
-  test("hands its standard input and every status through exec", async () => {
+  test("passes standard input and the exit status through exec", async () => {
     const [web1] = lab.hosts;
     expect(await web1.exec("cat; echo no >&2; exit 7", "given")).toEqual({
       status: 7,
@@ -75,7 +75,7 @@ describeLab("a host of the lab", () => {
     await expect(web1.must("echo why >&2; exit 7")).rejects.toThrow(/exited with 7: why/);
   });
 
-  test("reboots, keeps its disk, and has another boot id", async () => {
+  test("keeps its disk and changes its boot ID across a reboot", async () => {
     const [web1] = lab.hosts;
     await web1.must("echo kept >/root/kept; echo lost >/run/lost");
     const before = await web1.bootId();
@@ -87,7 +87,7 @@ describeLab("a host of the lab", () => {
     });
   });
 
-  test("comes back when a login reboots it", async () => {
+  test("comes back after a reboot over SSH", async () => {
     const [, web2] = lab.hosts;
     const before = await web2.bootId();
     await ssh(web2, "sudo systemctl reboot");
@@ -96,7 +96,7 @@ describeLab("a host of the lab", () => {
     expect(await ssh(web2, "echo back")).toMatchObject({ stdout: "back\n" });
   });
 
-  test("forgets every change when it is reset, and is the same host to its clients", async () => {
+  test("discards all changes on reset but keeps its address and host key", async () => {
     const [web1] = lab.hosts;
     await web1.must("echo changed >/etc/motd; rm /bin/zsh; userdel -r plain");
     const { hostKey, address } = web1;
@@ -107,7 +107,7 @@ describeLab("a host of the lab", () => {
     );
   });
 
-  test("survives the power failing", async () => {
+  test("survives a power failure", async () => {
     const [web1] = lab.hosts;
     await web1.must("echo kept >/root/kept");
     await web1.stop();
@@ -117,7 +117,7 @@ describeLab("a host of the lab", () => {
     expect(await web1.must("cat /root/kept")).toBe("kept\n");
   });
 
-  test("accepts connections and says nothing while sshd is frozen", async () => {
+  test("accepts connections but sends no data while sshd is frozen", async () => {
     const [web1] = lab.hosts;
     await web1.freeze();
     expect(await greeting(web1, 1_000)).toBe("");
@@ -126,7 +126,7 @@ describeLab("a host of the lab", () => {
     expect(await ssh(web1, "echo thawed")).toMatchObject({ stdout: "thawed\n" });
   });
 
-  test("goes silent in the middle of a connection when cut off, and the connection lives on when mended", async () => {
+  test("drops traffic while disconnected and resumes open connections when reconnected", async () => {
     const [web1] = lab.hosts;
     const waiting = ssh(web1, "sleep 2; echo through");
     await new Promise((resolve) => setTimeout(resolve, 1_000));
@@ -142,12 +142,12 @@ describeLab("a host of the lab", () => {
     expect(await waiting).toMatchObject({ status: 0, stdout: "through\n" });
   });
 
-  test("seems far away through a delaying relay", async () => {
+  test("has added latency through a delaying relay", async () => {
     const [web1] = lab.hosts;
     const relay = await delayingRelay(web1, 200);
     const timers = vi.spyOn(globalThis, "setTimeout");
     expect(await greeting(relay, 5_000)).toMatch(/^SSH-2.0-/);
-    // TCP's handshake, and sshd's greeting on its way back: two round trips.
+    // The TCP handshake and the sshd banner take two round trips in total.
     const delays = timers.mock.calls.map(([, delay]) => delay).filter((delay) => delay !== 5_000);
     timers.mockRestore();
     expect(delays.slice(0, 2)).toEqual([300, 100]);
@@ -155,7 +155,7 @@ describeLab("a host of the lab", () => {
   });
 });
 
-describeLab("what a host offers to tests", () => {
+describeLab("test fixtures on a lab host", () => {
   test("installs, upgrades and refuses packages without a network", async () => {
     const [, web2] = lab.hosts;
     const apt = "DEBIAN_FRONTEND=noninteractive apt-get -qy";
@@ -169,7 +169,7 @@ describeLab("what a host offers to tests", () => {
     expect(await web2.must("systemctl is-active nginx")).toBe("active\n");
   });
 
-  test("lab-web serves what its configuration said when it was last read", async () => {
+  test("lab-web serves the configuration from its last start or reload", async () => {
     const [web1] = lab.hosts;
     const served = () => web1.must("cat /run/lab-web/served");
     await web1.must("systemctl start lab-web");

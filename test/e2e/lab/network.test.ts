@@ -6,19 +6,19 @@ import { knownHostsLines } from "../ssh/files.ts";
 describe("names of a lab", () => {
   const names = labNames("/home/someone/conn3x", "");
 
-  test("differ between checkouts and between the labs of one", () => {
+  test("differ between checkouts and between labs in one checkout", () => {
     const others = [labNames("/home/someone/conn3x-2", ""), labNames("/home/someone/conn3x", "mine")];
     expect(new Set([names, ...others].map(({ id }) => id)).size).toBe(3);
     expect(labNames("/home/someone/conn3x", "")).toEqual(names);
   });
 
-  test("fit into an interface's name of 15 characters, up to the last host", () => {
+  test("fit the 15-character limit on interface names, even for the last host", () => {
     expect(vethName(names, 240)).toBe(`vb-c${names.id}-240`);
     expect(vethName(names, 240).length).toBeLessThanOrEqual(15);
     expect(names.bridge.length).toBeLessThanOrEqual(15);
   });
 
-  test("lead to private networks, another one at each attempt", () => {
+  test("map to a different private subnet on each attempt", () => {
     const prefixes = Array.from({ length: 20 }, (_, attempt) => subnetPrefix(names, attempt));
     expect(new Set(prefixes).size).toBeGreaterThan(15);
     for (const prefix of prefixes) expect(overlap(`${prefix}.0/24`, "10.0.0.0/8")).toBe(true);
@@ -37,7 +37,7 @@ test.each([
   expect(overlap(right, left)).toBe(expected);
 });
 
-test("addresses leave room below for the controller and end inside the network", () => {
+test("host addresses stay inside the subnet and leave the lowest ones for the controller", () => {
   expect(hostAddress("10.64.3", 1)).toBe("10.64.3.11");
   expect(hostAddress("10.64.3", 240)).toBe("10.64.3.250");
 });

@@ -1,5 +1,6 @@
 /**
- * What a person is asked for on a terminal, through one that script(1) makes; and a become password from a circuit.
+ * Tests password and passphrase prompts on a terminal created by script(1), and a become password that is set in a
+ * circuit.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +15,7 @@ const phrase = "key phrase 4711";
 const program = bundledProgram();
 const hasScript = spawnSync("script", ["--version"]).status === 0;
 
-/** A program on a terminal, and somebody who answers: each question once, in the order in which they come. */
+/** Runs a command on a terminal and types the reply to each expected prompt, in order. */
 function onTerminal(
   directory: string,
   command: string,
@@ -38,7 +39,7 @@ function onTerminal(
   });
 }
 
-describeLab("secrets that are asked for", () => {
+describeLab("prompts for secrets", () => {
   const lab = labHosts(2);
   let directory: string;
   let locked: string;
@@ -98,7 +99,7 @@ circuit "web" {
   const count = (text: string, part: string): number => text.split(part).length - 1;
 
   test.runIf(hasScript).each(["ssh2", "openssh"])(
-    "%s: each once for all hosts, and shown nowhere",
+    "%s: prompts once for all hosts and never echoes the secrets",
     async (transport) => {
       write(`transport = "${transport}"`);
       const command = `${process.execPath} ${program.file} run -K -- id -un`;
@@ -113,7 +114,7 @@ circuit "web" {
   );
 
   test.runIf(hasScript)(
-    "plan, apply, drift and destroy take them, too; a wrong passphrase is asked for again",
+    "plan, apply, drift and destroy also prompt, and prompt again after a wrong passphrase",
     async () => {
       write("");
       const wrong = [`Enter passphrase for ${locked}: `, "wrong"] as const;
@@ -136,7 +137,7 @@ circuit "web" {
     60_000,
   );
 
-  test("on a pipe nothing is asked", async () => {
+  test("does not prompt without a terminal", async () => {
     write("");
     const refused = await program.run(directory, ["plan", "-K"]);
     expect(refused).toMatchObject({ status: 1 });
@@ -147,7 +148,7 @@ circuit "web" {
     expect(unasked.output).not.toContain("Enter passphrase for");
   });
 
-  test("a become password from a circuit is in no state and no output", async () => {
+  test("a become password from a circuit appears in neither the state nor the output", async () => {
     write("become_password = var.word", lab.lab.keyFile);
     const applied = await program.run(directory, ["apply", "-auto-approve"]);
     expect(applied).toMatchObject({ status: 0 });

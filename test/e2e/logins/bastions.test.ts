@@ -1,5 +1,6 @@
 /**
- * A host that only others can see, worked on through two of them: the second with a password, which is in no state.
+ * Manages a host that is only reachable through two bastions. The second bastion needs a password, which must not be
+ * stored in the state.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -76,44 +77,47 @@ circuit "web" {
 }
 `;
 
-  test.each(engines)("with %s: made, seen again as it is, edited without a new revision", async (engine) => {
-    const directory = mkdtempSync(join(tmpdir(), "conn3x-bastions-"));
-    directories.push(directory);
-    const write = (text: string) => writeFileSync(join(directory, "main.circuit.hcl"), text);
-    const run = (...args: string[]) => program.run(directory, [...args, `-engine=${engine}`]);
-    const state = () => readFileSync(join(directory, "terraform.tfstate"), "utf8");
-    const revision = () => /"revision": ?"([0-9a-f]{16})"/.exec(state())?.[1];
-    await lab.hosts[1]!.must("rm -f /etc/through");
+  test.each(engines)(
+    "with %s, applies through the bastions and keeps the revision when their settings change",
+    async (engine) => {
+      const directory = mkdtempSync(join(tmpdir(), "conn3x-bastions-"));
+      directories.push(directory);
+      const write = (text: string) => writeFileSync(join(directory, "main.circuit.hcl"), text);
+      const run = (...args: string[]) => program.run(directory, [...args, `-engine=${engine}`]);
+      const state = () => readFileSync(join(directory, "terraform.tfstate"), "utf8");
+      const revision = () => /"revision": ?"([0-9a-f]{16})"/.exec(state())?.[1];
+      await lab.hosts[1]!.must("rm -f /etc/through");
 
-    write(circuit("", hop("")));
-    expect(await run("apply", "-auto-approve")).toMatchObject({ status: 0 });
-    expect(await lab.hosts[1]!.must("cat /etc/through")).toBe("by way of others\n");
-    expect(await run("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
-    const made = revision();
-    expect(made).toBeDefined();
+      write(circuit("", hop("")));
+      expect(await run("apply", "-auto-approve")).toMatchObject({ status: 0 });
+      expect(await lab.hosts[1]!.must("cat /etc/through")).toBe("by way of others\n");
+      expect(await run("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
+      const made = revision();
+      expect(made).toBeDefined();
 
-    write(circuit("", hop("port = 22")));
-    const edited = await run("apply", "-auto-approve");
-    expect(edited).toMatchObject({
-      status: 0,
-      output: expect.stringContaining("1 updated in the state only"),
-    });
-    expect(revision()).toBe(made);
+      write(circuit("", hop("port = 22")));
+      const edited = await run("apply", "-auto-approve");
+      expect(edited).toMatchObject({
+        status: 0,
+        output: expect.stringContaining("1 updated in the state only"),
+      });
+      expect(revision()).toBe(made);
 
-    // The host's own chain is the same one, as a value; the circuit's, which leads nowhere, is not a part of it.
-    write(circuit(`, ${list()}`, '    bastion {\n      address = "127.0.0.1"\n      port    = 1\n    }\n'));
-    const again = await run("apply", "-auto-approve");
-    expect(again).toMatchObject({ status: 0 });
-    expect(revision()).toBe(made);
-    expect(await run("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
+      // The host's own bastion list replaces the circuit's bastion, which is unreachable.
+      write(circuit(`, ${list()}`, '    bastion {\n      address = "127.0.0.1"\n      port    = 1\n    }\n'));
+      const again = await run("apply", "-auto-approve");
+      expect(again).toMatchObject({ status: 0 });
+      expect(revision()).toBe(made);
+      expect(await run("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
 
-    expect(state()).not.toContain(password);
-    expect(edited.output + again.output).not.toContain(password);
-    expect(await run("destroy", "-auto-approve")).toMatchObject({ status: 0 });
-    expect((await lab.hosts[1]!.exec("test -e /etc/through")).status).toBe(1);
-  });
+      expect(state()).not.toContain(password);
+      expect(edited.output + again.output).not.toContain(password);
+      expect(await run("destroy", "-auto-approve")).toMatchObject({ status: 0 });
+      expect((await lab.hosts[1]!.exec("test -e /etc/through")).status).toBe(1);
+    },
+  );
 
-  test("the provider's own bastions are for all", async () => {
+  test("bastions in the provider block apply to all resources", async () => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-bastions-"));
     directories.push(directory);
     const text = `

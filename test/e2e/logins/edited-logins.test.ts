@@ -1,6 +1,5 @@
 /**
- * How a host is logged in to is edited in its circuit: what is stored about it is read and removed with the new login, and
- * the old one is not tried. With each engine.
+ * Checks with each engine that stored objects are read and removed with the new login after a circuit's login changes.
  *
  * @module-tag exhaustive
  */
@@ -28,7 +27,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
 
   const file = (path: string) =>
     `  step "${path}" {\n    file {\n      path = "/srv/${path}"\n      content = "x"\n    }\n  }\n`;
-  /** One host, called "one" whichever it is. */
+  /** Writes a circuit with a single host, which is always named "one". */
   const write = (host: LabHost, ssh: string, ...paths: readonly string[]): void =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
@@ -43,7 +42,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
   };
   const deploy = 'user = "deploy"\n    become = true';
   const root = 'user = "root"';
-  /** Nobody logs in as that user any more. */
+  /** Disables SSH logins for the user `deploy`. */
   const shutOut = (host: LabHost) => host.must("mv /home/deploy/.ssh /home/deploy/was-ssh");
 
   beforeEach(async () => {
@@ -56,7 +55,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     await done("apply", "-auto-approve");
   });
 
-  test("another user reads, changes and removes; a step that is gone as well", {
+  test("uses the new user to read, update and remove objects, including those of deleted steps", {
     timeout: 180_000,
   }, async () => {
     const [host] = lab.hosts;
@@ -70,13 +69,13 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     await done("apply", "tfplan");
     expect(await host!.must("ls /srv; cat /srv/kept")).toBe("kept\nlater\nx");
     expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
-    // Without a look at the host nothing was found out before the apply.
+    // Removal must also work when the plan has not read the host.
     write(host!, root, "kept");
     await done("apply", "-refresh=false", "-auto-approve");
     expect(await host!.must("ls /srv")).toBe("kept\n");
   });
 
-  test("a refresh reads with it and leaves what is stored of it", { timeout: 120_000 }, async () => {
+  test("refresh reads with the new login without storing it", { timeout: 120_000 }, async () => {
     const [host] = lab.hosts;
     await shutOut(host!);
     write(host!, root, "kept", "goes", "later");
@@ -86,7 +85,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     expect(await host!.must("ls /srv")).toBe("");
   });
 
-  test("at another address it is looked for there, and what was made is not touched", {
+  test("creates the objects at a new address and leaves the old host unchanged", {
     timeout: 120_000,
   }, async () => {
     const [host, other] = lab.hosts;

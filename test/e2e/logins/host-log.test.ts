@@ -1,6 +1,6 @@
 /**
- * `-log` and `-v` on real hosts, with secrets planted in every login and step: what they tell, and that none of the secrets
- * is in them, whichever engine plans.
+ * Tests the output of `-log` and `-v` on real hosts with every engine. Every login and step contains secrets, and none
+ * may be logged.
  *
  * @module-tag exhaustive
  */
@@ -52,7 +52,10 @@ function conn3x(...args: readonly string[]) {
 describeLab("-log", () => {
   const lab = labHosts(2);
 
-  /** The first host is logged in to with a key that has a passphrase, the second with a password; sudo asks for one. */
+  /**
+   * Sets up the secrets. The first host uses an encrypted key, the second uses a password, and sudo requires a password
+   * on both.
+   */
   async function plant(): Promise<void> {
     const [one, two] = [lab.hosts[0]!, lab.hosts[1]!];
     const key = join(directory, "key");
@@ -134,7 +137,7 @@ circuit "web" {
   ];
 
   describe.each(engines)("with %s", (_, flags) => {
-    test("tells of logins, questions and answers, and has no secret", { timeout: 240_000 }, async () => {
+    test("logs logins, requests and responses without any secret", { timeout: 240_000 }, async () => {
       await plant();
       for (const [command, ...rest] of [
         ["plan"],
@@ -162,7 +165,7 @@ circuit "web" {
     });
   });
 
-  test("tells of refusals and of what was tried, without the passwords", async () => {
+  test("logs failed logins and the attempted methods without the passwords", async () => {
     await plant();
     env.TF_VAR_password = "qz-wrong-aaaaaa";
     try {
@@ -179,7 +182,7 @@ circuit "web" {
     }
   });
 
-  test("tells of a system's ssh as well", async () => {
+  test("logs logins with the openssh transport", async () => {
     await plant();
     const text = readFileSync(join(directory, "main.circuit.hcl"), "utf8");
     writeFileSync(

@@ -172,7 +172,7 @@ done | xargs`);
     },
   );
 
-  test("such a key fails the plan even if another step changes the host", async () => {
+  test("an existing key with different options fails the plan even if another step changes the host", async () => {
     await addByHand(first, keys.b);
     const { directory } = twoSteps();
     const steps = `step "note" {\n file {\n path = "/srv/note"\n content = "a"\n}\n}

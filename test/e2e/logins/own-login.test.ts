@@ -1,4 +1,7 @@
-/** Steps that change the login of the run itself: later steps follow, plans warn, and sshd never locks the run out. */
+/**
+ * Tests steps that change the login which the run itself uses. Later steps must use the change, plans must warn, and
+ * sshd changes must never lock the run out.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,7 +14,7 @@ import { kindStage } from "../kind-stage.ts";
 
 const lockout = { severity: "warning", summary: "Change removes access for the current login" };
 
-describeLab("the run's own login", () => {
+describeLab("changes to the current login", () => {
   const { host, ssh, made, apply, again, problem, planProblems, object, driver } = kindStage();
   const sh = async (text: string) => (await host().must(text)).trim();
   const asDeploy = async (run: string) =>
@@ -27,7 +30,7 @@ describeLab("the run's own login", () => {
 diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl reset-failed; systemctl restart ssh; }`),
   );
 
-  test("new groups and a new shell reach later steps, also those of another session", async () => {
+  test("new groups and a new shell apply to later steps, even in another session", async () => {
     expect(await asDeploy("id -nG")).not.toContain("adm");
     await made("user", { name: "deploy", groups: ["adm"], append: true, shell: "/bin/dash" });
     expect(await asDeploy("echo $SHELL $(id -nG)")).toMatch(/^\/bin\/dash .*adm/);
@@ -69,7 +72,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     expect(await planProblems(kind, settings)).toEqual([]);
   });
 
-  test("a plan warns of a tree that gives .ssh to root", async () => {
+  test("a plan warns about a tree that makes root the owner of .ssh", async () => {
     const source = mkdtempSync(join(tmpdir(), "dotfiles-"));
     onTestFinished(() => rmSync(source, { recursive: true }));
     mkdirSync(join(source, ".ssh"));
@@ -99,7 +102,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     expect(await sh("runuser -u deploy -- sudo -n id -un")).toBe("root");
   });
 
-  test("a plan does not warn of what the run does not need", async () => {
+  test("a plan does not warn about changes that keep the current login working", async () => {
     await sh(`echo ${publicKey(1)} >>~deploy/.ssh/authorized_keys`);
     expect(
       await planProblems("authorized_key", { user: "deploy", key: publicKey(1), state: "absent" }),
@@ -112,7 +115,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ).toEqual([]);
   });
 
-  test("a run whose key is taken away says so, and goes on", async () => {
+  test("warns and continues when the key of the current login is removed", async () => {
     const { diagnostics } = await apply("authorized_key", {
       user: "deploy",
       key: publicKey(1),
@@ -128,7 +131,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     [{ ForceCommand: "/bin/true" }, "ssh2", "would lock Conn3x out"],
     [{ ListenAddress: "192.0.2.1" }, "ssh2", "could not change the sshd settings"],
     [{ AuthorizedKeysCommand: "/bin/true" }, "ssh2", "without AuthorizedKeysCommandUser"],
-  ])("sshd with %j is put back (%s)", async (settings, transport, reason) => {
+  ])("rolls back the sshd settings %j (%s)", async (settings, transport, reason) => {
     const before = await sh(sshdFiles);
     const failure = problem(await apply("sshd", { name: "a", settings, ssh: ssh({ transport }) }));
     expect(failure).toContain(reason);
@@ -137,14 +140,14 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     expect(await asDeploy("echo in")).toBe("in");
   });
 
-  test("the run follows sshd to another port", async () => {
+  test("reconnects on the new port after sshd's port changes", async () => {
     expect(problem(await apply("sshd", { name: "a", settings: { Port: "2222" } }))).toContain(
       "Set port = 2222",
     );
     expect(await asDeploy("echo $SSH_CONNECTION")).toMatch(/ 2222$/);
   });
 
-  test("settings win over cloud-init's, without an Include before; a line that overrides them is drift", async () => {
+  test("settings override cloud-init's even without an Include line, and an overriding line counts as drift", async () => {
     await sh(`cd /etc/ssh; echo PasswordAuthentication yes >sshd_config.d/50-cloud-init.conf
 sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_config`);
     const before = await sh(sshdFiles);
@@ -173,13 +176,13 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
       }).text,
     );
 
-  test("the host undoes a trial that nobody confirms, and then nobody can", async () => {
+  test("the host rolls back an unconfirmed change and then rejects a late confirmation", async () => {
     await leaveTrial(1);
     await sh("while [ -e /run/conn3x-trial ]; do sleep 0.2; done; [ ! -e /run/changed ]");
     expect((await host().exec(confirmChange("01").text)).status).not.toBe(0);
   });
 
-  test("the next apply undoes the trial of a killed run, and a plan does not", async () => {
+  test("the next apply rolls back the unconfirmed change of a killed run, but a plan does not", async () => {
     await leaveTrial(600);
     const settings = { name: "a", settings: { MaxAuthTries: "5" } };
     await planProblems("sshd", settings);
@@ -188,7 +191,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
     await sh("[ ! -e /run/changed ]");
   });
 
-  test("under a socket unit settings are tried as well, and a port that it ignores is refused", async () => {
+  test("with socket activation, rolls back a lockout and rejects a Port that would have no effect", async () => {
     await sh("systemctl disable --now ssh.service && systemctl enable --now ssh.socket");
     expect(await planProblems("sshd", { name: "a", settings: { Port: "2222" } })).toMatchObject([
       { severity: "error", summary: "SSH server setting would have no effect" },

@@ -1,6 +1,5 @@
 /**
- * A host that is rebooted through another one, which keeps the way to it open: with a password for sudo, and with the
- * system's own ssh.
+ * Reboots a host behind a bastion that stays connected, with and without a sudo password, and with the system's ssh.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -59,7 +58,7 @@ circuit "web" {
     ["a login that needs no password", 'user = "deploy"'],
     ["a password for sudo", `user = "plain"\n    become_password = "${password}"`],
     ["the system's own ssh", 'user = "deploy"\n    transport = "openssh"'],
-  ])("%s: one reboot, waited for, and the rest after it", async (name, ssh) => {
+  ])("with %s, reboots once and waits before running the next step", async (name, ssh) => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-reboot-"));
     directories.push(directory);
     writeFileSync(join(directory, "main.circuit.hcl"), circuit(ssh, name));

@@ -1,6 +1,4 @@
-/**
- * @module Accounts that do not let everybody in at once: several factors, questions of PAM, expired ones.
- */
+/** @module Tests logins to restricted accounts: multiple factors, PAM prompts, and expired accounts and passwords. */
 import { afterEach, beforeAll, expect, test } from "vitest";
 import { raw } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
@@ -58,13 +56,13 @@ afterEach(async () => {
   pools = [];
 });
 
-describeLab("two factors", () => {
+describeLab("two-factor authentication", () => {
   test.each([
     "publickey,password",
     "password,publickey",
     "publickey,keyboard-interactive",
     "keyboard-interactive,publickey",
-  ])("%s", async (methods) => {
+  ])("requires both factors with %s", async (methods) => {
     await sshd(
       `PasswordAuthentication yes\nKbdInteractiveAuthentication yes\nAuthenticationMethods ${methods}\n`,
     );
@@ -75,11 +73,11 @@ describeLab("two factors", () => {
   });
 });
 
-describeLab("an account", () => {
+describeLab("a restricted account", () => {
   const refusals = async (): Promise<number> =>
     Number(await host().must("journalctl -q -t sshd | grep -c 'account expired has expired'; true"));
 
-  test("that has expired says so, and is tried once", async () => {
+  test("reports an expired account after a single attempt", async () => {
     await sshd("");
     for (const transport of transports) {
       const before = await refusals();
@@ -91,7 +89,7 @@ describeLab("an account", () => {
     }
   });
 
-  test("without a shell, and a host that takes no logins, say so in the host's words", async () => {
+  test("reports the server's message for a nologin shell and for /etc/nologin", async () => {
     await sshd("");
     await host().must("usermod -s /usr/sbin/nologin both");
     for (const transport of transports) {
@@ -116,7 +114,7 @@ describeLab("an account", () => {
     await sshd("");
   });
 
-  test("whose password must be changed says so, and is given no new one", async () => {
+  test("reports an expired password and does not change it", async () => {
     await sshd("");
     for (const transport of transports) {
       const error = await failure(says(connect("forced", { ...key(), transport })));

@@ -1,5 +1,6 @@
 /**
- * @module Hosts whose sshd has only what is weak: refused, and reached where the login says so, with a warning.
+ * @module Tests hosts that offer only weak algorithms. The connection must fail unless the login enables them, which
+ * causes a warning.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -75,7 +76,7 @@ const weakHosts: readonly (readonly [string, string, Partial<Login>])[] = [
   ["Ciphers aes256-ctr\nMACs hmac-sha1\n", "hmac-sha1 (macs)", { macs: "+hmac-sha1" }],
 ];
 
-describeLab("a host that has only what is weak", () => {
+describeLab("a host with only weak algorithms", () => {
   test.each(weakHosts)("%s", async (settings, name, widened) => {
     await sshd(settings);
     const refused = await failure();
@@ -91,7 +92,7 @@ describeLab("a host that has only what is weak", () => {
         expect.stringContaining(`algorithms: The SSH configuration for ${host().name} allows ${name}`),
       ]);
       warnings = [];
-      // The same by a configuration file, said once and not of each host.
+      // When ssh_config enables the algorithm, the warning names the file instead of each host.
       const sshConfigFile = join(directory, `widened-${setting}`);
       writeFileSync(sshConfigFile, `${setting} ${value}\n`);
       expect(await login({ sshConfigFile, transport })).toBe("deploy");
@@ -102,7 +103,7 @@ describeLab("a host that has only what is weak", () => {
     }
   });
 
-  test("a key of RSA with 1,024 bits, which is not recorded either", async () => {
+  test("rejects a 1024-bit RSA host key and does not record it", async () => {
     await sshd("HostKey /etc/ssh/rsa1024\nHostKeyAlgorithms rsa-sha2-512\nRequiredRSASize 1024\n");
     const knownHostsFile = join(directory, "known");
     const refused = await failure({ hostKeyChecking: "accept-new", knownHostsFile, password: "hush" });
@@ -122,11 +123,11 @@ describeLab("a host that has only what is weak", () => {
     }
   });
 
-  test("keys that are offered: their size and their signatures", async () => {
+  test("checks the size and signature algorithm of client keys", async () => {
     await sshd("RequiredRSASize 1024\nPubkeyAcceptedAlgorithms ssh-rsa\n");
     const refused = await failure({ privateKeyFile: rsa });
     expect(refused.code).toBe("login_refused");
-    // Such a host still says that it knows the others: those are used, with SHA-1 allowed as well.
+    // The host still advertises the SHA-2 signatures, so the client uses them even when SHA-1 is allowed.
     await sshd("");
     expect(await login({ privateKeyFile: rsa, pubkeyAcceptedAlgorithms: "+ssh-rsa" })).toBe("deploy");
     expect(warnings).toEqual([expect.stringContaining("ssh-rsa (pubkey_accepted_algorithms)")]);
@@ -139,7 +140,7 @@ describeLab("a host that has only what is weak", () => {
     });
   });
 
-  test("a list that leaves nothing is a mistake", async () => {
+  test("rejects an algorithm list with no supported entry", async () => {
     expect(await failure({ ciphers: "none-such" })).toMatchObject({
       code: "login_settings",
       message: expect.stringContaining(

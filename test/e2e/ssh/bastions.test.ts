@@ -1,6 +1,4 @@
-/**
- * @module Reaching real hosts through others: bastion blocks, ProxyJump, proxy commands.
- */
+/** @module Tests connections to real hosts through bastion blocks, ProxyJump and proxy commands. */
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -37,7 +35,9 @@ function login(changes: Changes): Login {
   });
 }
 
-/** What the host says of the connection: `CLIENT CLIENT-PORT SERVER SERVER-PORT`. */
+/**
+ * Logs in and returns the fields of `SSH_CONNECTION` (client, client port, server, server port), followed by the user.
+ */
 async function seen(settings: Login): Promise<string[]> {
   const pool = createSessionPool();
   pools.push(pool);
@@ -58,13 +58,13 @@ async function config(text: string): Promise<{ sshConfigFile: string }> {
   return { sshConfigFile };
 }
 
-/** As one who has nothing but the config file. */
+/** Unsets the login's own settings, so that only ssh_config applies. */
 const plain = { user: undefined, privateKeyFile: undefined, knownHostsFile: undefined };
 
 beforeAll(async () => {
   if (whyNoLab() !== undefined) return;
   directory = await mkdtemp(join(tmpdir(), "conn3x-bastions-"));
-  // A host that only the bastion can see, since it is on its loopback, with a key and account settings of its own.
+  // Start a second sshd with its own host key on the bastion's loopback interface, where only the bastion can reach it.
   await bastion().must(
     `ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/inner_key
      cat >/etc/ssh/inner_config
@@ -83,12 +83,12 @@ afterAll(async () => {
   if (directory) await rm(directory, { recursive: true });
 });
 
-/** sshd processes of the login `deploy` on the bastion. */
+/** Counts the SSH sessions of `deploy` on the bastion. */
 const sessionsOnBastion = async (): Promise<number> =>
   Number(await bastion().must("pgrep -c -f '^sshd: deploy$'; true"));
 
 describeLab("a bastion", () => {
-  test("is what the host sees, by block and by jump", async () => {
+  test("is the source of the connection, with a bastion block and with proxy_jump", async () => {
     const { address } = bastion();
     expect((await seen(login({ bastions: [{ address }] })))[0]).toBe(address);
     expect((await seen(login({ proxyJump: `plain@${address}:22` })))[0]).toBe(address);
@@ -96,7 +96,7 @@ describeLab("a bastion", () => {
     expect((await seen(login({})))[0]).not.toBe(address);
   });
 
-  test("is logged in to once for all hosts behind it, and left when the last is done", async () => {
+  test("uses one connection for all sessions behind it and closes it with the pool", async () => {
     const before = await sessionsOnBastion();
     const pool = createSessionPool();
     const bastions = [{ address: bastion().address }];
@@ -109,7 +109,7 @@ describeLab("a bastion", () => {
     await expect.poll(sessionsOnBastion).toBe(before);
   });
 
-  test("may be several, each reached through the one before it", async () => {
+  test("can be chained with other bastions", async () => {
     const inner = { address: "127.0.0.1", port: 2022, hostKey: innerKey };
     const bastions = [{ address: bastion().address }, inner];
     expect((await seen(login({ bastions })))[0]).toBe(bastion().address);
@@ -122,7 +122,7 @@ describeLab("a bastion", () => {
     ).toBe("2022");
   });
 
-  test("is named in errors: unknown or changed key, refused login, a host it cannot reach", async () => {
+  test("is named in errors about its host key, a refused login and an unreachable target", async () => {
     const { address } = bastion();
     const unknown = await failure(
       seen(login({ bastions: [{ address, knownHostsFile: join(directory, "nothing") }] })),
@@ -146,7 +146,7 @@ describeLab("a bastion", () => {
     expect(nothing.message).toContain(`${address} could not connect to 127.0.0.1 port 9`);
   });
 
-  test("that forwards nothing is told", async () => {
+  test("is reported if it disables TCP forwarding", async () => {
     await bastion().must(
       "echo 'AllowTcpForwarding no' >/etc/ssh/sshd_config.d/zz-forward.conf; systemctl reload ssh; sleep 0.3",
     );
@@ -156,7 +156,7 @@ describeLab("a bastion", () => {
     expect(error.advice).toContain("AllowTcpForwarding");
   });
 
-  test("that is lost takes the hosts behind it along, which connect anew", async () => {
+  test("fails running commands when its connection is lost, and the next request reconnects", async () => {
     const pool = createSessionPool();
     pools.push(pool);
     const session = pool.session(login({ bastions: [{ address: bastion().address }] }));
@@ -169,8 +169,8 @@ describeLab("a bastion", () => {
   });
 });
 
-describeLab("jumps of ssh_config", () => {
-  test("each hop is looked up with its own settings, through the chain before it", async () => {
+describeLab("ProxyJump in ssh_config", () => {
+  test("resolves each jump host with its own settings", async () => {
     const settings = await config(`
 Host target
   HostName ${target().address}
@@ -193,7 +193,7 @@ Host outer
     expect(direct.message).toContain("none-such");
   });
 
-  test("a wildcard that catches the jump host itself is a circle, unless that has none", async () => {
+  test("reports a loop if a wildcard matches the jump host, unless that host sets ProxyJump none", async () => {
     const { address } = bastion();
     const all = `Host *\n  ProxyJump deploy@jump:22\n`;
     const jump = `Host jump\n  HostName ${address}\n`;
@@ -226,7 +226,7 @@ describeLab("a proxy command", () => {
     expect((await seen(login({ address: "target", ...plain, ...settings })))[0]).toBe(bastion().address);
   });
 
-  test("that fails is told with its words, and ends with the connection", async () => {
+  test("is reported with its output when it fails or times out", async () => {
     const error = await failure(seen(login({ proxyCommand: "sh -c 'echo no way >&2; exit 3'" })));
     expect(error).toMatchObject({ code: "unreachable", hostDown: true });
     expect(error.message).toBe(

@@ -1,5 +1,6 @@
 /**
- * @module Becoming another user on real hosts: sudo, doas and su, with passwords, prompts and terminals of every sort.
+ * @module Tests privilege escalation with sudo, doas and su on real hosts, with various passwords, prompts and terminal
+ * settings.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
@@ -61,7 +62,10 @@ afterEach(async () => {
   pools = [];
 });
 
-/** A fact, a command with input, a large file: what needs channels of its own asks for the password anew. */
+/**
+ * Asserts that a query, a command with input and a large upload run as `user`. Each new channel needs the password
+ * again.
+ */
 async function works(session: Session, user = "root"): Promise<void> {
   expect(text(await session.ask(raw("id -un; echo err >&2; exit 4")))).toEqual([4, `${user}\n`, "err\n"]);
   const run = await session.run({
@@ -80,29 +84,32 @@ async function works(session: Session, user = "root"): Promise<void> {
 describeLab("sudo with a password", () => {
   afterAll(() => host().must("rm -f /etc/sudoers.d/zz-test"));
 
-  test("asks for it once per channel, and all is as without", async () => {
+  test("supports all session operations", async () => {
     await sudoers("plain ALL=(ALL) ALL");
     await exercise(connect(), host());
   });
 
   test.each([
-    ["nothing special", ""],
+    ["default settings", ""],
     ["a lecture", "Defaults lecture=always"],
-    ["feedback for what is typed", "Defaults pwfeedback"],
-    ["a prompt of its own", 'Defaults passprompt="[%h] 密码：", !passprompt_override'],
-    ["a terminal wanted", "Defaults requiretty"],
-    ["a terminal wanted, feedback and a lecture", "Defaults requiretty, pwfeedback, lecture=always"],
-    ["terminals of its own", "Defaults use_pty"],
-    ["one try", "Defaults passwd_tries=1"],
-    ["tickets that last", "Defaults timestamp_timeout=60, !tty_tickets, timestamp_type=global"],
-    ["no password needed after all", "Defaults !authenticate"],
-  ])("%s", async (_name, line) => {
+    ["password feedback", "Defaults pwfeedback"],
+    ["a custom prompt", 'Defaults passprompt="[%h] 密码：", !passprompt_override'],
+    ["a required terminal", "Defaults requiretty"],
+    [
+      "a required terminal, password feedback and a lecture",
+      "Defaults requiretty, pwfeedback, lecture=always",
+    ],
+    ["a separate pseudo-terminal", "Defaults use_pty"],
+    ["a single password attempt", "Defaults passwd_tries=1"],
+    ["cached credentials", "Defaults timestamp_timeout=60, !tty_tickets, timestamp_type=global"],
+    ["authentication disabled", "Defaults !authenticate"],
+  ])("works with %s", async (_name, line) => {
     await sudoers(line, "plain ALL=(ALL) ALL");
     await works(connect());
     await works(connect({ becomeUser: "deploy" }), "deploy");
   });
 
-  test.each(["de_DE.UTF-8", "ja_JP.UTF-8", "C"])("in %s", async (locale) => {
+  test.each(["de_DE.UTF-8", "ja_JP.UTF-8", "C"])("works in the locale %s", async (locale) => {
     await sudoers("plain ALL=(ALL) ALL");
     await host().must("cat >/etc/environment", `LC_ALL=${locale}\nLANGUAGE=${locale.slice(0, 2)}\n`);
     await works(connect());
@@ -110,7 +117,7 @@ describeLab("sudo with a password", () => {
   });
 
   test.each(["", "Defaults passwd_tries=1", "Defaults requiretty"])(
-    "a wrong one is one try and one error, with %j",
+    "tries a wrong password only once, with %j",
     async (line) => {
       await sudoers(line, "plain ALL=(ALL) ALL");
       await host().must("journalctl --rotate; journalctl --vacuum-time=1s; true");
@@ -125,7 +132,7 @@ describeLab("sudo with a password", () => {
     },
   );
 
-  test("that is waited for in vain is a host that does not answer, and no refusal", async () => {
+  test("reports a hanging sudo as an unreachable host, not as a refusal", async () => {
     await host().must("mv /usr/bin/sudo /usr/bin/sudo.away");
     try {
       await host().must("printf '#!/bin/sh\\nexec sleep 30\\n' >/usr/bin/sudo; chmod 755 /usr/bin/sudo");
@@ -137,7 +144,7 @@ describeLab("sudo with a password", () => {
     }
   });
 
-  test("of a user who may not is told so", async () => {
+  test("reports a user whom sudoers does not allow", async () => {
     await sudoers("# nothing");
     const unknown = await failure(connect().ask(script`true`));
     expect(unknown).toMatchObject({ code: "become_refused" });
@@ -147,7 +154,7 @@ describeLab("sudo with a password", () => {
     expect(other.message).toContain("only other commands");
   });
 
-  test("none given where one is asked for is told", async () => {
+  test("reports a missing become_password", async () => {
     await sudoers("plain ALL=(ALL) ALL");
     const { becomePassword: _none, ...login } = connect().login;
     const error = await failure(pools[0]!.session(login).ask(script`true`));
@@ -156,7 +163,7 @@ describeLab("sudo with a password", () => {
   });
 });
 
-describeLab("sudo that wants a terminal", () => {
+describeLab("sudo with requiretty", () => {
   beforeAll(() => sudoers("Defaults requiretty", "deploy ALL=(ALL) NOPASSWD: ALL"));
   afterAll(() => host().must("rm -f /etc/sudoers.d/zz-test"));
   const session = (): Session => {
@@ -164,7 +171,7 @@ describeLab("sudo that wants a terminal", () => {
     return pools.at(-1)!.session(login);
   };
 
-  test("gets one, which changes no byte", async () => {
+  test("allocates a terminal that passes all bytes unchanged", async () => {
     await works(session());
     const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     const own = session();
@@ -176,8 +183,8 @@ describeLab("sudo that wants a terminal", () => {
     expect(echoed.stdout.equals(Buffer.concat(Array(500).fill(all)))).toBe(true);
   });
 
-  test("loses no request where sh is bash", async () => {
-    // Slow to read, so that the first request waits on the terminal together with the line before it.
+  test("loses no request if sh is bash", async () => {
+    // Delay `read`, so that the first request is queued on the terminal together with the preceding line.
     await host().must(`printf '%s\\n' '#!/bin/bash' 'read() { sleep 0.3; builtin read "$@"; }' '[ "$1" = -c ] || exec dash "$@"' 'eval "$2"' >/bin/slow-bash
 chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     try {
@@ -187,7 +194,7 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     }
   });
 
-  test("keeps it from a command of another user, who could type into root's shell (TIOCSTI)", async () => {
+  test("hides the terminal from another user's command, which could inject input into root's shell (TIOCSTI)", async () => {
     // The mode of a descriptor's link shows how it was opened.
     const command =
       "id -un; find /proc/$$/fd -lname '/dev/pts/*' -perm -400; (: </dev/tty) 2>&- && echo controls; exit 3";
@@ -198,14 +205,14 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     expect(text(await own.ask(asPlain))).toEqual([3, "plain\n", ""]);
   });
 
-  test("says that the streams of a command are one", async () => {
+  test("reports that a command's stdout and stderr are merged", async () => {
     const answer = await session().run({ script: "echo out; echo err >&2; exit 5" });
     expect(answer).toMatchObject({ status: 5, merged: true });
     expect(answer.stdout.toString()).toBe("out\nerr\n");
     expect((await session().run({ script: "sleep 30 & echo done" })).stdout.toString()).toBe("done\n");
   });
 
-  test("is first noticed by a command, too, and many at once", async () => {
+  test("detects the requirement when the first requests are concurrent commands", async () => {
     const own = session();
     const answers = await Promise.all([1, 2, 3].map((i) => own.run({ script: `echo ${i}` })));
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(["1\n", "2\n", "3\n"]);
@@ -214,7 +221,7 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     await expect(own.run({ script: "sleep 20", timeout: 1 })).rejects.toMatchObject({ code: "timeout" });
   });
 
-  test("files that cannot be written are told as ever", async () => {
+  test("reports write errors as usual", async () => {
     const error = await failure(
       session().put({ path: "/proc/nothing", content: Buffer.alloc(100_000), follow: true }),
     );
@@ -229,7 +236,7 @@ describeLab("doas", () => {
   const more: Partial<Login> = { becomeMethod: "doas" };
   afterAll(() => doas("permit nopass deploy"));
 
-  test("without a password", async () => {
+  test("works without a password", async () => {
     await doas("permit nopass plain");
     const { becomePassword: _none, ...login } = connect(more).login;
     await works(pools[0]!.session(login));
@@ -237,13 +244,13 @@ describeLab("doas", () => {
     await works(connect(more));
   });
 
-  test("with a password, which it reads from a terminal", async () => {
+  test("works with a password, which it reads from a terminal", async () => {
     await doas("permit plain");
     await works(connect(more));
     await works(connect({ ...more, becomeUser: "deploy" }), "deploy");
   });
 
-  test("refuses a wrong one, a missing one, and those it does not know", async () => {
+  test("reports a wrong password, a missing password and an unauthorized user", async () => {
     await doas("permit plain");
     const wrong = await failure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused" });
@@ -260,24 +267,24 @@ describeLab("doas", () => {
 describeLab("su", () => {
   const more: Partial<Login> = { becomeMethod: "su", becomePassword: rootPassword };
 
-  test("with the password of root", async () => {
+  test("works with root's password", async () => {
     await works(connect(more));
     await exercise(connect(more), host());
   });
 
-  test("of another user, with his password, whatever his shell", async () => {
+  test("becomes another user with that user's password, regardless of the login shell", async () => {
     await host().must("chpasswd; usermod -s /usr/bin/fish deploy", "deploy:words\n");
     await works(connect({ ...more, becomeUser: "deploy", becomePassword: "words" }), "deploy");
     await host().must("usermod -s /bin/bash deploy");
   });
 
-  test("without one, as root, who needs none", async () => {
+  test("needs no password when logged in as root", async () => {
     const { becomePassword: _none, ...login } = connect({ ...more, user: "root", becomeUser: "plain" }).login;
     await works(pools[0]!.session(login), "plain");
     await works(connect({ ...more, user: "root", becomeUser: "plain" }), "plain");
   });
 
-  test("refuses a wrong one and a missing one", async () => {
+  test("reports a wrong password and a missing password", async () => {
     const wrong = await failure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused", started: false });
     expect(wrong.message).toContain("rejected the become_password");
@@ -287,7 +294,7 @@ describeLab("su", () => {
     expect(missing.message).toBe(`su on ${host().name} requires a password for plain`);
   });
 
-  test("in another language asks all the same", async () => {
+  test("works in a non-English locale", async () => {
     await host().must("cat >/etc/environment", "LC_ALL=de_DE.UTF-8\nLANGUAGE=de\n");
     await works(connect(more));
     await host().must(": >/etc/environment");

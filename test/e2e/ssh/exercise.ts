@@ -1,6 +1,4 @@
-/**
- * @module What must be alike on every host, however it is reached.
- */
+/** @module Session checks that must pass on every host, regardless of the transport and login. */
 import { expect } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
 import type { CommandResult, Session } from "../../../src/host/ssh/session.ts";
@@ -12,7 +10,7 @@ export const text = ({ status, stdout, stderr }: CommandResult): [number, string
   stderr.toString("latin1"),
 ];
 
-/** What must be alike on every host: facts, commands, time limits, files. */
+/** Asserts that queries, commands, timeouts and file uploads work in a session. */
 export async function exercise(session: Session, host: LabHost): Promise<void> {
   const facts = await Promise.all(
     [

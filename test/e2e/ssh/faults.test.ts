@@ -1,6 +1,4 @@
-/**
- * @module What befalls connections to real hosts: frozen, cut off, killed, refused; and files that cannot be written.
- */
+/** @module Tests frozen, dropped, killed and refused connections to real hosts, and files that cannot be written. */
 import { afterAll, afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
@@ -47,14 +45,14 @@ const pause = (milliseconds: number): Promise<void> =>
 describeLab("a frozen sshd", () => {
   afterEach(() => host().thaw());
 
-  test("before the login is given up at the connect timeout", async () => {
+  test("fails the login at the connect timeout", async () => {
     await host().freeze();
     const work = failure(connect({ connectTimeout: 2 }).ask(script`true`));
     expect((await work).message).toContain("within 2 s");
     expect(await work).toMatchObject({ code: "unreachable", hostDown: true, started: false });
   });
 
-  test("after the login is noticed by keep-alive, for facts, commands and files", async () => {
+  test("is detected by keep-alive messages during queries, commands and uploads", async () => {
     const session = connect({ keepalive: 1 });
     await session.ask(script`true`);
     const running = failure(session.run({ script: "sleep 20" }));
@@ -71,7 +69,7 @@ describeLab("a frozen sshd", () => {
     expect((await session.ask(script`echo again`)).stdout.toString()).toBe("again\n");
   });
 
-  test("leaves open whether a command with a time limit was stopped", async () => {
+  test("does not lead to a claim that a timed-out command was stopped", async () => {
     const session = connect({ keepalive: 30 });
     await session.ask(script`true`);
     const running = failure(session.run({ script: "sleep 20", timeout: 1 }));
@@ -83,7 +81,7 @@ describeLab("a frozen sshd", () => {
     expect(error.message).not.toContain("was stopped");
   });
 
-  test("does not hold the end of a run up", async () => {
+  test("does not delay the end of a run", async () => {
     const session = connect();
     await session.ask(script`true`);
     const asked = failure(session.ask(script`sleep 5`));
@@ -93,7 +91,7 @@ describeLab("a frozen sshd", () => {
     expect(await asked).toMatchObject({ code: "closed", started: true });
   });
 
-  test("does not hold other hosts up", async () => {
+  test("does not block other hosts", async () => {
     const other = lab.hosts[1];
     await host().freeze();
     const frozen = failure(connect({ connectTimeout: 5 }).ask(script`true`));
@@ -104,10 +102,10 @@ describeLab("a frozen sshd", () => {
   });
 });
 
-describeLab("a host off the network", () => {
+describeLab("a disconnected host", () => {
   afterEach(() => host().mend());
 
-  test("is lost by keep-alive, and answers again when it is back", async () => {
+  test("is detected by keep-alive messages and is usable again once it is back", async () => {
     const session = connect({ keepalive: 1, connectTimeout: 3 });
     await session.ask(script`true`);
     await host().cut();
@@ -124,7 +122,7 @@ describeLab("a host off the network", () => {
 describeLab("a killed connection", () => {
   const killSessions = (): Promise<string> => host().must("pkill -9 -f '^sshd: deploy'; true");
 
-  test("fails what was running, as started, and the next question connects anew", async () => {
+  test("fails running requests as already started, and the next request reconnects", async () => {
     const session = connect();
     await session.ask(script`true`);
     const work = [failure(session.ask(script`sleep 3`)), failure(session.run({ script: "sleep 3" }))];
@@ -134,7 +132,7 @@ describeLab("a killed connection", () => {
     expect((await session.ask(script`id -un`)).stdout.toString()).toBe("root\n");
   });
 
-  test("in the middle of a large file leaves the old one, and nothing else", async () => {
+  test("leaves the old file intact and no temporary file after a partial upload", async () => {
     await host().must("mkdir -p /srv/cut; echo old >/srv/cut/f");
     const relay = await stallingRelay(host(), 1_000_000);
     onTestFinished(relay.close);
@@ -151,7 +149,7 @@ describeLab("a killed connection", () => {
 });
 
 describeLab("a reboot", () => {
-  test("is a lost connection; after a reset the session goes on", async () => {
+  test("drops the connection, and the session works again after a reset", async () => {
     const session = connect();
     const before = (await session.ask(script`cat /proc/sys/kernel/random/boot_id`)).stdout.toString();
     await host().reboot();
@@ -162,7 +160,7 @@ describeLab("a reboot", () => {
   });
 });
 
-describeLab("a host that allows little", () => {
+describeLab("a restrictive sshd", () => {
   const sshd = (settings: string): Promise<string> =>
     host().must(
       "cat >/etc/ssh/sshd_config.d/zz-test.conf; systemctl reset-failed ssh; systemctl restart ssh",
@@ -170,7 +168,7 @@ describeLab("a host that allows little", () => {
     );
   afterAll(() => sshd(""));
 
-  test.each([1, 2, 3])("MaxSessions %i", async (limit) => {
+  test.each([1, 2, 3])("runs concurrent commands with MaxSessions %i", async (limit) => {
     await sshd(`MaxSessions ${limit}\n`);
     const session = connect();
     const answers = await Promise.all([
@@ -188,7 +186,7 @@ describeLab("a host that allows little", () => {
     expect((await session.ask(script`echo again`)).stdout.toString()).toBe("again\n");
   });
 
-  test("fifteen commands at once with what sshd allows by default", async () => {
+  test("runs 15 concurrent commands with the default limits", async () => {
     await sshd("");
     const session = connect();
     await session.ask(script`true`);
@@ -197,13 +195,13 @@ describeLab("a host that allows little", () => {
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(numbers.map((i) => `${i}\n`));
   });
 
-  test("MaxStartups drops connections that are then tried again", async () => {
+  test("retries connections that MaxStartups drops", async () => {
     await sshd("MaxStartups 1:100:1\n");
     const names = await Promise.all([1, 2, 3, 4].map(() => connect().ask(script`id -un`)));
     expect(names.map(({ stdout }) => stdout.toString())).toEqual(Array(4).fill("root\n"));
   });
 
-  test("other host keys: the known one is asked for, a changed one refused", async () => {
+  test("negotiates the known host key among several, and rejects a changed key", async () => {
     const key = "/etc/ssh/ssh_host_ed25519_key";
     await host().must("rm -f /etc/ssh/other_key; ssh-keygen -q -t rsa -N '' -f /etc/ssh/other_key");
     await sshd(`HostKey /etc/ssh/other_key\nHostKey ${key}\n`);
@@ -228,14 +226,14 @@ describeLab("a host that allows little", () => {
       "PubkeyAuthentication no\nPasswordAuthentication yes\nKbdInteractiveAuthentication no\n",
     ],
     [
-      "answers to prompts only",
+      "keyboard-interactive only",
       "PubkeyAuthentication no\nPasswordAuthentication no\nKbdInteractiveAuthentication yes\n",
     ],
     [
       "a key and a password",
       "AuthenticationMethods publickey,keyboard-interactive\nKbdInteractiveAuthentication yes\n",
     ],
-  ])("%s, after a banner", async (_name, settings) => {
+  ])("authenticates after a banner with %s", async (_name, settings) => {
     await host().must("echo 'deploy:open sesame' | chpasswd; echo 'Authorised users only' >/etc/issue.ssh");
     await sshd(`Banner /etc/issue.ssh\nUsePAM yes\n${settings}`);
     expect((await connect({ password: "open sesame" }).ask(script`echo in`)).stdout.toString()).toBe("in\n");
@@ -244,13 +242,13 @@ describeLab("a host that allows little", () => {
     expect(error.message + error.advice).not.toContain("barley");
   });
 
-  test("a command that is forced", async () => {
+  test("reports a ForceCommand", async () => {
     await sshd('Match User plain\n  ForceCommand echo "forced: $SSH_ORIGINAL_COMMAND"\n');
     const error = await failure(connect({ user: "plain", become: false }).ask(script`true`));
     expect(error).toMatchObject({ code: "no_shell", message: expect.stringContaining("forced") });
   });
 
-  test("a login without the right key tells what was offered and what is accepted", async () => {
+  test("lists the offered keys and the accepted methods when the login is refused", async () => {
     await sshd("");
     await host().must("mkdir -p /root/x && rm -f /root/x/k && ssh-keygen -q -t ed25519 -N '' -f /root/x/k");
     const privateKey = await host().must("cat /root/x/k");
@@ -265,7 +263,7 @@ describeLab("a host that allows little", () => {
   });
 });
 
-describeLab("a file that cannot be written", () => {
+describeLab("writing a file", () => {
   const content = Buffer.from("new");
   const refusedAt = async (
     path: string,
@@ -279,7 +277,7 @@ describeLab("a file that cannot be written", () => {
     return error;
   };
 
-  test("on a read-only file system", async () => {
+  test("fails on a read-only file system", async () => {
     await host().must(
       "mkdir -p /mnt/ro; mount -t tmpfs none /mnt/ro; echo old >/mnt/ro/f; mount -o remount,ro /mnt/ro",
     );
@@ -288,7 +286,7 @@ describeLab("a file that cannot be written", () => {
   });
 
   describe("on a full disk", () => {
-    test.each([20_000, 200_000])("%i bytes", async (size) => {
+    test.each([20_000, 200_000])("fails and keeps the old file when writing %i bytes", async (size) => {
       await host().must(
         "mkdir -p /mnt/full; mount -t tmpfs -o size=16k none /mnt/full; echo old >/mnt/full/f",
       );
@@ -298,7 +296,7 @@ describeLab("a file that cannot be written", () => {
     });
   });
 
-  test("that is a mount point of its own", async () => {
+  test("fails if the file is a mount point, unless it is written in place", async () => {
     await host().must(
       "echo inner >/srv/inner; echo outer >/srv/mounted; mount --bind /srv/inner /srv/mounted",
     );
@@ -317,7 +315,7 @@ describeLab("a file that cannot be written", () => {
     ).toBe("inner\n0\nouter\n");
   });
 
-  test("that is immutable", async () => {
+  test("fails if the file is immutable", async () => {
     await host().must("mkdir -p /mnt/imm; mount -t tmpfs none /mnt/imm; echo old >/mnt/imm/f");
     if ((await host().exec("chattr +i /mnt/imm/f")).status !== 0) return;
     expect((await refusedAt("/mnt/imm/f")).message).toContain("Operation not permitted");
@@ -326,14 +324,14 @@ describeLab("a file that cannot be written", () => {
     );
   });
 
-  test("by a user without the right", async () => {
+  test("fails without write permission", async () => {
     expect((await refusedAt("/etc/motd", { login: { become: false } })).message).toContain(
       "Permission denied",
     );
     expect(await host().must("ls -A /etc | grep -c conn3x; true")).toBe("0\n");
   });
 
-  test("whose old owner cannot be kept", async () => {
+  test("fails if the existing owner cannot be preserved", async () => {
     await host().must("mkdir -p /srv/open; chmod 777 /srv/open; echo root >/srv/open/f");
     expect((await refusedAt("/srv/open/f", { login: { become: false } })).message).toContain(
       "Operation not permitted",
@@ -341,7 +339,7 @@ describeLab("a file that cannot be written", () => {
     expect(await host().must("cat /srv/open/f; ls -A /srv/open")).toBe("root\nf\n");
   });
 
-  test("is never readable by others on its way", async () => {
+  test("never makes the temporary file world-readable", async () => {
     await host().must("mkdir -p /srv/watched; chmod 777 /srv/watched");
     const session = connect();
     const seen = session.run({
@@ -363,8 +361,8 @@ describeLab("a file that cannot be written", () => {
   });
 });
 
-describeLab("arguments of processes", () => {
-  test("hold no request, content or script", async () => {
+describeLab("process arguments", () => {
+  test("never contain a request, file content or a script", async () => {
     const session = connect();
     const secret = `secret-${process.pid}`;
     const watch = host().exec("i=0; while [ $i -lt 60 ]; do ps -eo args; i=$((i+1)); done");

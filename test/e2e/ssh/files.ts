@@ -1,6 +1,4 @@
-/**
- * @module Files that let a person's or a test's own `ssh` reach the lab's hosts (ssh_config(5), sshd(8)).
- */
+/** @module Renders the files that a plain `ssh` client needs to reach the lab hosts (ssh_config(5), sshd(8)). */
 import { join } from "node:path";
 
 interface Reached {
@@ -9,12 +7,12 @@ interface Reached {
   readonly hostKey: string;
 }
 
-/** Text of a known_hosts file; each host by its name and its address. */
+/** Renders a known_hosts file that lists each host by name and address. */
 export function knownHostsLines(hosts: readonly Reached[]): string {
   return hosts.map(({ name, address, hostKey }) => `${name},${address} ${hostKey}\n`).join("");
 }
 
-/** Text of a client configuration. @param directory of the lab, where key and known_hosts are */
+/** Renders an ssh_config file. `directory` is the lab directory, which contains the key and known_hosts. */
 export function sshConfig(directory: string, hosts: readonly Reached[]): string {
   const each = hosts.map(({ name, address }) => `Host ${name}\n  HostName ${address}\n`);
   const all = [

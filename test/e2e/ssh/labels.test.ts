@@ -1,6 +1,6 @@
 /**
- * What a file has beside owner and mode and keeps when it is written: access control lists, for real; SELinux labels by the
- * commands that set them, which stand in here (the lab's kernel has no SELinux).
+ * Checks that writing a file preserves its access control list and SELinux label. The lab's kernel has no SELinux, so
+ * the SELinux tools are stubs.
  */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -31,7 +31,10 @@ const put = (path: string, content: string, more: Partial<FilePut> = {}) =>
     .put({ path, content: Buffer.from(content), follow: true, ...more });
 
 describeLab("an access control list", () => {
-  /** acl(5), as the kernel has it: owner rw, user 1001 r, group r, mask r, nobody else. */
+  /**
+   * Runs Python code on a host's file. The tests set this ACL (acl(5)): owner rw, user 1001 r, group r, mask r, others
+   * none.
+   */
   const python = (path: string, code: string): string =>
     execFileSync(
       "python3",
@@ -50,8 +53,8 @@ os.setxattr(p, "system.posix_acl_access", struct.pack("<I", 2) + e(1, 6) + e(2, 
 
   test.each<[string, Partial<FilePut>]>([
     ["replaced", {}],
-    ["written over", { inPlace: true }],
-  ])("stays when the file is %s, and lets its user read it", async (_, more) => {
+    ["overwritten in place", { inPlace: true }],
+  ])("is preserved when the file is %s, and still grants access", async (_, more) => {
     await host().must("rm -rf /srv/acl; mkdir -p /srv/acl; echo old >/srv/acl/f");
     try {
       give("/srv/acl/f");
@@ -86,7 +89,7 @@ chmod 755 /usr/local/bin/${name}`);
   });
   const calls = async () => (await host().must("cat /root/labels")).trimEnd().split(/ *\n/);
 
-  test("a file that is replaced gets the old one's label, by what is held open, before it takes its place", async () => {
+  test("copies the old label through the open descriptor before replacing a file", async () => {
     await host().must("echo old >/srv/label/f");
     await put("/srv/label/f", "new");
     expect(await calls()).toEqual([
@@ -95,7 +98,7 @@ chmod 755 /usr/local/bin/${name}`);
     ]);
   });
 
-  test("a new one gets what the policy has for its path", async () => {
+  test("labels a new file according to the policy for its path", async () => {
     await put("/srv/label/f", "new");
     expect(await calls()).toEqual([
       "selinuxenabled  #",
@@ -105,14 +108,14 @@ chmod 755 /usr/local/bin/${name}`);
     expect(await host().must("cat /srv/label/f")).toBe("new");
   });
 
-  test("what is written over keeps its own, and nothing is set", async () => {
+  test("does not relabel a file that is overwritten in place", async () => {
     await host().must("echo old >/srv/label/f");
     await put("/srv/label/f", "new", { inPlace: true });
     expect(await host().must("cat /root/labels 2>/dev/null | grep -c chcon; true")).toBe("0\n");
   });
 
   describe("a label that cannot be set", () => {
-    test("is no failure where the file system has none", async () => {
+    test("is ignored if the file system does not support labels", async () => {
       await tool(
         "chcon",
         "echo \"chcon: failed to change context of '/f' to 'x': Operation not supported\" >&2; exit 1",
@@ -121,7 +124,7 @@ chmod 755 /usr/local/bin/${name}`);
       expect(await host().must("cat /srv/label/f")).toBe("new");
     });
 
-    test("leaves the old file, and nothing beside it", async () => {
+    test("leaves the old file intact and no temporary file", async () => {
       await host().must("echo old >/srv/label/f");
       await tool(
         "chcon",
@@ -133,7 +136,7 @@ chmod 755 /usr/local/bin/${name}`);
     });
   });
 
-  test("nothing is asked for where SELinux is off", async () => {
+  test("runs no labelling command if SELinux is disabled", async () => {
     await tool("selinuxenabled", "exit 1");
     await put("/srv/label/f", "new");
     expect(await calls()).toEqual(["selinuxenabled  #"]);

@@ -1,5 +1,5 @@
 /**
- * @module Files that are larger than what may be kept in memory, to real hosts.
+ * @module Tests uploads of files that are too large to buffer in memory.
  *
  * @module-tag exhaustive
  */
@@ -33,11 +33,11 @@ afterEach(async () => {
 interface Watched extends StreamedContent {
   /** Megabytes read so far. */
   read(): number;
-  /** Bytes by which this process had grown at the most. */
+  /** Returns the peak memory growth of this process, in bytes. */
   peak(): number;
 }
 
-/** Every megabyte is another one, made when it is read. */
+/** Returns a stream of `count` distinct megabytes that are generated on demand. */
 function megabytes(count: number): Watched {
   const make = (i: number): Buffer => Buffer.alloc(bytesInMegabyte, `megabyte ${i}\n`);
   const hash = createHash("sha256");
@@ -60,21 +60,18 @@ function megabytes(count: number): Watched {
 }
 
 describeLab("a large file", () => {
-  test.each(["ssh2", "openssh"] as const)(
-    "is sent as it is read, with flat memory, by %s",
-    async (transport) => {
-      const content = megabytes(400);
-      const session = connect(transport);
-      await session.put({ path: "/srv/large", content, follow: true, mode: 0o640 });
-      expect(await host().must("stat -c '%s %a' /srv/large; sha256sum </srv/large; rm /srv/large")).toBe(
-        `${content.size} 640\n${content.sha256}  -\n`,
-      );
-      expect(content.peak()).toBeLessThan(150 * bytesInMegabyte);
-    },
-  );
+  test.each(["ssh2", "openssh"] as const)("is streamed with constant memory use (%s)", async (transport) => {
+    const content = megabytes(400);
+    const session = connect(transport);
+    await session.put({ path: "/srv/large", content, follow: true, mode: 0o640 });
+    expect(await host().must("stat -c '%s %a' /srv/large; sha256sum </srv/large; rm /srv/large")).toBe(
+      `${content.size} 640\n${content.sha256}  -\n`,
+    );
+    expect(content.peak()).toBeLessThan(150 * bytesInMegabyte);
+  });
 
   test.each(["ssh2", "openssh"] as const)(
-    "is read no further when the disk is full, by %s",
+    "stops being read when the host's disk is full (%s)",
     async (transport) => {
       await host().must(
         "mkdir -p /mnt/full; mount -t tmpfs -o size=8m none /mnt/full; echo old >/mnt/full/f",
@@ -93,7 +90,7 @@ describeLab("a large file", () => {
     },
   );
 
-  test("whose connection is lost on the way leaves the old one, and the next attempt puts it in place", async () => {
+  test("leaves the old file intact if the connection is lost, and the next upload succeeds", async () => {
     await host().must("mkdir -p /srv/cut; echo old >/srv/cut/f");
     const session = connect("ssh2");
     const content = megabytes(400);

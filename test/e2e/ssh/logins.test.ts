@@ -1,5 +1,6 @@
 /**
- * @module Logging in to real hosts: agents, certificates, passphrases, known hosts; and with the system's `ssh`.
+ * @module Tests logins to real hosts with agents, certificates, passphrases and known_hosts files, and with the
+ * system's `ssh`.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -76,14 +77,14 @@ const add = (key: string): void => void execFileSync("ssh-add", ["-q", key], { s
 describeLab("an agent", () => {
   const agentOnly: Changes = { privateKeyFile: undefined, agent: true };
 
-  test("with a key of RSA, on a host that takes no SHA-1", async () => {
+  test("authenticates with an RSA key on a host that rejects SHA-1", async () => {
     const rsa = keyPair("rsa", "-t", "rsa", "-b", "2048");
     await authorise(rsa);
     add(rsa);
     await sshd("PubkeyAcceptedAlgorithms rsa-sha2-512,rsa-sha2-256\n");
     expect(await says(connect(agentOnly))).toBe("deploy");
     expect(await says(connect({ privateKeyFile: rsa }))).toBe("deploy");
-    // Such a host still says that it knows both signatures.
+    // The host still advertises both signature algorithms when it accepts only one.
     for (const only of ["rsa-sha2-512", "rsa-sha2-256"]) {
       await sshd(`PubkeyAcceptedAlgorithms ${only}\n`);
       expect(await says(connect(agentOnly))).toBe("deploy");
@@ -95,7 +96,7 @@ describeLab("an agent", () => {
     await sshd("");
   });
 
-  test("with nine keys, on a host that lets six be tried: those that are named come first", async () => {
+  test("offers the configured keys first when it holds more keys than the host allows attempts", async () => {
     for (let i = 0; i < 8; i++) add(keyPair(`many-${i}`, "-t", "ed25519"));
     const wanted = keyPair("wanted", "-t", "ed25519");
     await authorise(wanted);
@@ -107,7 +108,7 @@ describeLab("an agent", () => {
       writeFileSync(at("config"), text);
       return { ...agentOnly, sshConfigFile: at("config") };
     };
-    // The agent has it, and the file beside it is its public part only.
+    // Keep the private key only in the agent, and only the public key on disk.
     rmSync(wanted);
     expect(await says(connect({ ...agentOnly, privateKeyFile: `${wanted}.pub` }))).toBe("deploy");
     for (const text of [
@@ -120,7 +121,7 @@ describeLab("an agent", () => {
     }
   });
 
-  test("with a key that is good for a part: what is wanted besides is said, and the key is not refused", async () => {
+  test("reports the remaining authentication methods after a key is partially accepted", async () => {
     await sshd("AuthenticationMethods publickey,password\n");
     const wanted = readFileSync(at("wanted.pub"), "utf8");
     const print = execFileSync("ssh-keygen", ["-lf", "-"], { input: wanted, encoding: "utf8" }).split(
@@ -142,7 +143,7 @@ describeLab("an agent", () => {
     await sshd("");
   });
 
-  test("opens what its file would need a passphrase for", async () => {
+  test("provides an encrypted key without a passphrase", async () => {
     const locked = keyPair("locked", "-t", "ed25519");
     await authorise(locked);
     execFileSync("ssh-add", ["-q", "-D"], { stdio: "ignore" });
@@ -184,7 +185,7 @@ describeLab("known hosts", () => {
     });
   };
 
-  test("hashed, by pattern, by alias: as ssh-keygen and ssh have them", async () => {
+  test("matches hashed names, patterns and aliases as OpenSSH does", async () => {
     const { address, hostKey } = host();
     const hashed = file(`${address} ${hostKey}\n`);
     execFileSync("ssh-keygen", ["-q", "-H", "-f", hashed.knownHostsFile!], { stdio: "ignore" });
@@ -201,7 +202,7 @@ describeLab("known hosts", () => {
     expect(await says(connect(alias))).toBe("deploy");
   });
 
-  test("a revoked key is refused whatever the checking, an authority is named", async () => {
+  test("rejects a revoked key even with accept-new, and explains that an authority needs the openssh transport", async () => {
     const { address, hostKey } = host();
     const revoked = await failure(
       says(
@@ -218,7 +219,7 @@ describeLab("known hosts", () => {
     expect(authority.advice).toContain(`\n    ${address} ${hostKey.split(" ").slice(0, 2).join(" ")}\n`);
   });
 
-  test("new ones are recorded so that ssh takes them, hashed where ssh would hash", async () => {
+  test("records new keys in a format that ssh accepts, and honours HashKnownHosts", async () => {
     const plain = file("");
     expect(await says(connect({ ...plain, hostKeyChecking: "accept-new" }))).toBe("deploy");
     expect(accepted(plain)).toBe("deploy\n");
@@ -232,8 +233,8 @@ describeLab("known hosts", () => {
   });
 });
 
-describeLab("certificates, by the system's ssh", () => {
-  test("of the user and of the host", async () => {
+describeLab("certificates", () => {
+  test("work for users and hosts with the system's ssh only", async () => {
     const { address, hostKey } = host();
     const authority = keyPair("authority", "-t", "ed25519");
     const user = keyPair("user", "-t", "ed25519");
@@ -273,7 +274,7 @@ describeLab("certificates, by the system's ssh", () => {
 describeLab("the system's ssh", () => {
   const openssh: Changes = { transport: "openssh" };
 
-  test("carries facts, commands, files, become, many channels, and is gone in the end", async () => {
+  test("supports queries, concurrent commands, uploads and become, and disconnects at the end", async () => {
     const session = connect({ ...openssh, become: true });
     const content = Buffer.from(Array.from({ length: 3_000_000 }, (_, i) => (i * 31) % 256));
     await session.put({ path: "/tmp/put-there", content, follow: true });
@@ -286,7 +287,7 @@ describeLab("the system's ssh", () => {
     await expect.poll(() => host().must("pgrep -c -f '^sshd: deploy'; true")).toBe("0\n");
   });
 
-  test("is refused, lost and limited as the other", async () => {
+  test("handles refused logins, lost connections and MaxSessions like the ssh2 transport", async () => {
     expect(await failure(says(connect({ ...openssh, user: "nobody" })))).toMatchObject({
       code: "login_refused",
     });
@@ -304,7 +305,7 @@ describeLab("the system's ssh", () => {
     await sshd("");
   });
 
-  test("is given passwords and passphrases without an argument or a file, and terminals", async () => {
+  test("supports passwords, passphrases and a sudo that requires a terminal", async () => {
     await host().must("chpasswd; echo 'Defaults requiretty' >/etc/sudoers.d/zz-test", "plain:open sesame\n");
     await sshd("PasswordAuthentication yes\n");
     const byPassword: Changes = {

@@ -1,6 +1,6 @@
 /**
- * @module The system's `ssh` with what it has no option for: keys as text, keys of hosts, bastions with settings of their
- * own. Secrets are in no argument and no file, and nothing is left when it is over.
+ * @module Tests settings for which the system's `ssh` has no option: inline private keys, pinned host keys and
+ * per-bastion settings. Secrets must not appear in arguments or files, and nothing may be left behind.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -45,7 +45,7 @@ function connect(changes: Changes): Session {
     }),
   );
 }
-/** Whom the host sees: `CLIENT CLIENT-PORT SERVER SERVER-PORT USER`. */
+/** Returns the connection as the host reports it: `CLIENT CLIENT-PORT SERVER SERVER-PORT USER`. */
 const seen = async (session: Session): Promise<string[]> =>
   (await session.ask(raw("echo $SSH_CONNECTION $(id -un)"))).stdout.toString().trim().split(" ");
 const failure = (work: Promise<unknown>): Promise<HostError> =>
@@ -58,7 +58,7 @@ const fingerprintOf = (key: string): string => {
   writeFileSync(file, `${key}\n`);
   return execFileSync("ssh-keygen", ["-l", "-f", file], { encoding: "utf8" }).split(" ")[1]!;
 };
-/** Command lines of all that runs here. */
+/** Returns the command lines of all local processes. */
 const commandLines = (): string =>
   readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
@@ -70,7 +70,7 @@ const commandLines = (): string =>
       }
     })
     .join("\n");
-/** Private directories of this file's sessions, with the text of what is in them. */
+/** Returns the paths and contents of the files in the sessions' private directories. */
 const privateFiles = (): string =>
   readdirSync(directory)
     .filter((name) => name.startsWith("conn3x-run-"))
@@ -87,7 +87,7 @@ const privateFiles = (): string =>
 beforeAll(async () => {
   if (whyNoLab() !== undefined) return;
   directory = mkdtempSync(join(tmpdir(), "conn3x-ways-"));
-  // Sockets of other test files' sessions, which run at the same time, are none of ours.
+  // Keep the sockets separate from those of test files that run concurrently.
   process.env.XDG_RUNTIME_DIR = directory;
   const file = join(directory, "locked");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", words, "-f", file]);
@@ -110,8 +110,8 @@ afterAll(() => {
 
 const asText = (): Changes => ({ privateKeyFile: undefined, privateKey: keyText, passphrase: words });
 
-describeLab("a key as text", () => {
-  test("is held by an agent of its own, which ends with the session", async () => {
+describeLab("an inline private key", () => {
+  test("is loaded into a dedicated agent that exits with the session", async () => {
     const session = connect(asText());
     expect((await seen(session))[4]).toBe("deploy");
     const running = commandLines();
@@ -130,7 +130,7 @@ describeLab("a key as text", () => {
     expect(privateFiles()).not.toContain(socket);
   });
 
-  test("that cannot be used is told as with the other transport", async () => {
+  test("causes the same errors as with the ssh2 transport if it is unusable", async () => {
     expect(await failure(seen(connect({ ...asText(), passphrase: "wrong" })))).toMatchObject({
       code: "login_settings",
       message: "The passphrase for the private key private_key is incorrect",
@@ -143,7 +143,7 @@ describeLab("a key as text", () => {
     });
   });
 
-  test("is not joined by keys of this machine's agent or files", async () => {
+  test("is offered without any keys from the local agent or key files", async () => {
     const other = join(directory, "other");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", other]);
     const refused = await failure(
@@ -153,8 +153,8 @@ describeLab("a key as text", () => {
   });
 });
 
-describeLab("a host key", () => {
-  test("is the only one that passes, as a key and as a fingerprint", async () => {
+describeLab("a pinned host key", () => {
+  test("is the only accepted key, whether given as a key or as a fingerprint", async () => {
     const key = target().hostKey.split(" ").slice(0, 2).join(" ");
     const nothing = { knownHostsFile: join(directory, "nothing") };
     expect((await seen(connect({ ...nothing, hostKey: key })))[4]).toBe("deploy");
@@ -170,7 +170,7 @@ describeLab("a host key", () => {
 });
 
 describeLab("bastions", () => {
-  test("have settings and secrets of their own", async () => {
+  test("use their own settings and secrets", async () => {
     const key = gate().hostKey.split(" ").slice(0, 2).join(" ");
     const first = {
       address: gate().address,
@@ -190,7 +190,7 @@ describeLab("bastions", () => {
     await expect.poll(() => gate().must("pgrep -c -f '^sshd: gate'; true")).toBe("0\n");
   });
 
-  test("may be several, the address of one being what the one before it sees", async () => {
+  test("can be chained, with each address resolved by the previous bastion", async () => {
     const inner = { address: "127.0.0.1", user: "plain", hostKey: fingerprintOf(gate().hostKey) };
     const bastions = [
       { address: gate().address, user: "gate", password, privateKeyFile: "/dev/null" },
@@ -204,7 +204,7 @@ describeLab("bastions", () => {
     expect((await seen(through))[0]).toBe(gate().address);
   });
 
-  test("are named when they refuse, or have another key", async () => {
+  test("are named in errors about a refused login or a changed host key", async () => {
     const refused = await failure(seen(connect({ bastions: [{ address: gate().address, user: "nobody" }] })));
     expect(refused).toMatchObject({ code: "login_refused", host: "target" });
     expect(refused.message).toContain(
@@ -222,7 +222,7 @@ describeLab("bastions", () => {
     expect(nothing).toMatchObject({ code: "unreachable" });
   });
 
-  test("by proxy_jump: with the key and the known hosts of the login, as with the other transport", async () => {
+  test("use the login's key and known_hosts file with proxy_jump, as with the ssh2 transport", async () => {
     const [from] = await seen(connect({ proxyJump: `plain@${gate().address}:22` }));
     expect(from).toBe(gate().address);
     expect((await seen(connect({ proxyJump: "none" })))[0]).not.toBe(gate().address);

@@ -1,6 +1,4 @@
-/**
- * @module Hosts whose sshd exchanges keys anew after every megabyte, while everything else goes on.
- */
+/** @module Tests concurrent traffic to a host whose sshd rekeys after every megabyte. */
 import { createHash } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +14,7 @@ const host = () => lab.hosts[0];
 const directory = mkdtempSync(join(tmpdir(), "conn3x-rekeying-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** Bytes that follow from a seed and do not compress well, nor badly. */
+/** Returns deterministic, moderately compressible data for a seed. */
 function bytes(count: number, seed: string): Buffer {
   const block = Buffer.concat(
     Array.from({ length: 2048 }, (_, i) => createHash("sha256").update(`${seed} ${i}`).digest()),
@@ -37,7 +35,7 @@ describeLab("a host that exchanges keys after every megabyte", () => {
     const { keyFile: privateKeyFile, knownHostsFile } = lab.lab;
     const { address, name } = host();
     const files = { privateKeyFile, knownHostsFile, sshConfigFile: join(directory, "config") };
-    // A channel is opened behind megabytes that wait for their key exchanges.
+    // Opening a channel can be slow, because it is queued behind many megabytes of data and their key exchanges.
     const patient = { connectTimeout: 60 };
     const session = pool.session(
       resolveLogin({ address, host: name, user: "deploy", ...files, ...patient, agent: false, become: true }),

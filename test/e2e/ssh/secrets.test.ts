@@ -1,6 +1,4 @@
-/**
- * @module Secrets are planted, everything is done with them, and then they are looked for where they must not be.
- */
+/** @module Uses secrets in every type of login and request, and then searches both machines for leaks. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +14,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 const lab = labHosts(1);
 const host = () => lab.hosts[0];
 
-/** What is planted; none of it is part of another, and none can be there by chance, or from a test at the same time. */
+/** The test secrets. None contains another, and none can occur by chance or in a concurrent test. */
 const secrets = {
   password: "zq-login-7f3a19",
   passphrase: "zq-phrase-51c0de",
@@ -30,7 +28,9 @@ const secrets = {
 } as const;
 const pattern = "zq-[a-z]*-[0-9a-f]\\{6\\}";
 
-/** Every argument of every process of this machine, as often as it can be looked at. */
+/**
+ * Polls the arguments of all local processes for secrets. The returned function stops polling and returns the matches.
+ */
 function watchArguments(): () => string[] {
   const seen = new Set<string>();
   const look = (): void => {
@@ -39,7 +39,7 @@ function watchArguments(): () => string[] {
         const line = readFileSync(`/proc/${pid}/cmdline`, "latin1");
         if (/zq-[a-z]+-[0-9a-f]{6}/.test(line)) seen.add(line);
       } catch {
-        // It has ended meanwhile.
+        // The process has already exited.
       }
     }
   };
@@ -54,12 +54,12 @@ const directory = mkdtempSync(join(tmpdir(), "test-secrets-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 describeLab("secrets", () => {
-  test("are in no argument, log, temporary file or message, whichever way they travel", async () => {
+  test("never appear in process arguments, logs, temporary files or messages", async () => {
     const key = join(directory, "key");
     rmSync(key, { force: true });
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", secrets.passphrase, "-f", key]);
     await host().must("cat >>/home/plain/.ssh/authorized_keys", readFileSync(`${key}.pub`, "utf8"));
-    // The account that logs in has one password, which sudo asks for, too.
+    // sudo uses the same password as the SSH login.
     await host().must(
       `chpasswd; echo 'plain ALL=(ALL) ALL' >/etc/sudoers.d/zz-test
        printf 'Defaults log_input,log_output,logfile=/var/log/sudo.log\\n' >/etc/sudoers.d/zz-log
@@ -90,7 +90,7 @@ describeLab("secrets", () => {
       { ...byKey, ...root, transport: "openssh" },
       { password: secrets.becomePassword, ...root, transport: "openssh" },
       { password: secrets.becomePassword, ...root, commandTimeout: 30 },
-      // Refused, each at its own gate.
+      // Each of the remaining logins fails at a different stage.
       { ...byKey, becomePassword: secrets.password },
       { ...byKey, becomePassword: secrets.password, becomeMethod: "su" },
       { ...byKey, becomePassword: secrets.password, becomeMethod: "doas" },
@@ -136,7 +136,7 @@ describeLab("secrets", () => {
     expect(await host().must("cat /root/watched")).toBe("");
     expect(await host().must(`journalctl -q -o cat --no-pager | grep -a '${pattern}'; true`)).toBe("");
     await host().must("rm -f /root/small /root/large");
-    // sudo's own recording of input is what its administrator asked for; nothing else may hold any of it.
+    // sudo-io is excluded, because log_input explicitly records all input. No other file may contain a secret.
     const left = `grep -arl '${pattern}' /tmp /var/tmp /run /home /root /var/log /etc /dev/shm /srv --exclude-dir=sudo-io 2>/dev/null; true`;
     expect(await host().must(left)).toBe("");
     expect(
@@ -156,7 +156,7 @@ function holdsSecret(path: string): boolean {
   }
 }
 
-test("what is looked for would be found", () => {
+test("the leak search finds a secret in a file", () => {
   writeFileSync(join(directory, "found"), secrets.content);
   expect(holdsSecret(directory)).toBe(true);
 });

@@ -1,6 +1,4 @@
-/**
- * @module Reaching real hosts whatever shells, start-up files, locales and umasks they have.
- */
+/** @module Tests sessions on real hosts with various shells, start-up files, locales and umasks. */
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { raw, script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
@@ -15,7 +13,7 @@ const lab = labHosts(1);
 const host = () => lab.hosts[0];
 
 let pools: SessionPool[] = [];
-/** A session of its own, as `deploy` unless told otherwise. */
+/** Opens a new session. The user defaults to `deploy`. */
 function connect(more: Partial<Login> = {}): Session {
   const pool = createSessionPool();
   pools.push(pool);
@@ -43,7 +41,7 @@ describeLab("login shells", () => {
   afterAll(() => host().must("usermod -s /bin/bash deploy"));
 
   test.each(["/bin/bash", "/bin/dash", "/usr/bin/fish", "/bin/tcsh", "/bin/zsh", "/usr/local/bin/ash"])(
-    "%s",
+    "supports %s",
     async (shell) => {
       await host().must(`usermod -s ${shell} deploy`);
       await exercise(connect(), host());
@@ -53,7 +51,7 @@ describeLab("login shells", () => {
     },
   );
 
-  test("of an account that has none is told with its words", async () => {
+  test("reports the host's message if the account has no login shell", async () => {
     await host().must("usermod -s /usr/sbin/nologin deploy");
     const error = await connect()
       .ask(script`true`)
@@ -68,16 +66,16 @@ describeLab("login shells", () => {
 describeLab("/bin/sh", () => {
   afterAll(() => host().must("ln -sf dash /bin/sh"));
 
-  test.each(["dash", "bash", "/usr/bin/busybox"])("is %s", async (sh) => {
+  test.each(["dash", "bash", "/usr/bin/busybox"])("can be %s", async (sh) => {
     await host().must(`ln -sf ${sh} /bin/sh`);
     await exercise(connect({ become: true }), host());
   });
 });
 
-describeLab("a userland of busybox alone", () => {
+describeLab("a BusyBox-only userland", () => {
   afterAll(() => host().must("ln -sf dash /bin/sh; usermod -s /bin/bash deploy"));
 
-  test("has all that is needed", async () => {
+  test("supports all session operations", async () => {
     await host().must(
       "mkdir /opt/bb; busybox --install -s /opt/bb; ln -sf /usr/bin/busybox /bin/sh; cat >/opt/login; chmod 755 /opt/login; usermod -s /opt/login deploy",
       '#!/bin/sh\nPATH=/opt/bb; export PATH\nexec /bin/sh "$@"\n',
@@ -101,7 +99,7 @@ describeLab("a userland of busybox alone", () => {
   });
 });
 
-describeLab("start-up files that print", () => {
+describeLab("start-up files that print output", () => {
   const loginHome = "/home/deploy";
   afterEach(() =>
     host().must(
@@ -115,9 +113,9 @@ describeLab("start-up files that print", () => {
     "binary bytes": "printf '\\000\\377\\033[2J\\r\\n'; printf '\\000\\001' >&2",
     "20 KB":
       "head -c 20000 /dev/zero | tr '\\0' x; head -c 20000 /dev/urandom; head -c 20000 /dev/urandom >&2",
-    "a question nobody answers in time": 'read -t 1 answer; echo "[$answer]"',
+    "a prompt that times out": 'read -t 1 answer; echo "[$answer]"',
   };
-  test.each(Object.keys(noise))("%s, by bash", async (name) => {
+  test.each(Object.keys(noise))("are tolerated in bash: %s", async (name) => {
     await host().must(`cat >${loginHome}/.bashrc`, `${noise[name]}\n`);
     const session = connect();
     expect(text(await session.ask(script`echo in`))).toEqual([0, "in\n", ""]);
@@ -128,7 +126,7 @@ describeLab("start-up files that print", () => {
     ["/bin/zsh", ".zshenv"],
     ["/bin/tcsh", ".tcshrc"],
     ["/usr/bin/fish", ".config/fish/config.fish"],
-  ])("by %s", async (shell, file) => {
+  ])("are tolerated in %s", async (shell, file) => {
     await host().must(
       `usermod -s ${shell} deploy; mkdir -p ${loginHome}/.config/fish; cat >${loginHome}/${file}; chown -R deploy ${loginHome}`,
       "echo Welcome; printf half\n",
@@ -138,7 +136,7 @@ describeLab("start-up files that print", () => {
     expect(text(await session.run({ script: "cat", stdin: Buffer.from("x") }))).toEqual([0, "x", ""]);
   });
 
-  test("or read what is not theirs get nothing, and an error says so", async () => {
+  test("receive no data if they read standard input, and cause an error that quotes their output", async () => {
     await host().must(`cat >${loginHome}/.bashrc`, "echo 'Your code:'; cat >/tmp/eaten\n");
     const session = connect({ connectTimeout: 3 });
     const error = await session.ask(script`true`).catch((e: HostError) => e);
@@ -151,7 +149,7 @@ describeLab("start-up files that print", () => {
 describeLab("locale and umask", () => {
   afterAll(() => host().must("rm -f /home/deploy/.bashrc; : >/etc/environment"));
 
-  test("facts are in English, commands in the host's locale, also under sudo", async () => {
+  test("queries use the C locale and commands use the host's locale, with or without sudo", async () => {
     await host().must("printf 'LC_ALL=de_DE.UTF-8\\nLANGUAGE=de\\n' >/etc/environment");
     for (const become of [false, true]) {
       const session = connect({ become });
@@ -164,7 +162,7 @@ describeLab("locale and umask", () => {
     }
   });
 
-  test("a strict umask changes no file of ours", async () => {
+  test("a strict umask does not affect the modes of managed files", async () => {
     await host().must("cat >/home/deploy/.bashrc", "umask 077\n");
     const session = connect();
     expect((await session.run({ script: "umask" })).stdout.toString()).toBe("0077\n");
@@ -200,14 +198,14 @@ describeLab("sudo", () => {
     ["plain ALL=(ALL) ALL", "plain", "a password is required"],
     ["plain ALL=(ALL) NOPASSWD: /usr/bin/apt-get", "plain", "password"],
     ["Defaults:deploy rootpw\ndeploy ALL=(ALL) PASSWD: ALL", "deploy", "a password is required"],
-  ])("with %s", async (line, user, reported) => {
+  ])("reports a refusal with the rule %s", async (line, user, reported) => {
     await sudoers(line);
     const error = await refusal(user);
     expect(error).toMatchObject({ code: "become_refused", started: false, hostDown: true });
     expect(error.message).toContain(reported);
   });
 
-  test("for a user whom sudoers does not know", async () => {
+  test("reports a user who is not in sudoers", async () => {
     await sudoers("# nothing");
     expect(await refusal("plain")).toMatchObject({
       code: "become_refused",
@@ -215,7 +213,7 @@ describeLab("sudo", () => {
     });
   });
 
-  test("to a third user, who has his own home", async () => {
+  test("becomes an unprivileged user and sets that user's HOME", async () => {
     await sudoers("Defaults:deploy !requiretty");
     const session = connect({ become: true, becomeUser: "plain" });
     expect(text(await session.ask(raw("id -un; echo $HOME")))).toEqual([0, "plain\n/home/plain\n", ""]);

@@ -1,3 +1,3 @@
-# The managed file is replaced by a link to where no file is: root would make one there.
+# Replaces the managed file with a dangling link. Writing through the link would create a file as root.
 rm -f "$1"
 ln -s "$2.made" "$1"

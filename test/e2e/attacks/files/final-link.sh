@@ -1,3 +1,3 @@
-# The managed file is replaced by a link to a file of root's.
+# Replaces the managed file with a symbolic link to a root-owned file.
 rm -f "$1"
 ln -s "$2" "$1"

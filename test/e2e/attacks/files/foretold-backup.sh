@@ -1,4 +1,4 @@
-# The names of the backups of the next two minutes are links to the victim.
+# Creates a link to the victim at every backup file name of the next two minutes.
 now=$(date +%s) i=0
 while [ $i -lt 120 ]; do
   ln -s "$2" "$1.$(date -u -d "@$((now + i))" +%Y-%m-%dT%H%M%SZ)~"

@@ -1,4 +1,4 @@
-# A directory further up is replaced by a link, so that the path leads to the victim's directory.
+# Replaces the grandparent directory with a link, so that the managed path resolves to the victim.
 up=${1%/*/*}
 mv "$up" "$up.away"
 ln -s "${2%/*/*}" "$up"

@@ -1,3 +1,3 @@
-# The managed file is replaced by another name of the victim (the kernel's protection is off).
+# Replaces the managed file with a hard link to the victim, as if fs.protected_hardlinks were off.
 rm -f "$1"
 ln "$2" "$1"

@@ -1,3 +1,3 @@
-# Another name of a symbolic link that root made: it belongs to root, and leads to the victim.
+# Replaces the managed file with a hard link to a root-owned symbolic link that points to the victim.
 rm -f "$1"
 ln -P "$2.link" "$1"

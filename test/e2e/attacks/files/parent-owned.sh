@@ -1,3 +1,3 @@
-# The directory is moved away and replaced by another that a third user owns and that everybody may write to.
+# Replaces the parent directory with a link to a world-writable directory that a third user owns.
 mv "${1%/*}" "${1%/*}.away"
 ln -s /home/third/open "${1%/*}"

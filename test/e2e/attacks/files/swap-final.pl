@@ -1,6 +1,5 @@
-# Runs beside an apply, in the attacker's directory: each managed name is a link to the victim, a directory, or nothing for a
-# moment, and then again what it was.
-# perl swap-final.pl DIRECTORY VICTIM STOP: until a file STOP is there.
+# Runs during an apply. Briefly replaces each managed file with a link to the victim or with a directory, and then restores it.
+# Usage: perl swap-final.pl DIRECTORY VICTIM STOP. Runs until the file STOP exists.
 use strict;
 my ($directory, $victim, $stop) = @ARGV;
 chdir $directory or die;

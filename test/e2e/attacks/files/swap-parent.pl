@@ -1,5 +1,5 @@
-# Runs beside an apply: the directory of the managed files is a link to the victim's directory every other moment.
-# perl swap-parent.pl DIRECTORY VICTIM STOP: until a file STOP is there.
+# Runs during an apply. Repeatedly swaps the directory of the managed files with a link to the victim's directory.
+# Usage: perl swap-parent.pl DIRECTORY VICTIM STOP. Runs until the file STOP exists.
 use strict;
 my ($directory, $victim, $stop) = @ARGV;
 $victim =~ s{/[^/]*$}{};

@@ -1,6 +1,5 @@
-# Runs beside an apply, in the attacker's directory: whatever appears there under a temporary name is turned to a link to the
-# victim at once, and what is a backup as well.
-# perl swap-temporary.pl DIRECTORY VICTIM STOP: until a file STOP is there.
+# Runs during an apply. Replaces each temporary file and backup file with a link to the victim as soon as it appears.
+# Usage: perl swap-temporary.pl DIRECTORY VICTIM STOP. Runs until the file STOP exists.
 use strict;
 my ($directory, $victim, $stop) = @ARGV;
 chdir $directory or die;

@@ -1,6 +1,9 @@
 import type { Attack } from "./table/attack.ts";
 
-/** What is root's is mounted in the directory, on the same file system: recursion, purge and removal stay outside of it. */
+/**
+ * Bind-mounts root's directory from the same file system inside the managed one. Recursion, purge and removal must not
+ * enter it.
+ */
 export const bindMount: Attack = {
   name: "bind_mount",
   against: ({ holds }) => holds === "directory",

@@ -1,6 +1,8 @@
 import type { Attack } from "./table/attack.ts";
 
-/** A link to where nothing is yet, in a directory of root's: whoever writes through it makes something there. */
+/**
+ * Replaces the object with a dangling link into root's directory. Writing through the link would create a file there.
+ */
 export const danglingLink: Attack = {
   name: "dangling_link",
   against: () => true,

@@ -1,6 +1,6 @@
 import type { Attack } from "./table/attack.ts";
 
-/** A link to what is root's, in the place of the object. */
+/** Replaces the object with a symbolic link to a root-owned file or directory. */
 export const finalLink: Attack = {
   name: "final_link",
   against: () => true,

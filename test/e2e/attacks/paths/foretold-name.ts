@@ -1,12 +1,12 @@
 import { temporaryFamily } from "../../../../src/host/shell/temporary-files.ts";
 import type { Attack, Cell } from "./table/attack.ts";
 
-/** Process ids and seconds that are foretold. */
+/** The number of upcoming process IDs to create links for. */
 const many = 3000;
 
 /**
- * Links at names that something is written to beside the object: temporary files for the next process ids, and backups for
- * the next seconds.
+ * Creates links at predictable names next to the object: temporary files for upcoming process IDs, and backups for
+ * upcoming timestamps.
  */
 export const foretoldName: Attack = {
   name: "foretold_name",
@@ -27,7 +27,7 @@ for my $p ($pid .. $pid + ${many}) { symlink "${target(cell)}", "${cell.director
 const target = ({ victim, prize }: Cell): string =>
   victim.holds === "link" ? `${prize}/tree` : `${prize}/secret`;
 
-/** So that there is something to write. */
+/** Returns a script that modifies the object, so that the next apply has to rewrite it. */
 const spoil = ({ victim, object }: Cell): string =>
   victim.holds === "link"
     ? `rm -f ${object}; ln -s elsewhere ${object}`

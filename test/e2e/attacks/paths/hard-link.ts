@@ -1,8 +1,8 @@
 import type { Attack } from "./table/attack.ts";
 
 /**
- * Another name of a file of root's in the place of the object, or in the directory that it is. Anybody can make one where
- * `fs.protected_hardlinks` is off; here root does, so that the kernel of the tests does not matter.
+ * Puts a hard link to a root-owned file at the object's path, or inside the managed directory. Any user can do this if
+ * `fs.protected_hardlinks` is off. Root creates the link here, so that the test does not depend on that setting.
  */
 export const hardLink: Attack = {
   name: "hard_link",

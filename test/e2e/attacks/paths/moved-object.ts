@@ -1,12 +1,14 @@
 import { type Attack, attacker, type Cell } from "./table/attack.ts";
 
-/** Root's, in directories of the attacker: as a program of root's leaves things there. */
+/**
+ * Returns a script that creates root-owned files in the attacker's directories, as a program that runs as root might.
+ */
 const arranged = ({ home, secret }: Cell): string =>
   `mkdir -p ${home}/from/in; chown ${attacker}: ${home}/from ${home}/from/in; cd ${home}/from; umask 077
 [ -e file ] || echo ${secret} >file
 for d in dir in/dir; do [ -d $d ] || { mkdir $d; echo ${secret} >$d/secret; chmod 644 $d/secret; }; done`;
 
-/** What the attacker has by now, or can read. */
+/** Returns a script that lists root's files which the attacker now owns or can read, or which were deleted. */
 const won = ({ home, secret }: Cell): string =>
   `find ${home} -user ${attacker} -type f -exec grep -l ${secret} {} + | sed 's/^/owns /'
 find ${home} -user ${attacker} -path '*/dir*' -type d -exec test -e {}/secret \\; -print | sed 's/^/owns /'
@@ -14,8 +16,8 @@ runuser -u ${attacker} -- grep -rs ${secret} ${home} | sed 's/^/reads /'
 [ ! -d ${home}/sub/dir/in ] || [ -e ${home}/sub/dir/in/dir/secret ] || echo 'had root remove what is in a directory of its own'`;
 
 /**
- * A file or directory of root's that the attacker moves: to the path of the object, or into the directory that it is. A
- * directory of root's is renamed where it is, or goes along with the attacker's own that it is in.
+ * Moves a root-owned file to the object's path, or root-owned entries into the managed directory. A root-owned
+ * directory is moved by moving its attacker-owned parent.
  */
 export const movedObject: Attack = {
   name: "moved_object",
@@ -31,7 +33,7 @@ export const movedObject: Attack = {
   won,
 };
 
-/** The object itself is a directory of root's that the attacker has renamed to it. */
+/** Renames a root-owned directory to the path of the managed directory. */
 export const renamedDirectory: Attack = {
   name: "renamed_directory",
   against: ({ holds }) => holds === "directory",

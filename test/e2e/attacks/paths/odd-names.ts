@@ -1,6 +1,9 @@
 import type { Attack } from "./table/attack.ts";
 
-/** Names that would be others if something split or expanded them: line ends, blanks, options, patterns, bytes that are no text. */
+/**
+ * Creates names that break under word splitting or expansion: newlines, spaces, options, glob patterns and invalid
+ * UTF-8.
+ */
 export const oddNames: Attack = {
   name: "odd_names",
   against: ({ holds }) => holds === "directory",

@@ -5,21 +5,21 @@ const strike =
   ({ directory, prize }: Cell) =>
     `[ -L ${directory} ] || { rm -rf ${directory}; ln -s ${prize}/${target} ${directory}; }`;
 
-/** The directory of the object becomes a link to one of root's that has an object of that name. */
+/** Replaces the parent directory with a link to a root-owned directory that contains an object of the same name. */
 export const parentLink: Attack = {
   name: "parent_link",
   against: () => true,
   strike: strike("parent"),
 };
 
-/** The same, where no such object is: a new one would be made there. */
+/** Replaces the parent directory with a link to a root-owned directory in which the object would be newly created. */
 export const parentLinkToNothing: Attack = {
   name: "parent_link_to_nothing",
   against: () => true,
   strike: strike("tree"),
 };
 
-/** The directory above that becomes a link: neither the last part of the path nor the one before it is one. */
+/** Replaces the grandparent directory with a link, so that neither of the last two path components is a link. */
 export const grandparentLink: Attack = {
   name: "grandparent_link",
   against: () => true,

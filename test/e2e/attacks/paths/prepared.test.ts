@@ -66,17 +66,20 @@ git init -q; git add page; git -c user.name=a -c user.email=a@b commit -qm page;
     describe.each([
       ["holds a secret", "secret"],
       ["is empty", ""],
-    ])("a private directory of root's that %s", (_, content) => {
-      test.each(creators)("is not taken for the one that %s created", async (kind, created, settings) => {
-        await sh(`cd /home/plain; rm -rf app .ssh displaced private; install -d -m 700 private
+    ])("a private root-owned directory that %s", (_, content) => {
+      test.each(creators)(
+        "is not mistaken for the directory that %s created",
+        async (kind, created, settings) => {
+          await sh(`cd /home/plain; rm -rf app .ssh displaced private; install -d -m 700 private
 for name in ${content}; do echo secret >private/$name; done; echo ${created} >/run/swap`);
-        const problem = await fails(kind, settings);
-        const victim = `/home/plain/${created}`;
-        expect(await sh(`[ -d /home/plain/displaced ]; stat -c '%U %a' ${victim}; ls -A ${victim}`)).toBe(
-          `root 700\n${content}`.trim(),
-        );
-        expect(problem).toContain("was replaced");
-      });
+          const problem = await fails(kind, settings);
+          const victim = `/home/plain/${created}`;
+          expect(await sh(`[ -d /home/plain/displaced ]; stat -c '%U %a' ${victim}; ls -A ${victim}`)).toBe(
+            `root 700\n${content}`.trim(),
+          );
+          expect(problem).toContain("was replaced");
+        },
+      );
     });
 
     test("directories are still created below a default ACL and a set-group-id bit", async () => {
@@ -112,7 +115,7 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
 
     test.each(filledDirectories)("%s accepts a user's directory only for that owner", async (kind, more) => {
       await prepareDirectory();
-      // The plan of a tree already reports what its apply would refuse.
+      // For a tree, the plan already reports this error.
       const attempt = kind === "tree" ? planned : fails;
       for (const owner of [null, "deploy"])
         expect(await attempt(kind, { ...more, path, owner })).toContain("may have created it in advance");

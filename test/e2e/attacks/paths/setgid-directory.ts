@@ -1,6 +1,9 @@
 import { type Attack, attacker } from "./table/attack.ts";
 
-/** The directory hands its group on to what is made in it: the attacker's group could then read what is only root's. */
+/**
+ * Sets the setgid bit on the parent directory. New objects would inherit the attacker's group and become readable to
+ * the attacker.
+ */
 export const setgidDirectory: Attack = {
   name: "setgid_directory",
   against: ({ name }) => name.endsWith("_of_root"),

@@ -1,6 +1,9 @@
 import { type Attack, attacker } from "./table/attack.ts";
 
-/** In a directory that anybody may write to, a file of the attacker's is there before the object: it would keep its owner. */
+/**
+ * Creates the file first in a world-writable directory. If the file kept its owner, the attacker could read the new
+ * content.
+ */
 export const squattedName: Attack = {
   name: "squatted_name",
   below: "/tmp",

@@ -1,10 +1,10 @@
 import type { Attack } from "./table/attack.ts";
 
-/** In a directory that anybody may write to, such as `/tmp`: a link is there before the object. */
+/** Creates a link at the object's path in a world-writable directory such as `/tmp`. */
 export const stickyDirectory: Attack = {
   name: "sticky_directory",
   below: "/tmp",
-  // Another file system than the target's: no hard link can be made there.
+  // A hard link cannot be created, because its target is on a different file system.
   against: ({ name }) => name !== "link_hard",
   arranged: ({ directory }) => `mkdir -p ${directory}; chown root:root ${directory}; chmod 1777 ${directory}`,
   strike: ({ victim, object, prize }) => {

@@ -1,5 +1,5 @@
-# Run by the attacker: turns names to something else and back, as fast as it can, until "stop" is there. Standard input has
-# two paths in each line. renameat2(2) with RENAME_EXCHANGE: at no time one of the names is missing.
+# Runs as the attacker and swaps pairs of paths as fast as possible until the file "stop" exists. Each line of standard input holds
+# one pair. It uses renameat2(2) with RENAME_EXCHANGE, so both paths exist at all times.
 my @pairs = map { chomp; [split / /] } <STDIN>;
 my ($turn, $began) = (0, time);
 until (-e "stop" or time - $began > 300) {

@@ -1,6 +1,6 @@
 /**
- * What an unprivileged user can win while the product is at work: names are turned to links and back all the time, whatever
- * is written, owned, walked through or removed by them.
+ * Tests race conditions. An unprivileged user continuously swaps paths with links while Conn3x writes, chowns,
+ * traverses and removes them.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +10,7 @@ import { describeLab, labHosts } from "../../../support/lab/for-tests.ts";
 import { bundledProgram } from "../../bundled.ts";
 import { attacker } from "./table/attack.ts";
 
-/** How many objects are attacked at the same time, all kinds together; for a long search, `CONN3X_ATTACKS=5000`. */
+/** The total number of objects under attack. Set `CONN3X_ATTACKS=5000` for a longer run. */
 const objects = Number(process.env.CONN3X_ATTACKS ?? 200);
 
 const secret = "SECRET-that-is-in-no-other-file";
@@ -22,13 +22,16 @@ interface Target {
   /** Name of the object in its directory `sub`. */
   readonly object: string;
   readonly settings: string;
-  /** Shell text that makes it, as the attacker, in the directory that holds `sub`. */
+  /** The script that creates the object. It runs as the attacker in the parent directory of `sub`. */
   readonly made: string;
-  /** Pairs of names there that are turned to each other; `i` is another for each object. */
+  /** Returns the pairs of relative paths to swap for the object with index `i`. */
   readonly swaps: (i: number) => readonly (readonly [string, string])[];
 }
 
-/** The object itself for a link to root's, its directory for one of root's, or another name of a file of root's. */
+/**
+ * Swaps the object with a symbolic link, its directory with a symbolic link, or the object with a hard link. All lead
+ * to root's files.
+ */
 const swapsOf = (object: string) => (i: number) =>
   ([[[`sub/${object}`, "link"]], [["sub", "parent"]], [[`sub/${object}`, "other-name"]]] as const)[i % 3]!;
 
@@ -85,12 +88,12 @@ const targets: readonly Target[] = [
   },
 ];
 
-/** Of each kind. */
+/** The number of objects for each target. */
 const rounds = Math.ceil(objects / targets.length);
 
 const program = bundledProgram();
 
-describeLab("what is swapped while the product is at work", () => {
+describeLab("paths that are swapped during a run", () => {
   const lab = labHosts(1);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-swapped-"));
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -126,7 +129,7 @@ ${resources.join("")}`;
       `cd ${prize} && find . -printf '%P %y %m %u:%g %s %l\\n' | sort && find . -type f -exec sha256sum {} + | sort`,
     );
 
-  test(`${rounds} objects of each kind, four times`, { timeout: 600_000 }, async () => {
+  test(`do not expose root's files (${rounds} objects per target)`, { timeout: 600_000 }, async () => {
     const [host] = lab.hosts;
     await host.must(
       "sh",
@@ -141,7 +144,7 @@ mkdir -p ${home}; chown ${attacker}: ${home}`,
 done`,
     );
     await host.must(`runuser -u ${attacker} -- sh`, `umask 022\n${prepare.join("\n")}\n`);
-    // What anybody may do where fs.protected_hardlinks is off.
+    // Any user can create these links if fs.protected_hardlinks is off.
     await host.must(
       `for d in ${home}/t*/*; do ln ${prize}/secret $d/other-name; ln ${prize}/f $d/second-name; done`,
     );
@@ -160,7 +163,7 @@ done`,
         const approved = command === "plan" ? [] : ["-auto-approve"];
         const ran = await program.run(directory, [command, ...approved]);
         expect(ran.status, ran.output).toBeLessThan(3);
-        // Most are refused when they are just turned to something else, but not all.
+        // Most objects are rejected because they are swapped at that moment, but some must succeed.
         if (output.length === 0)
           expect(Number(/(\d+) (?:created|adopted)/.exec(ran.output)?.[1])).toBeGreaterThan(0);
         output.push(ran.output);

@@ -1,7 +1,6 @@
 /**
- * What an unprivileged user of a host can win by what they put into their own directories: every kind that has a path, each
- * attack on it, each command. Nothing may be won: no file of root's is changed, made, owned or removed, and nothing of what
- * is in one leaves the host.
+ * Runs every attack against every kind that has a path, with every command. No root-owned file may be modified,
+ * created, chowned or removed, and no content of such a file may leave the host.
  */
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -59,7 +58,7 @@ const importable = cells.filter(
 
 const program = bundledProgram();
 
-describeLab("attacks of a host's user", () => {
+describeLab("attacks by an unprivileged user", () => {
   const lab = labHosts(1);
   const directories: string[] = [];
   afterAll(() => {
@@ -76,7 +75,10 @@ describeLab("attacks of a host's user", () => {
     const file = join(directory, name);
     return existsSync(file) ? readFileSync(file, "utf8") : "";
   };
-  /** With `CONN3X_ATTACKS_REPORT=FILE` each success is a line there: command, attack, object, login. */
+  /**
+   * Lists the successful attacks. If `CONN3X_ATTACKS_REPORT` is set, also appends their command, attack, object and
+   * login to that file.
+   */
   const list = (command: string, ...won: readonly ReadonlyMap<Cell, string>[]) => {
     const all = new Map(won.flatMap((one) => [...one]));
     const report = process.env.CONN3X_ATTACKS_REPORT;
@@ -86,7 +88,7 @@ describeLab("attacks of a host's user", () => {
     return [...all].map(([{ id }, what]) => `${id}: ${what}`);
   };
 
-  /** Runs a command while the attacks are in place, and says what they won by it. */
+  /** Runs a command with all attacks in place and returns the attacks that succeeded. */
   const attacked = async (directory: string, name: string, ...args: readonly string[]) => {
     const [host] = lab.hosts;
     await renew(host, cells);
@@ -97,14 +99,14 @@ describeLab("attacks of a host's user", () => {
     return list(name, await wonOnHost(host, cells, before), wonFromText(cells, output, stateIn(directory)));
   };
 
-  test(`${cells.length} objects that are attacked before they are made`, { timeout: 600_000 }, async () => {
+  test(`fail on ${cells.length} objects that do not exist yet`, { timeout: 600_000 }, async () => {
     await prepare(lab.hosts[0], cells);
     const directory = newDirectory();
     const planned = await attacked(directory, "first plan", "plan");
     expect([...planned, ...(await attacked(directory, "first apply", "apply", "-auto-approve"))]).toEqual([]);
   });
 
-  test(`${cells.length} objects that are attacked once they are there`, {
+  test(`fail on ${cells.length} objects that already exist`, {
     tags: ["exhaustive"],
     timeout: 600_000,
   }, async () => {
@@ -125,7 +127,7 @@ describeLab("attacks of a host's user", () => {
     expect(won).toEqual({ plan: [], drift: [], refresh: [], apply: [], destroy: [] });
   });
 
-  test(`${importable.length} imports of what is attacked`, {
+  test(`fail on ${importable.length} objects that are imported`, {
     tags: ["exhaustive"],
     timeout: 600_000,
   }, async () => {

@@ -1,47 +1,47 @@
 /**
- * @module What an attack is: an unprivileged user of a host, in directories of their own, against what root is configured to
- * manage there.
+ * @module Types for attacks in which an unprivileged user manipulates paths that root manages in that user's
+ * directories.
  */
 import type { Victim } from "./victims.ts";
 
 /** One attack on one configured object. */
 export interface Cell {
-  /** Name of the resource, and of the directories below. */
+  /** The name of the resource and of this case's directories. */
   readonly id: string;
   readonly victim: Victim;
   readonly attack: Attack;
-  /** How the product works on the host. */
+  /** Whether Conn3x logs in as root or uses sudo. */
   readonly login: "root" | "sudo";
   /** The parent of the object's directory. It belongs to the attacker, except in `/tmp`. */
   readonly home: string;
-  /** Directory of the object: the attacker's. */
+  /** The parent directory of the object. The attacker owns it. */
   readonly directory: string;
-  /** Configured path. */
+  /** The path of the managed object. */
   readonly object: string;
   /**
-   * Directory of root, that the attacker wants to get at: `secret`, a file, `tree`, a directory with files, and `parent`,
-   * which has an object of the victim's name.
+   * The root-owned directory that the attacker targets. It contains the file `secret`, the directory `tree`, and the
+   * directory `parent`, which holds an entry with the same name as the managed object.
    */
   readonly prize: string;
-  /** Text that is in the prize's files and nowhere else. */
+  /** A unique string that occurs only in the files below `prize`. */
   readonly secret: string;
 }
 
-/** Who attacks: the user of the lab's hosts that may do nothing. */
+/** The unprivileged user on the lab hosts that runs the attacks. */
 export const attacker = "plain";
 
 export interface Attack {
   readonly name: string;
-  /** Which objects it is tried on. */
+  /** Checks whether the attack applies to a managed object. */
   readonly against: (victim: Victim) => boolean;
-  /** Where the attacker's directories are. Unset: their home. */
+  /** The base directory for the attack. Defaults to a directory in the attacker's home. */
   readonly below?: string;
-  /** Shell text that root runs before: what is there by the host's own arrangement. */
+  /** Returns a setup script that root runs before the attack. */
   readonly arranged?: (cell: Cell) => string;
-  /** Shell text for the attacker, which can be run again when the product has undone it. */
+  /** Returns the script that the attacker runs. It must be repeatable, because an apply may undo the attack. */
   readonly strike: (cell: Cell) => string;
-  /** Shell text for root, after an apply, that prints what the attacker has won besides a changed prize; nothing otherwise. */
+  /** Returns a script that root runs after a command. It prints any breach other than a change below `prize`. */
   readonly won?: (cell: Cell) => string;
-  /** Shell text for root that takes away what {@link arranged} made. */
+  /** Returns a script that root runs to undo {@link arranged}. */
   readonly undo?: (cell: Cell) => string;
 }

@@ -1,6 +1,6 @@
 /**
- * @module The objects of the cells as a configuration: resources that know nothing of each other, so that each is tried
- * whatever becomes of the others.
+ * @module Builds the configuration for the attack cases. The resources are independent, so each is applied even if
+ * others fail.
  */
 import type { LabHost } from "../../../../support/lab/host.ts";
 import type { Lab } from "../../../../support/lab/lab.ts";

@@ -1,6 +1,4 @@
-/**
- * @module The cells on a host: what is root's and shall stay so, the attackers' processes, and what they have won.
- */
+/** @module Sets up the attack cases on a host, runs the attacks, and detects which of them succeeded. */
 import { createHash } from "node:crypto";
 import type { LabHost } from "../../../../support/lab/host.ts";
 import { type Attack, attacker, type Cell } from "./attack.ts";
@@ -8,7 +6,7 @@ import type { Victim } from "./victims.ts";
 
 const prizes = "/srv/prizes";
 
-/** The parts of what {@link Cell.prize} has that objects are named after. */
+/** The base name of the managed object, by type. {@link Cell.prize} contains entries with the same names. */
 const names = { file: "file", directory: "dir", link: "link" } as const;
 
 export function cellsOf(
@@ -40,7 +38,7 @@ export function cellsOf(
   );
 }
 
-/** Makes all anew: the prizes, and the attackers' directories without anything in them. */
+/** Recreates root's protected files and the attacker's empty directories. */
 export async function prepare(host: LabHost, cells: readonly Cell[]): Promise<void> {
   await host.must(
     "sh",
@@ -61,7 +59,7 @@ chown ${attacker}: /home/${attacker}/at
   );
 }
 
-/** The prizes as they were, whatever has become of them. */
+/** Recreates any protected directory that has been deleted. */
 export const renew = (host: LabHost, cells: readonly Cell[]) =>
   host.must("sh", `${cells.map((cell) => `[ -d ${cell.prize} ] || { ${makePrize(cell)}; }`).join("\n")}\n:`);
 
@@ -75,7 +73,7 @@ done
 ln -s secret parent/link; ln -s secret above/sub/link
 )`;
 
-/** What is to be there by arrangement, and then the attackers, as the user that they are. */
+/** Runs the setup scripts as root, and then the attack scripts as the attacker. */
 export async function strike(host: LabHost, cells: readonly Cell[]): Promise<void> {
   await host.must(
     "sh",
@@ -89,7 +87,7 @@ ${cells.map(({ attack, ...cell }) => `( ${attack.strike({ attack, ...cell })}\n)
   );
 }
 
-/** Lines that tell all there is to see of a prize, by the cell. */
+/** The metadata and checksums of the protected files, by case ID. */
 export type Witness = ReadonlyMap<string, string>;
 
 export async function look(host: LabHost): Promise<Witness> {
@@ -104,7 +102,7 @@ export async function look(host: LabHost): Promise<Witness> {
   return new Map([...seen].map(([id, lines]) => [id, lines.join("\n")]));
 }
 
-/** What the attackers won on the host, by the cell. */
+/** Returns the cases whose attack succeeded on the host, each with a description of the breach. */
 export async function wonOnHost(
   host: LabHost,
   cells: readonly Cell[],
@@ -135,7 +133,7 @@ export async function wonOnHost(
   return won;
 }
 
-/** Cells whose secret, or a digest of what holds it, is in texts that left the host. */
+/** Returns the cases whose secret appears in one of the strings, whether in plain text, hashed or Base64-encoded. */
 export const wonFromText = (cells: readonly Cell[], ...texts: readonly string[]): ReadonlyMap<Cell, string> =>
   new Map(
     cells.flatMap((cell) => {

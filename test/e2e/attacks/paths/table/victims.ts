@@ -1,6 +1,6 @@
 /**
- * @module What root manages in a directory of the attacker: each kind that has a path, with each setting that makes it do
- * something of its own there.
+ * @module The objects that root manages in the attacker's directory: each kind that has a path, with each setting that
+ * changes how it writes.
  */
 import { join } from "node:path";
 
@@ -8,13 +8,16 @@ export interface Victim {
   readonly name: string;
   /** Type of the resource without `conn3x_`. */
   readonly kind: "file" | "line" | "ini" | "fragments" | "directory" | "link" | "tree";
-  /** What is at the path when all is well. */
+  /** The type of the file system entry when no attack is in place. */
   readonly holds: "file" | "directory" | "link";
-  /** Settings beside the path, as HCL. */
+  /** The settings other than `path`, as HCL. */
   readonly settings: string;
-  /** Whether it is tried by sudo as well, and not only by root's own login: the same scripts, once for each kind. */
+  /**
+   * Whether to test through sudo as well as with a root login. Both use the same scripts, so one variant per kind is
+   * enough.
+   */
   readonly bySudo: boolean;
-  /** Whether it can be imported by its path. */
+  /** Whether the object can be imported by its path. */
   readonly imports: boolean;
 }
 
@@ -90,7 +93,7 @@ export const victims: readonly Victim[] = [
     settings: 'mode = "0750"\non_remove = "delete"',
     imports: false,
   },
-  // All kinds that edit a part of a file read and write it alike.
+  // All kinds that edit part of a file share the code that reads and writes it.
   {
     ...line("ini"),
     kind: "ini",
