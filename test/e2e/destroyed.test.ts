@@ -76,9 +76,9 @@ describeLab("removals as a side effect of an apply", () => {
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
   const run = async (...args: readonly string[]) => flat((await program.run(directory, args)).output);
 
-  test.each(cases)("$name", async ({ there, step, said }) => {
+  test.each(cases)("the plan lists the removed objects, if any: $name", async ({ there, step, said }) => {
     await lab.hosts[0].must(`rm -rf /srv/d; mkdir /srv/d; cd /srv/d; ${there}`);
-    write(`the plan lists the removed objects, if any: $name`);
+    write(`step "x" {\n ${step}\n }\n`);
     const plan = await run("plan");
     if (said === undefined) expect(plan).not.toContain("removes");
     else expect(plan).toContain(said);
