@@ -1,6 +1,4 @@
-/**
- * What analyzers get from the built program, and when.
- */
+/** Tests the input that analyzers receive from the built program, and when they receive it. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -33,7 +31,7 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => site.remove());
 
-/** `masked`, with the values of `clear` where it has a mask. */
+/** Returns a copy of `masked` in which each masked value is replaced by the corresponding value of `clear`. */
 function unmasked(masked: unknown, clear: unknown): unknown {
   if (masked === "(sensitive value)") return clear;
   if (typeof masked !== "object" || masked === null) return masked;
@@ -42,7 +40,7 @@ function unmasked(masked: unknown, clear: unknown): unknown {
 }
 
 test.each(["-var=text=bye", "-step=token"])(
-  "plan %s: what show -json prints but for secrets, and each instance once",
+  "plan %s passes analyzers the output of show -json with secrets masked, and each instance once",
   { timeout: 120_000 },
   async (option) => {
     const taken = `step "taken" {\nfile {\npath = "${site.path("srv/site/taken")}"\nsecret_content = var.secret\n}\n}\n`;
@@ -61,10 +59,10 @@ test.each(["-var=text=bye", "-step=token"])(
   },
 );
 
-test("instances are checked while planning goes on", { timeout: 120_000 }, async () => {
+test("analyzes instances while planning is still in progress", { timeout: 120_000 }, async () => {
   const { address, port, hostKey, user } = site.host;
   rmSync(path("each"), { force: true });
-  // The plan is not complete before this is read, which waits for the analyzer.
+  // This data source blocks the plan until the analyzer has been called.
   site.write(`${site.circuit}
 data "conn3x_command" "waits" {
   run     = "until test -s ${path("each")}; do sleep 0.1; done"

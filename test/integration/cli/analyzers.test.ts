@@ -1,6 +1,4 @@
-/**
- * Analyzers, `lint` and `plan -diff` in the built program, on a host inside this process.
- */
+/** Tests analyzers, `lint` and `plan -diff` in the built program, using an in-process host. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
@@ -34,36 +32,42 @@ async function conn3x(line: string, env: Record<string, string> = {}) {
 const rule = (body: string): string =>
   `export default { rules: [{ id: "r", description: "Wrong", ${body} }] };`;
 
-test("an error stops apply, a saved plan and destroy before anything is touched", slow, async () => {
-  site.write(site.circuit.replace("0640", "0666"));
-  expect((await conn3x("plan -out=saved")).status).toBe(0);
-  for (const line of [
-    "apply -analyzer=security saved",
-    "apply -auto-approve -analyzer security -findings=a.sarif",
-  ])
-    expect(await conn3x(line)).toMatchObject({
+test(
+  "an error finding stops apply, the apply of a saved plan and destroy before the host is changed",
+  slow,
+  async () => {
+    site.write(site.circuit.replace("0640", "0666"));
+    expect((await conn3x("plan -out=saved")).status).toBe(0);
+    for (const line of [
+      "apply -analyzer=security saved",
+      "apply -auto-approve -analyzer security -findings=a.sarif",
+    ])
+      expect(await conn3x(line)).toMatchObject({
+        status: 1,
+        text: expect.stringContaining("[security/world-writable]"),
+      });
+    expect(existsSync(site.path("srv/site"))).toBe(false);
+    expect(JSON.parse(read("a.sarif")).runs[0].results).toMatchObject([
+      { ruleId: "security/world-writable" },
+    ]);
+
+    const { text } = await conn3x("plan -analyzer=security -var=text=password=hunter2");
+    expect(text).toContain("[security/plain-secret]");
+    expect(text).not.toContain("hunter2");
+
+    write("keep.yaml", "rules: [{ id: r, description: Removed, scope: removal, expression: 'false' }]");
+    const allowed = 'allow_findings = { "security/world-writable" = "A test." }\nnotify =';
+    site.write(
+      `${site.circuit.replace("0640", "0666").replace("notify =", allowed)}analyzer "security" {}\nanalyzer "keep" { source = "keep.yaml" }\n`,
+    );
+    expect(await conn3x("apply -auto-approve -no-exec")).toMatchObject({ status: 0, stderr: "" });
+    expect(await conn3x("destroy -auto-approve")).toMatchObject({
       status: 1,
-      text: expect.stringContaining("[security/world-writable]"),
+      text: expect.stringContaining("Removed [keep/r]"),
     });
-  expect(existsSync(site.path("srv/site"))).toBe(false);
-  expect(JSON.parse(read("a.sarif")).runs[0].results).toMatchObject([{ ruleId: "security/world-writable" }]);
-
-  const { text } = await conn3x("plan -analyzer=security -var=text=password=hunter2");
-  expect(text).toContain("[security/plain-secret]");
-  expect(text).not.toContain("hunter2");
-
-  write("keep.yaml", "rules: [{ id: r, description: Removed, scope: removal, expression: 'false' }]");
-  const allowed = 'allow_findings = { "security/world-writable" = "A test." }\nnotify =';
-  site.write(
-    `${site.circuit.replace("0640", "0666").replace("notify =", allowed)}analyzer "security" {}\nanalyzer "keep" { source = "keep.yaml" }\n`,
-  );
-  expect(await conn3x("apply -auto-approve -no-exec")).toMatchObject({ status: 0, stderr: "" });
-  expect(await conn3x("destroy -auto-approve")).toMatchObject({
-    status: 1,
-    text: expect.stringContaining("Removed [keep/r]"),
-  });
-  expect(existsSync(site.path("srv/site/page"))).toBe(true);
-});
+    expect(existsSync(site.path("srv/site/page"))).toBe(true);
+  },
+);
 
 test("lint warns about blocks that an enforced analyzer cannot check", slow, async () => {
   const file = (name: string, more: string): string =>
@@ -82,33 +86,40 @@ test("lint warns about blocks that an enforced analyzer cannot check", slow, asy
   for (const subject of Object.keys(blocks)) expect(text).toContain(`Warning: ${subject} was not analyzed`);
 });
 
-test("the documentation's analyzers run; code only where it is trusted", slow, async () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/analyzers.md"), "utf8");
-  const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]!.split("```")[0]!;
-  write(".git/HEAD", "");
-  write("my infra/house.yaml", block("yaml"));
-  write("my infra/naming.ts", block("ts"));
-  const circuit =
-    'circuit "c" {\nhosts = { a = "a" }\nstep "s" {\nfile {\npath = "/tmp/x"\ncontent = ""\nowner = "bob"\n}\n}\n}\n';
-  write("my infra/a.circuit.hcl", `${circuit}${block("hcl")}analyzer "naming" { source = "./naming.ts" }\n`);
-  const lint = (...args: string[]) =>
-    program.run(["-chdir=my infra", "lint", ...args], { cwd: site.directory });
-  expect((await lint()).stderr).toContain("CONN3X_PLUGINS=allow");
-  expect((await lint("-no-exec", "-analyzer=naming.ts")).stderr).toContain("-no-exec");
-  const { status, stdout } = await lint("-format=sarif", "-analyzer=naming.ts");
-  const at = (startLine: number) => [
-    { physicalLocation: { artifactLocation: { uri: "my%20infra/a.circuit.hcl" }, region: { startLine } } },
-  ];
-  expect([status, JSON.parse(stdout).runs[0].results]).toMatchObject([
-    1,
-    [
-      { ruleId: "naming/no-tmp", locations: at(5) },
-      { ruleId: "house/known-owner", message: { text: "bob may own no files." }, locations: at(7) },
-    ],
-  ]);
-});
+test(
+  "runs the analyzers from the documentation, and runs code analyzers only if they are trusted",
+  slow,
+  async () => {
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/analyzers.md"), "utf8");
+    const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]!.split("```")[0]!;
+    write(".git/HEAD", "");
+    write("my infra/house.yaml", block("yaml"));
+    write("my infra/naming.ts", block("ts"));
+    const circuit =
+      'circuit "c" {\nhosts = { a = "a" }\nstep "s" {\nfile {\npath = "/tmp/x"\ncontent = ""\nowner = "bob"\n}\n}\n}\n';
+    write(
+      "my infra/a.circuit.hcl",
+      `${circuit}${block("hcl")}analyzer "naming" { source = "./naming.ts" }\n`,
+    );
+    const lint = (...args: string[]) =>
+      program.run(["-chdir=my infra", "lint", ...args], { cwd: site.directory });
+    expect((await lint()).stderr).toContain("CONN3X_PLUGINS=allow");
+    expect((await lint("-no-exec", "-analyzer=naming.ts")).stderr).toContain("-no-exec");
+    const { status, stdout } = await lint("-format=sarif", "-analyzer=naming.ts");
+    const at = (startLine: number) => [
+      { physicalLocation: { artifactLocation: { uri: "my%20infra/a.circuit.hcl" }, region: { startLine } } },
+    ];
+    expect([status, JSON.parse(stdout).runs[0].results]).toMatchObject([
+      1,
+      [
+        { ruleId: "naming/no-tmp", locations: at(5) },
+        { ruleId: "house/known-owner", message: { text: "bob may own no files." }, locations: at(7) },
+      ],
+    ]);
+  },
+);
 
-test("code that fails is an error that names it", slow, async () => {
+test("reports a failing code analyzer as an error that names the analyzer", slow, async () => {
   const faults = {
     "throws.ts": [`import { f } from "./lib/f.js";\n${rule("analyze: f")}`, "Error: no 0 (lib/f.ts:3)"],
     "syntax.ts": ["const = 1", "syntax.ts: Unexpected token (1:7)"],
@@ -135,7 +146,7 @@ test("code that fails is an error that names it", slow, async () => {
     );
 });
 
-test("code in a loop, and what it has started, end with a killed Conn3x", slow, async () => {
+test("terminates a looping analyzer and its child processes when Conn3x is killed", slow, async () => {
   const body = `analyze() {
     fs.writeFileSync("pids", JSON.stringify([process.pid, spawn("sleep", ["100"]).pid]));
     process.kill(process.ppid, "SIGKILL");
@@ -149,7 +160,7 @@ test("code in a loop, and what it has started, end with a killed Conn3x", slow, 
 });
 
 test(
-  "code gets plan, state and settings, and no secret; snapshots are compared without them",
+  "passes the plan, state and settings to a code analyzer, and keeps secrets out of its input and of snapshot diffs",
   slow,
   async () => {
     expect((await conn3x("apply -auto-approve")).status).toBe(0);
@@ -202,7 +213,10 @@ test(
   },
 );
 
-/** Made of the published `.proto` file and the gRPC project's own libraries: nothing of ours. */
+/**
+ * Returns an analyzer program that uses only the published `.proto` file and the official gRPC libraries, and no Conn3x
+ * code.
+ */
 const analyzerProgram = (): string => `#!${process.execPath}
 const load = require("node:module").createRequire(${JSON.stringify(import.meta.filename)});
 const grpc = load("@grpc/grpc-js");
@@ -226,29 +240,38 @@ server.addService(proto["conn3x.analyzer.v1.Analyzer"], {
 server.bindAsync("unix:s", grpc.ServerCredentials.createInsecure(), () => console.log("conn3x|1|1.0.0|unix|s"));
 `;
 
-test("a program is pinned, asked about the deployment and each instance, and ended", slow, async () => {
-  const env = { CONN3X_PLUGINS: "allow" };
-  writeProgram(join(site.directory, ".conn3x/plugins/conn3x-analyzer-acme"), analyzerProgram());
-  write("conn3x.json", '{ "programs": { "conn3x-analyzer-acme": {} } }');
-  expect((await conn3x("lint -analyzer=acme", env)).text).toContain("is not pinned");
-  expect(await conn3x("init", env)).toMatchObject({ status: 0, stderr: "" });
-  expect(await conn3x("lint -analyzer=acme", env)).toMatchObject({
-    status: 1,
-    text: expect.stringMatching(/Failed to run analyzer "acme".*status 3/),
-  });
+test(
+  "pins an analyzer program, calls it for the deployment and for each instance, and then terminates it",
+  slow,
+  async () => {
+    const env = { CONN3X_PLUGINS: "allow" };
+    writeProgram(join(site.directory, ".conn3x/plugins/conn3x-analyzer-acme"), analyzerProgram());
+    write("conn3x.json", '{ "programs": { "conn3x-analyzer-acme": {} } }');
+    expect((await conn3x("lint -analyzer=acme", env)).text).toContain("is not pinned");
+    expect(await conn3x("init", env)).toMatchObject({ status: 0, stderr: "" });
+    expect(await conn3x("lint -analyzer=acme", env)).toMatchObject({
+      status: 1,
+      text: expect.stringMatching(/Failed to run analyzer "acme".*status 3/),
+    });
 
-  site.write(`${site.circuit}analyzer "acme" { mode = "0640" }\n`);
-  expect((await conn3x("apply -auto-approve -findings=f.json", env)).status).toBe(1);
-  const { findings } = JSON.parse(read("f.json"));
-  expect(findings).toMatchObject([
-    {
-      rule: "acme/mode",
-      severity: "error",
-      path: ["mode"],
-      instances: [{ address: 'conn3x_file.web__page["web1"]' }],
-    },
-    { rule: "acme/count", severity: "warning", message: expect.stringMatching(/^4 by \d+$/), instances: [] },
-  ]);
-  expect(isRunning(Number(findings[1].message.slice("4 by ".length)))).toBe(false);
-  expect(existsSync(site.path("srv/site"))).toBe(false);
-});
+    site.write(`${site.circuit}analyzer "acme" { mode = "0640" }\n`);
+    expect((await conn3x("apply -auto-approve -findings=f.json", env)).status).toBe(1);
+    const { findings } = JSON.parse(read("f.json"));
+    expect(findings).toMatchObject([
+      {
+        rule: "acme/mode",
+        severity: "error",
+        path: ["mode"],
+        instances: [{ address: 'conn3x_file.web__page["web1"]' }],
+      },
+      {
+        rule: "acme/count",
+        severity: "warning",
+        message: expect.stringMatching(/^4 by \d+$/),
+        instances: [],
+      },
+    ]);
+    expect(isRunning(Number(findings[1].message.slice("4 by ".length)))).toBe(false);
+    expect(existsSync(site.path("srv/site"))).toBe(false);
+  },
+);

@@ -1,6 +1,4 @@
-/**
- * @module A checkout that an attacker prepared, a directory of the operator beside it, and a host in this process.
- */
+/** @module Provides an attacker-controlled checkout, an operator's directory next to it, and an in-process host. */
 import {
   mkdirSync,
   mkdtempSync,

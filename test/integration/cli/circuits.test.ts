@@ -1,4 +1,7 @@
-/** `conn3x circuits`, and `source = "conn3x//NAME"`. What the circuits do on hosts is in test/e2e/circuits. */
+/**
+ * Tests `conn3x circuits` and `source = "conn3x//NAME"`. The tests in test/e2e/circuits apply these circuits to real
+ * hosts.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -20,7 +23,7 @@ afterEach(() => rmSync(cwd, { recursive: true }));
 
 const conn3x = (...args: string[]) => program.run(args, { cwd });
 
-/** @param calls arguments by circuit */
+/** Writes a configuration that calls ready-made circuits. `calls` maps each circuit name to its arguments in HCL. */
 const configure = (calls: Readonly<Record<string, string>>) => configureAll(Object.entries(calls));
 
 function configureAll(calls: readonly (readonly [name: string, given: string])[]): void {
@@ -33,12 +36,12 @@ function configureAll(calls: readonly (readonly [name: string, given: string])[]
   );
 }
 
-test("list and the index page have all of them", async () => {
+test("circuits list and the index page include every ready-made circuit", async () => {
   expect((await conn3x("circuits", "list")).stdout.match(/^\w+(?= {2,}[A-Z])/gm)).toEqual(names);
   expect(readFileSync(join(circuits, "README.md"), "utf8").match(/\w+(?=\/README)/g)).toEqual(names);
 });
 
-test("they are formatted, and have no file that compiling would leave behind", async () => {
+test("ready-made circuits are formatted and contain only circuit files and a README", async () => {
   expect(await conn3x("fmt", "-check", "-recursive", circuits)).toMatchObject({ status: 0, stdout: "" });
   const files = names.flatMap((name) => readdirSync(join(circuits, name)));
   expect(files.filter((file) => file !== "README.md" && !file.endsWith(".circuit.hcl"))).toEqual([]);
@@ -52,7 +55,7 @@ test.each(names)("%s has a transcript, an output, and variables with types and d
   expect(variables.filter((text) => !/^ {2}description +=.*^ {2}type +=/ms.test(text))).toEqual([]);
 });
 
-test("show has the page, variables and outputs, but not the generated ones", async () => {
+test("circuits show prints the README, variables and outputs, and omits generated names", async () => {
   const { stdout } = await conn3x("circuits", "show", "nginx");
   expect(stdout).toMatch(
     /"conn3x\/\/nginx".*sites \(required\).*ipv6 \(bool, default true\).*ports \(output\)/s,
@@ -60,7 +63,7 @@ test("show has the page, variables and outputs, but not the generated ones", asy
   expect(stdout).not.toContain("conn3x_");
 });
 
-test("copy overwrites nothing", async () => {
+test("circuits copy does not overwrite an existing directory", async () => {
   expect((await conn3x("circuits", "copy", "redis", "a/b")).stdout).toContain('source = "./a/b"');
   writeFileSync(join(cwd, "a/b/main.circuit.hcl"), "mine");
   expect(await conn3x("circuits", "copy", "redis", "a/b")).toMatchObject({
@@ -70,7 +73,7 @@ test("copy overwrites nothing", async () => {
   expect(readFileSync(join(cwd, "a/b/main.circuit.hcl"), "utf8")).toBe("mine");
 });
 
-test("a name is one of the list, never a path", async () => {
+test("rejects unknown circuit names and paths", async () => {
   configure({ ngnix: "", "../examples/fleet/modules/base": "" });
   const { stderr } = await conn3x("validate");
   expect(stderr.match(/Unknown ready-made circuit/g)).toHaveLength(2);
@@ -78,7 +81,7 @@ test("a name is one of the list, never a path", async () => {
   expect((await conn3x("circuits", "copy", "../docs", "x")).stderr).toContain("Unknown ready-made circuit");
 });
 
-test("only compiling writes, beside the caller, and what is no longer called is removed", async () => {
+test("only compile writes the circuits next to the caller, and it removes unused ones", async () => {
   configure({
     sshd: "",
     chrony: "",
@@ -96,7 +99,7 @@ test("only compiling writes, beside the caller, and what is no longer called is 
   expect((await conn3x("compile")).stdout).toContain("Removed conn3x_circuits/sshd/main.circuit.tf");
 });
 
-test("a misspelt optional attribute does not get its default", async () => {
+test("rejects a misspelt optional attribute instead of using the default", async () => {
   configure({
     firewall: 'allow = { db = { ports = [5432], form = ["10.0.0.0/8"] } }',
     nginx:
@@ -126,7 +129,7 @@ test.each([
   expect((await conn3x("validate")).stderr).toContain("would be stored in the state");
 });
 
-test("the name of a user is not taken for a password", async () => {
+test("does not mistake a user name for a password", async () => {
   configureAll([
     backup("sftp://al@store:22/a"),
     backup("sftp:al@store:/a"),
@@ -136,7 +139,7 @@ test("the name of a user is not taken for a password", async () => {
   expect(await conn3x("validate")).toMatchObject({ status: 0, stderr: "" });
 });
 
-test("each refuses a wrong value without a host", async () => {
+test("every ready-made circuit rejects invalid values without connecting to a host", async () => {
   const wrong = [
     ["accounts", "people = { al = { keys = [] } }", "must have at least one SSH key"],
     ["backup", 'repository = "/b"\npaths = ["/"]\npassword = "HUSH"', "at least 12 characters"],

@@ -1,5 +1,6 @@
 /**
- * Where Markdown and HTML go, and what else is shown meanwhile. The page itself is tested in test/engines/browser.
+ * Tests where Markdown and HTML reports are written, and the other output of those commands. test/engines/browser tests
+ * the HTML page.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +25,7 @@ const page = () => readFileSync(join(site.directory, "page.html"), "utf8");
 test.each([
   [["-format=html", "-out=missing/page.html"], "Failed to write HTML report"],
   [["-out=saved"], "-out requires -format=html"],
-])("apply %j is refused before anything is done", async (options, error) => {
+])("rejects apply %j before changing the host", async (options, error) => {
   expect(await conn3x("apply", ...options)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining(error),
@@ -32,24 +33,24 @@ test.each([
   expect(existsSync(site.path("srv/site"))).toBe(false);
 });
 
-test("-out gets the page and not the saved plan; after an error, not the page of the run before", async () => {
+test("writes the HTML report to -out instead of a saved plan, and replaces the previous report after an error", async () => {
   const { status, stdout } = await conn3x("plan", "-format=html", "-out", "page.html", "-detailed-exitcode");
   expect([status, stdout]).toEqual([2, expect.stringContaining("Plan: 1 of 1 host will change.")]);
   expect(page()).toContain(
     "<title>Conn3x plan: 1 of 1 host will change. 3 to create; 1 handler to run.</title>",
   );
-  // A limit that fits no host is an error, too (ansible/ansible#14693).
+  // A limit that matches no host is also an error (ansible/ansible#14693).
   expect(await conn3x("plan", "-format=html", "-out=page.html", "-limit=wbe1")).toMatchObject({ status: 1 });
   expect(page()).toContain("<summary>Error: Unknown host");
 });
 
-test("standard output has the result of an apply alone: its plan and question are on standard error", async () => {
+test("prints the apply result to standard output, and the plan and approval prompt to standard error", async () => {
   const { stdout, stderr } = await conn3x("apply", "-format=markdown");
   expect(stdout).toMatch(/^### Conn3x apply\n\n\*\*Apply complete.*3 created; 1 handler ran/);
   expect(stderr).toMatch(/Plan: 1 of 1 host will change.*Enter a value:/s);
 });
 
-test("drift keeps its exit status", async () => {
+test("drift exits with 2 when it reports drift as Markdown", async () => {
   writeFileSync(site.path("srv/site/page"), "by hand\n");
   const { status, stdout } = await conn3x("drift", "-format=markdown");
   expect([status, stdout]).toEqual([

@@ -1,4 +1,4 @@
-/** A state that was edited by hand: what cannot be understood of it is said. */
+/** Tests that invalid parts of a manually edited state are reported. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -22,7 +22,7 @@ afterAll(async () => {
   await site?.remove();
 });
 
-test("private data that is none of ours", async () => {
+test("warns about invalid private data", async () => {
   const text = good.replace(/"private":"[^"]+"/, `"private": "${Buffer.from("no JSON").toString("base64")}"`);
   expect(text).not.toBe(good);
   writeFileSync(state(), text);
@@ -30,10 +30,10 @@ test("private data that is none of ours", async () => {
   expect(status).toBe(0);
   expect(stdout).toContain("Invalid private data in the state");
   writeFileSync(state(), good);
-  expect((await conn3x("plan")).stdout).not.toContain("cannot be read");
+  expect((await conn3x("plan")).stdout).not.toContain("Invalid private data");
 });
 
-test("a module that is no address", async () => {
+test("reports an invalid module address as a corrupt state", async () => {
   writeFileSync(state(), good.replace('"mode": "managed"', '"module": "web[",\n      "mode": "managed"'));
   const { status, stderr } = await conn3x("plan");
   expect(status).toBe(1);

@@ -1,6 +1,6 @@
 /**
- * Ephemeral variables reach hosts, and are in nothing that a run prints or stores: no state, no saved plan, no log. A saved
- * plan wants them again.
+ * Tests that ephemeral variables reach hosts but never appear in the output, the state, a saved plan or a log. Applying
+ * a saved plan requires their values again.
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -36,7 +36,7 @@ afterAll(async () => {
 const onHost = () => readFileSync(site.path("srv/site/token"), "utf8");
 
 function expectNoTrace(what: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${what} has ${trace}`).toBe(false);
+  for (const trace of traces) expect(text.includes(trace), `${what} contains ${trace}`).toBe(false);
 }
 
 function expectNoFileHasIt(directory = site.directory): void {
@@ -51,7 +51,7 @@ function expectNoFileHasIt(directory = site.directory): void {
   }
 }
 
-/** @param secret value of the variable; undefined: nothing gives it one */
+/** Runs `conn3x` and checks that the secret did not leak. If `secret` is undefined, the variable is left unset. */
 async function run(secret: string | undefined, ...args: readonly string[]) {
   const outcome = await program.run(args, {
     cwd: site.directory,
@@ -62,7 +62,7 @@ async function run(secret: string | undefined, ...args: readonly string[]) {
   return outcome;
 }
 
-test("a value is written, compared and logged without being kept", async () => {
+test("writes an ephemeral value to the host and detects changes without storing or logging it", async () => {
   expect(await run(undefined, "validate")).toMatchObject({ status: 0 });
   const missing = await run(undefined, "plan");
   expect([missing.status, missing.stderr]).toEqual([1, expect.stringContaining("No value for variable")]);
@@ -81,7 +81,7 @@ test("a value is written, compared and logged without being kept", async () => {
   expect(onHost()).toBe(`<${secrets[0]}>`);
 });
 
-test("a saved plan asks for it again, and takes what it is then", async () => {
+test("requires the ephemeral value again to apply a saved plan", async () => {
   const [before, after] = secrets;
   expect((await run(before, "plan", "-var=text=other", "-out=tfplan")).status).toBe(0);
   expect((await run(undefined, "show", "tfplan")).stdout).toContain(

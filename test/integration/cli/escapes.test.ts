@@ -1,6 +1,6 @@
 /**
- * What is between HCL and the bytes on a host: only `$${` and `%%{` are escapes, and no shell of ours touches the rest.
- * Each text goes through a quoted string, a heredoc, a template file and a command.
+ * Tests that strings reach a host unchanged: only `$${` and `%%{` are escapes, and the shell that Conn3x uses expands
+ * nothing. Each string is passed through a quoted string, a heredoc, a template file and a command.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
-/** As written in a heredoc or template file, and the bytes that are to reach the host. */
+/** Pairs of the source text in a heredoc or template file and the bytes expected on the host. */
 const texts: readonly (readonly [written: string, bytes: string])[] = [
   ["$${X} and $$${Y}", "${X} and $${Y}"],
   ["$$(cmd) $$ $$releasever $1 $", "$$(cmd) $$ $$releasever $1 $"],
@@ -24,7 +24,7 @@ const texts: readonly (readonly [written: string, bytes: string])[] = [
 ];
 const written = texts.map(([text]) => `${text}\n`).join("");
 const bytes = texts.map(([, text]) => `${text}\n`).join("");
-/** The same as a quoted string. */
+/** The source text as a quoted HCL string. */
 const quoted = `"${written.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n").replaceAll("\t", "\\t")}"`;
 
 let program: Program;
@@ -92,7 +92,7 @@ afterAll(async () => {
 });
 
 describe("escapes", () => {
-  test("reach the host as the bytes that they stand for, and a second plan is empty", async () => {
+  test("are decoded to the expected bytes on the host, and a second plan is empty", async () => {
     const applied = await program.run(["apply", "-auto-approve"], { cwd: directory });
     expect(applied.status, applied.stdout + applied.stderr).toBe(0);
     for (const name of ["quoted", "heredoc", "template", "command"]) {

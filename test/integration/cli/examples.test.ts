@@ -1,5 +1,6 @@
 /**
- * Examples are valid, and plan without a host: nothing is stored yet that would have to be read.
+ * Checks that the examples are valid and can be planned without a reachable host, because there is no state to refresh
+ * yet.
  */
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,8 +22,11 @@ afterAll(() => {
   if (copies !== undefined) rmSync(copies, { recursive: true });
 });
 
-/** The others run in `test/e2e/examples`, `test/e2e/constructs.test.ts` and `test/engines/plugin-package.test.ts`. */
-test.each(["fleet", "web"])("%s", async (name) => {
+/**
+ * The other examples are tested in `test/e2e/examples`, `test/e2e/constructs.test.ts` and
+ * `test/engines/plugin-package.test.ts`.
+ */
+test.each(["fleet", "web"])("validates and plans the %s example", async (name) => {
   const cwd = join(copies, name);
   expect(await program.run(["validate"], { cwd })).toMatchObject({ status: 0, stderr: "" });
   const planned = await program.run(["plan", "-detailed-exitcode"], { cwd });

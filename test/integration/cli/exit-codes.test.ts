@@ -1,6 +1,6 @@
 /**
- * Exit statuses are a promise (docs/concepts/plans.md): each command, with a host that cannot be read for one reason or another, beside one
- * that can, alone, and left out.
+ * Tests the exit codes that docs/concepts/plans.md guarantees. Each command runs with an unreadable host in three ways:
+ * together with a healthy host, alone, and excluded by `-limit`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +22,9 @@ const conn3x = (...args: readonly string[]) => program.run(args, { cwd: site.dir
 
 type Row = readonly [command: readonly string[], beside: number, alone: number, leftOut: number];
 
-/** Nothing differs on a host; but a login that was edited is something that an apply records. */
+/**
+ * The hosts have no drift, but the edited login settings count as a change because an apply records them in the state.
+ */
 const rows: readonly Row[] = [
   [["plan"], 0, 0, 0],
   [["plan", "-detailed-exitcode"], 2, 2, 0],
@@ -32,10 +34,10 @@ const rows: readonly Row[] = [
   [["plan", "-detailed-exitcode", "-var=text=after"], 2, 2, 2],
 ];
 
-/** A host that refuses the login, lets nobody become root, has another key. */
+/** These hosts refuse the login, deny privilege escalation and present a different host key, respectively. */
 describe.each(["otherkey", "nobody", "changed"])("a host that cannot be read: %s", (name) => {
   test.each(rows)(
-    "%j exits with %i beside another, %i alone, %i left out",
+    "%j exits with %i together with a healthy host, %i alone and %i when excluded",
     { timeout: 60_000 },
     async (...row) => {
       const [command, ...expected] = row;
@@ -43,7 +45,7 @@ describe.each(["otherkey", "nobody", "changed"])("a host that cannot be read: %s
       const options = at === -1 ? command : command.slice(0, at);
       const rest = at === -1 ? [] : command.slice(at);
       const limits = [`-limit=a1,${name}`, `-limit=${name}`, `-limit=a1,${name},!${name}`];
-      // They take turns where they lock the state.
+      // The runs are concurrent, so commands that lock the state must wait for the lock.
       const turns = /^(?:apply|refresh|plan)$/.test(command[0]!) ? ["-lock-timeout=30s"] : [];
       const done = await Promise.all(
         limits.map((limit) => conn3x(...options, ...turns, "-var=trouble=true", limit, ...rest)),
@@ -56,12 +58,12 @@ describe.each(["otherkey", "nobody", "changed"])("a host that cannot be read: %s
   );
 });
 
-test("refresh exits with 1 where a host was not read", { timeout: 60_000 }, async () => {
+test("refresh exits with 1 if a host was not read", { timeout: 60_000 }, async () => {
   expect(await conn3x("refresh", "-var=trouble=true")).toMatchObject({ status: 1 });
   expect(await conn3x("refresh")).toMatchObject({ status: 0 });
 });
 
-test("the documentation promises the same", () => {
+test("the documentation lists the exit codes of every tested command", () => {
   const documentation = readFileSync(join(import.meta.dirname, "../../../docs/concepts/plans.md"), "utf8");
   for (const [command] of rows) {
     const words = command.filter((word) => !/^-(?:auto|var|-)|^true$/.test(word));
@@ -69,7 +71,7 @@ test("the documentation promises the same", () => {
   }
 });
 
-test("a host with nothing but a command is not counted as read when it cannot be", {
+test("does not count an unreadable host as read when it has only a command step", {
   timeout: 60_000,
 }, async () => {
   const cwd = join(site.directory, "commands");
@@ -87,7 +89,7 @@ test("a host with nothing but a command is not counted as read when it cannot be
   });
 });
 
-describe("all hosts are gone", () => {
+describe("when all hosts are unreachable", () => {
   beforeAll(() => site.host.close());
 
   test.each<readonly [readonly string[], number]>([

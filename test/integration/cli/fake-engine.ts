@@ -1,13 +1,12 @@
-/**
- * @module A shell script that passes for OpenTofu and does what a test wants of it.
- */
+/** @module Creates a shell script that impersonates OpenTofu in tests. */
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * @param directory that the script is put in; what it was called with is in `calls` there, a line for each call
- * @param cases of the shell's `case "$*" in`: `"state pull") exit 1;;`. What fits none succeeds without a word
- * @returns the script's path
+ * Writes a fake engine script that logs the arguments of each call as one line in the file `calls`.
+ * @param directory the directory for the script and its `calls` file
+ * @param cases branches of `case "$*" in`, such as `"state pull") exit 1;;`. Unmatched commands succeed silently.
+ * @returns the path of the script
  */
 export function fakeEngine(directory: string, cases: string): string {
   const path = join(directory, "engine");

@@ -1,6 +1,6 @@
 /**
- * @module Does what a page of the documentation says: writes its files, runs its commands in their order, and expects what it
- * shows of their output. `…` on a line of its own stands for any lines.
+ * @module Executes a documentation page: writes its files, runs its commands in order and checks the documented output.
+ * A line that contains only `…` matches any number of lines.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,13 +8,16 @@ import { expect } from "vitest";
 
 export interface Reader {
   readonly directory: string;
-  /** Replaces the page's hosts and paths by those of the test, in files, commands and output. */
+  /**
+   * Replaces the hosts and paths on the page with the test's hosts and paths. It is applied to files, commands and
+   * output.
+   */
   readonly ours: (text: string) => string;
-  /** Runs `conn3x`. @returns its output */
+  /** Runs `conn3x` and returns its output. */
   readonly run: (args: readonly string[]) => Promise<string>;
 }
 
-/** @param page its path from `docs` @returns the number of commands */
+/** Executes the page at the given path, relative to `docs`, and returns the number of commands that were run. */
 export async function followPage(page: string, { directory, ours, run }: Reader): Promise<number> {
   const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
   let commands = 0;
@@ -32,7 +35,7 @@ export async function followPage(page: string, { directory, ours, run }: Reader)
       for (const passage of shown) {
         const expected = masked(ours(passage));
         const at = rest.indexOf(expected);
-        expect(at, `${command} shows\n${passage}\nin\n${rest}`).toBeGreaterThanOrEqual(0);
+        expect(at, `${command} should print\n${passage}\nin\n${rest}`).toBeGreaterThanOrEqual(0);
         rest = rest.slice(at + expected.length);
       }
       commands++;
@@ -41,13 +44,16 @@ export async function followPage(page: string, { directory, ours, run }: Reader)
   return commands;
 }
 
-/** What differs from run to run: times, and the columns and breaks of rows, which follow from the length of paths. */
+/**
+ * Normalizes output that varies between runs: durations, and the column widths and line breaks that depend on path
+ * lengths.
+ */
 const masked = (text: string): string =>
   text.replace(/after [\d.m]+s/g, "after 0.0s").replace(/(?<=\S)(?: {2,}|\n {6}(?=[a-z]))/g, "  ");
 
 interface Step {
   readonly command: string;
-  /** Passages that follow each other. */
+  /** The passages that must appear in the output, in order. */
   readonly shown: readonly string[];
 }
 
@@ -67,6 +73,6 @@ function stepsOf(block: string): readonly Step[] {
     });
 }
 
-/** Words of a command line as the shell takes them, as far as the pages go: single quotes. */
+/** Splits a command line into words. Only single quotes are supported, because the pages use no other shell quoting. */
 const words = (command: string): readonly string[] =>
   [...command.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain!);

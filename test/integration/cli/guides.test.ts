@@ -1,5 +1,5 @@
 /**
- * Checks the how-to guides. Guides with named files are followed on a host inside this process, and standalone HCL
+ * Checks the how-to guides. Guides with named files are executed against an in-process host, and standalone HCL
  * examples are validated.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,6 +1,4 @@
-/**
- * `-log` and `-v`: what is in them, and that nothing secret is.
- */
+/** Tests the output of `-log` and `-v`, and checks that it contains no secrets. */
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
@@ -97,7 +95,7 @@ const run = (...args: string[]) => program.run(args, { cwd: site.directory, env 
 const log = (): string => readFileSync(join(logs(), "web1.log"), "utf8");
 const reversed = (text: string): string => [...text].reverse().join("");
 
-test("X11: every command that asks hosts writes what it asked and what they answered, and nothing secret", async () => {
+test("X11: every command that connects to hosts logs its requests and responses without secrets", async () => {
   site.write(circuit());
   for (const [args, says] of [
     [["plan"], ["read conn3x_file"]],
@@ -140,7 +138,7 @@ test("X11: every command that asks hosts writes what it asked and what they answ
   }
 });
 
-test("standard output is the same with and without", async () => {
+test("-v and -log do not change standard output", async () => {
   site.write(site.circuit);
   const plain = await run("plan");
   const spoken = await run("plan", "-v", "-log", "logs");
@@ -152,7 +150,7 @@ test("standard output is the same with and without", async () => {
   expect((await run("plan")).stderr).toBe("");
 });
 
-test("a host that refuses the login says what was tried", async () => {
+test("logs the attempted authentication methods when a host refuses the login", async () => {
   site.write(site.circuit.replace('private_key_file = "key"', 'password = "pl4nted-wrong"'));
   const refused = await run("apply", "-auto-approve", "-log=logs");
   expect(refused.status).toBe(1);
@@ -162,7 +160,7 @@ test("a host that refuses the login says what was tried", async () => {
   expect(log()).not.toContain("pl4nted");
 });
 
-test("a directory that cannot be had ends the command before any host is asked", async () => {
+test("fails before connecting to any host if the log directory cannot be created", async () => {
   site.write(site.circuit);
   writeFileSync(join(site.directory, "file"), "");
   const refused = await run("plan", "-log=file");

@@ -1,5 +1,6 @@
 /**
- * What is the matter with one host ends no command for the others: what is stored about it stays, with one warning.
+ * Tests that a problem with one host does not stop a command on the other hosts. The state of the failing host is kept,
+ * and one warning is reported.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -37,8 +38,8 @@ const expectWarned = (output: string): void => {
   }
 };
 
-describe("hosts with troubles", () => {
-  test("are nobody else's: plan, apply, drift, refresh and run", { timeout: 120_000 }, async () => {
+describe("failing hosts", () => {
+  test("do not affect other hosts in plan, apply, drift, refresh and run", { timeout: 120_000 }, async () => {
     expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
     const before = contents();
     const stored = Object.fromEntries(Object.keys(site.troubles).map((name) => [name, stateOf(name)]));
@@ -74,14 +75,14 @@ describe("hosts with troubles", () => {
 
     const destroyed = await conn3x("destroy", "-auto-approve", ...troubled);
     expect(destroyed.status).toBe(1);
-    // What was made at another address is removed there.
+    // Only the port of the "port" host was edited, so its object is removed through the address stored in the state.
     for (const name of Object.keys(site.troubles))
       expect([name, stateOf(name) === undefined]).toEqual([name, name === "port"]);
     for (const name of site.healthy) expect(stateOf(name)).toBeUndefined();
     expect(await conn3x("destroy", "-auto-approve")).toMatchObject({ status: 0 });
   });
 
-  test("are nobody else's: import", { timeout: 120_000 }, async () => {
+  test("do not affect other hosts in import", { timeout: 120_000 }, async () => {
     const names = [...site.healthy, ...Object.keys(site.troubles)];
     for (const name of names) writeFileSync(site.file(name), "before");
     const take = (name: string) =>

@@ -1,6 +1,6 @@
 /**
- * @module A circuit on one host under many names, each with a trouble of its own when that is asked for: a host's trouble is
- * nobody else's.
+ * @module Provides a circuit that lists one host under many names. With `-var=trouble=true`, all but two of the names
+ * fail, each in a different way.
  */
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,20 +9,20 @@ import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-ho
 import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
 
 export interface Trouble {
-  /** Settings in place of good ones. */
+  /** The login settings that override the working ones. */
   readonly settings: string;
-  /** Summary of what is said. */
+  /** The summary of the expected diagnostic. */
   readonly summary: string;
 }
 
 export interface TroubledSite {
   readonly directory: string;
   readonly host: DemoHost;
-  /** By the host's name. */
+  /** The failure of each failing host, keyed by host name. */
   readonly troubles: Readonly<Record<string, Trouble>>;
-  /** Names without trouble: the first and the last. */
+  /** The names of the two healthy hosts, which sort first and last. */
   readonly healthy: readonly [string, string];
-  /** Path of the file that is managed under a name. */
+  /** Returns the path of the file that is managed for the given host name. */
   file(name: string): string;
   remove(): Promise<void>;
 }

@@ -1,6 +1,4 @@
-/**
- * Plan, apply and destroy through the program, on a host inside this process.
- */
+/** Tests plan, apply and destroy in the built program, using an in-process host. */
 import {
   existsSync,
   mkdirSync,
@@ -81,14 +79,17 @@ circuit "web" {
 }
 `;
 
-/** The stand-in's record of the service's present start. */
+/**
+ * Returns the ID that the fake service manager recorded for the current start of the service, or undefined if it is
+ * stopped.
+ */
 function startId(): string | undefined {
   const path = join(host.root, "run/units/web.service/active");
   return existsSync(path) ? readFileSync(path, "utf8") : undefined;
 }
 
-describe("the main job", () => {
-  test("a plan shows what would be made, and touches nothing", async () => {
+describe("the core workflow", () => {
+  test("plan shows the objects to create without changing the host", async () => {
     const { status, stdout, stderr } = await conn3x("plan");
     expect([status, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(/^ {2}\+ page +file \S+ +web1\s+will be created$/m);
@@ -103,7 +104,7 @@ describe("the main job", () => {
     expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 2 });
   });
 
-  test("an apply makes it and runs the handler", async () => {
+  test("apply creates the objects and runs the handler", async () => {
     const { status, stdout, stderr } = await conn3x("apply", "-auto-approve");
     expect([status, stderr]).toEqual([0, ""]);
     expect(stdout).toContain("web / page on web1: Creating...\n");
@@ -116,7 +117,7 @@ describe("the main job", () => {
     expect(startId()).toBeDefined();
   });
 
-  test("then there is nothing to do", async () => {
+  test("a second plan and apply make no changes", async () => {
     const { status, stdout } = await conn3x("plan", "-detailed-exitcode");
     expect(status).toBe(0);
     expect(stdout).toContain("No changes.");
@@ -125,14 +126,14 @@ describe("the main job", () => {
     expect(startId()).toBe(before);
   });
 
-  test("the state can be shown", async () => {
+  test("show prints the state", async () => {
     const { status, stdout } = await conn3x("show");
     expect(status).toBe(0);
     expect(stdout).toContain('# conn3x_file.web__page["web1"]:\nresource "conn3x_file" "web__page" {\n');
     expect(stdout).toMatch(/^ {4}content\s+= <<-EOT\n {8}hello\n {4}EOT$/m);
   });
 
-  test("an edit on the host is shown and put back, and the handler runs again", async () => {
+  test("reports and reverts a manual edit on the host, and runs the handler again", async () => {
     writeFileSync(file(), "tampered\n");
     const planned = await conn3x("plan", "-detailed-exitcode");
     expect(planned.status).toBe(2);
@@ -143,7 +144,7 @@ describe("the main job", () => {
     expect(planned.stdout).toMatch(
       /^ {2}! restart +service web restart +web1\s+will run because page will change$/m,
     );
-    // C12: without a read nothing is found.
+    // C12: drift is not detected without a refresh.
     expect(await conn3x("plan", "-refresh=false", "-detailed-exitcode")).toMatchObject({ status: 0 });
     const before = startId();
     expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
@@ -151,7 +152,7 @@ describe("the main job", () => {
     expect(startId()).not.toBe(before);
   });
 
-  test("variables come from the environment, files and the command line", async () => {
+  test("reads variables from the environment, files and the command line", async () => {
     const env = { TF_VAR_text: "from the environment" };
     const fromEnvironment = await program.run(["plan"], { cwd: directory, env });
     expect(fromEnvironment.stdout).toContain("+ from the environment\n");
@@ -161,7 +162,7 @@ describe("the main job", () => {
     rmSync(join(directory, "x.auto.tfvars"));
   });
 
-  test("a host that is away is a warning for a plan and an error for what must be done there", async () => {
+  test("an unreachable host is a warning in a plan, and an error in an apply that must change it", async () => {
     const elsewhere = circuit().replace(`port = ${host.port}`, "port = 1");
     writeFileSync(join(directory, "web.circuit.hcl"), elsewhere);
     const planned = await conn3x("plan");
@@ -177,7 +178,7 @@ describe("the main job", () => {
     writeFileSync(join(directory, "web.circuit.hcl"), circuit());
   });
 
-  test("destroy takes away what was made", async () => {
+  test("destroy removes the created objects", async () => {
     expect(await conn3x("destroy")).toMatchObject({ status: 1 });
     const { status, stdout } = await conn3x("destroy", "-auto-approve");
     expect(status, stdout).toBe(0);
@@ -188,7 +189,7 @@ describe("the main job", () => {
 });
 
 describe("^C", () => {
-  test("lets what runs finish, starts nothing new, and leaves a state to go on from", async () => {
+  test("finishes running operations, starts no new ones, and saves a state from which the apply can resume", async () => {
     let sent = false;
     const { status, stdout, stderr } = await program.run(["apply", "-auto-approve"], {
       cwd: directory,
@@ -210,8 +211,8 @@ describe("^C", () => {
   });
 });
 
-describe("what is not ours", () => {
-  test("is kept, and said to be kept", async () => {
+describe("objects that Conn3x did not create", () => {
+  test("are left on the host by destroy, which reports this", async () => {
     mkdirSync(join(host.root, "srv/site"), { recursive: true });
     writeFileSync(join(host.root, "srv/site/theirs"), "");
     expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
@@ -230,7 +231,7 @@ describe("what is not ours", () => {
     rmSync(join(host.root, "srv"), { recursive: true });
   });
 
-  test("stays in a directory of ours, which is then kept with it", async () => {
+  test("prevent the removal of a managed directory that contains them", async () => {
     expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
     writeFileSync(join(host.root, "srv/site/theirs"), "");
     const { status, stdout } = await conn3x("destroy", "-auto-approve");
@@ -244,7 +245,7 @@ describe("what is not ours", () => {
 describe("output that cannot be written", () => {
   const left = () => readdirSync(directory).filter((name) => /lock|journal/.test(name));
 
-  test("a reader that goes away stops an apply as ^C does", async () => {
+  test("stops an apply gracefully, like ^C, when standard output is closed", async () => {
     const { status, stderr } = await program.run(["apply", "-auto-approve"], {
       cwd: directory,
       close: (stdout) => stdout.includes("web / site on web1: Creating..."),
@@ -261,13 +262,13 @@ describe("output that cannot be written", () => {
     expect(await conn3x("destroy", "-auto-approve")).toMatchObject({ status: 0 });
   });
 
-  test("a full disk is said, and leaves no lock", async () => {
+  test("reports a full disk and releases the lock", async () => {
     const { status, stderr } = await program.run(["plan"], { cwd: directory, stdout: "/dev/full" });
     expect(status).toBe(1);
     expect(stderr).toContain(
       "Error: Failed to write output\n\nConn3x cannot write to standard output: no space left",
     );
-    expect(stderr).not.toContain("defect");
+    expect(stderr).not.toMatch(/bug\s+in\s+Conn3x/);
     expect(left()).toEqual([]);
   });
 });
@@ -285,7 +286,7 @@ describe("approval", () => {
     expect(existsSync(file())).toBe(status === 0);
   });
 
-  test("is not asked for with -input=false", async () => {
+  test("is not requested with -input=false", async () => {
     const { status, stderr } = await program.run(["destroy", "-input=false"], {
       cwd: directory,
       input: "yes\n",
@@ -296,7 +297,7 @@ describe("approval", () => {
 });
 
 describe("demo", () => {
-  test("plays to its end and leaves nothing", async () => {
+  test("runs to completion and removes its temporary files", async () => {
     const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
     const { status, stdout, stderr } = await program.run(["demo"], { env: { TMPDIR: temporary } });
     expect([status, stderr], stdout).toEqual([0, ""]);
@@ -306,7 +307,7 @@ describe("demo", () => {
     rmSync(temporary, { recursive: true });
   });
 
-  test("ends soon, and leaves nothing, when nobody reads it any more", async () => {
+  test("exits early and removes its temporary files when standard output is closed", async () => {
     const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
     const close = (stdout: string) => stdout.includes("1. The host");
     const { status, stdout } = await program.run(["demo"], { env: { TMPDIR: temporary }, close });
@@ -315,7 +316,7 @@ describe("demo", () => {
     rmSync(temporary, { recursive: true });
   });
 
-  test("leaves nothing after ^C either", async () => {
+  test("removes its temporary files after ^C", async () => {
     const temporary = mkdtempSync(join(tmpdir(), "conn3x-cli-demo-"));
     let sent = false;
     const { status } = await program.run(["demo"], {

@@ -1,6 +1,6 @@
 /**
- * Names, values and texts that would control a terminal, in everything that comes from elsewhere: a state, a checkout's files
- * and their names. Whatever is shown to people has them in a visible form.
+ * Tests that terminal control sequences from untrusted sources are escaped in human-readable output. The sources are
+ * the state, the files of a checkout and their names.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,9 +10,12 @@ import { bundleProgram, type Program } from "../../support/program.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
-/** Sets a title, clears the screen in both forms, hides text, and turns the direction of writing. */
+/**
+ * Sequences that set the window title, clear the screen (7-bit and 8-bit forms), hide text and reverse the text
+ * direction.
+ */
 const evil = "\x1b]0;x\x07\x1b[2J\u009b2J\x1b[8m\u202e";
-// biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what it looks for
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects control characters
 const steering = /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e]/;
 
 let program: Program;
@@ -85,7 +88,7 @@ test.each([
   ["validate"],
   ["validate", "-json"],
   ["compile", "-check"],
-])("conn3x %s %s shows nothing that controls a terminal", async (...args) => {
+])("conn3x %s %s prints no terminal control characters", async (...args) => {
   for (const broken of [true, false]) {
     const cwd = mkdtempSync(join(folder, "run-"));
     writeFileSync(join(cwd, "terraform.tfstate"), JSON.stringify(state()));
@@ -98,13 +101,13 @@ test.each([
   }
 });
 
-test("conn3x fmt neither, of names and contents of files", async () => {
+test("conn3x fmt escapes control characters in file names and contents", async () => {
   const { stdout, stderr } = await program.run(["fmt", "-check", "-diff"], { cwd: join(folder, "files") });
   expect(stdout).toContain('variable "a" {}');
   expect(`${stdout}${stderr}`).not.toMatch(steering);
 });
 
-test("what is for programs is as it is", async () => {
+test("output -raw does not escape control characters", async () => {
   const { stdout } = await program.run(["output", "-raw", `o${evil}`], { cwd: folder });
   expect(stdout).toBe(evil);
 });

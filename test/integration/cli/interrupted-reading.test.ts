@@ -1,6 +1,4 @@
-/**
- * ^C while hosts are read: a host that does not answer keeps nobody waiting for its time limit.
- */
+/** Tests that ^C during a refresh exits without waiting for the connection timeout of an unresponsive host. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server } from "node:net";
@@ -12,7 +10,7 @@ import { bundleProgram, type Program } from "../../support/program.ts";
 let program: Program;
 let silent: Server;
 let directory: string;
-/** Called when somebody connects to the host that says nothing. */
+/** Called when a client connects to the unresponsive host. */
 let connected = (): void => {};
 
 beforeAll(async () => {
@@ -53,7 +51,7 @@ beforeEach(() => {
 });
 
 test.each([["plan"], ["apply", "-auto-approve"]])(
-  "%s ends at once, with nothing done and nothing left",
+  "%s exits immediately without making changes or leaving files behind",
   async (...args) => {
     const child = spawn(process.execPath, [program.file, ...args], { cwd: directory });
     let output = "";

@@ -1,6 +1,6 @@
 /**
- * `-json`: lines in the form of OpenTofu's machine-readable UI, and the plan in the form of its JSON plan. Which members
- * they have was seen in what OpenTofu 1.12.6 printed for resources of its own.
+ * Tests that `-json` follows OpenTofu's machine-readable UI and JSON plan formats. The expected fields were taken from
+ * the output of OpenTofu 1.12.6 for its built-in resources.
  */
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -58,8 +58,8 @@ const page = {
   urn: "urn:conn3x:default::.::conn3x_file::web__page@web1",
 };
 
-describe("lines", () => {
-  test("of a plan", async () => {
+describe("-json output", () => {
+  test("reports the planned changes and outputs of a plan", async () => {
     const { status, all, of } = await lines("plan", "-json");
     expect(status).toBe(0);
     expect(all[0]).toMatchObject({ type: "version", conn3x: "1.2.3", ui: "1.2" });
@@ -83,7 +83,7 @@ describe("lines", () => {
     ]);
   });
 
-  test("of an apply", async () => {
+  test("reports the progress and result of an apply", async () => {
     const refused = await program.run(["apply", "-json"], { cwd: site.directory });
     expect([refused.status, refused.stderr.includes("Missing -auto-approve option")]).toEqual([1, true]);
     const { status, of } = await lines("apply", "-json", "-auto-approve");
@@ -114,7 +114,7 @@ describe("lines", () => {
     });
   });
 
-  test("of drift, and of a replacement", async () => {
+  test("reports drift and replacements", async () => {
     chmodSync(site.path("srv/site/page"), 0o600);
     const { of } = await lines("plan", "-json");
     expect(of("resource_drift")).toMatchObject([
@@ -133,7 +133,7 @@ describe("lines", () => {
     }
   });
 
-  test("of what is wrong", async () => {
+  test("reports errors as diagnostics", async () => {
     site.write(site.circuit.replace("directory {", "directry {"));
     const { status, all } = await lines("plan", "-json");
     expect(status).toBe(1);
@@ -148,7 +148,7 @@ describe("lines", () => {
 });
 
 describe("the plan as JSON", () => {
-  test("has OpenTofu's members, and ours", async () => {
+  test("contains both OpenTofu's fields and the Conn3x fields", async () => {
     const args = ["plan", "-plan-json=plan.json", "-var", "secret=other"];
     expect(await program.run(args, { cwd: site.directory })).toMatchObject({ status: 0 });
     const plan = JSON.parse(readFileSync(join(site.directory, "plan.json"), "utf8"));
@@ -199,7 +199,7 @@ describe("the plan as JSON", () => {
 describe("a saved plan", () => {
   const conn3x = (...args: string[]) => program.run(args, { cwd: site.directory });
 
-  test("is shown, and applied as it was made", async () => {
+  test("can be shown, and is applied exactly as planned", async () => {
     const made = await conn3x("plan", "-out=saved", "-var", "text=saved");
     expect(made.stdout).toContain(
       "\nSaved the plan to saved. To apply exactly this plan, run: conn3x apply saved\n",
@@ -238,8 +238,8 @@ describe("a saved plan", () => {
   });
 });
 
-describe("parts", () => {
-  test("are chosen by host, circuit, step and address", async () => {
+describe("targeting", () => {
+  test("selects instances by host, circuit, step and address", async () => {
     const chosen = async (...args: string[]) => {
       const { of } = await lines("plan", "-json", ...args);
       return of("planned_change").map(

@@ -1,6 +1,6 @@
 /**
- * A checkout of somebody else's: everything in a configuration that can start a program on this machine is in it. Commands
- * that need no host start nothing, whatever it says, and with `-no-exec` no command does.
+ * Tests an untrusted checkout that uses every setting that can start a local program. Commands that need no host must
+ * never start a program. With `-no-exec`, no command may start one.
  */
 import {
   existsSync,
@@ -35,7 +35,7 @@ beforeEach(() => rmSync(started(), { force: true }));
 const started = () => join(folder, "started");
 const trap = (name: string) => `touch ${join(folder, "traps", name)}`;
 
-/** Written by every start of a program and every connection of the process that it is loaded into. */
+/** Returns a preload script that records every program start and network connection of the process. */
 const recorder = () => `
 const { appendFileSync } = require("node:fs");
 const { ChildProcess, spawnSync } = require("node:child_process");
@@ -47,7 +47,7 @@ const { connect } = require("node:net").Socket.prototype;
 require("node:net").Socket.prototype.connect = function (...args) { note("connection"); return connect.apply(this, args); };
 `;
 
-/** By name: hosts whose login starts a program. */
+/** Login settings that start a local program, keyed by host name. */
 const logins = {
   proxy: () => `proxy_command = "${trap("proxy")}; cat"`,
   file: () => 'ssh_config_file = "ssh_config"',
@@ -58,7 +58,7 @@ const logins = {
 
 const files = () => ({
   "recorder.cjs": recorder(),
-  // On the PATH of the program, as a checkout's own tools may be.
+  // These are on the PATH, as tools from a checkout could be.
   "bin/tofu": `#!/bin/sh\n${trap("tofu")}\n`,
   "bin/terraform": `#!/bin/sh\n${trap("terraform")}\n`,
   "bin/ssh": `#!/bin/sh\n${trap("ssh")}\n`,
@@ -123,7 +123,7 @@ const run = (...args: string[]): Promise<Outcome> =>
 const traps = () => readdirSync(join(folder, "traps"));
 const recorded = () => (existsSync(started()) ? readFileSync(started(), "utf8").trim().split("\n") : []);
 
-describe("starts nothing and connects to nothing", () => {
+describe("commands that need no host start no programs and open no connections", () => {
   test.each([
     ["validate"],
     ["validate", "-json"],
@@ -140,7 +140,7 @@ describe("starts nothing and connects to nothing", () => {
     ["version"],
   ])("conn3x %s %s %s %s", async (...args) => {
     const { status, stderr } = await run(...args);
-    // It did its work.
+    // Make sure that the command ran to completion.
     expect([status, stderr]).toEqual([
       args[0] === "fmt" && args.length > 1 ? expect.anything() : 0,
       expect.any(String),
@@ -150,7 +150,7 @@ describe("starts nothing and connects to nothing", () => {
 });
 
 describe("with -no-exec", () => {
-  test("every host whose login starts a program is an error that says so", async () => {
+  test("reports an error for every host whose login requires a local program", async () => {
     const { status, stderr } = await run("plan", "-no-exec");
     expect(status).toBe(1);
     for (const what of ["The proxy command", 'The "local" transport', 'The "openssh" transport'])
@@ -166,19 +166,19 @@ describe("with -no-exec", () => {
     ["destroy", "-auto-approve"],
     ["run", "--", "true"],
     ["import", 'conn3x_file.web__file["local"]', "web/local:/etc/hostname"],
-  ])("conn3x %s starts nothing", async (command, ...rest) => {
+  ])("conn3x %s starts no programs", async (command, ...rest) => {
     await run(command, "-no-exec", ...rest);
     expect([recorded().filter((one) => one !== "connection"), traps()]).toEqual([[], []]);
   });
 
-  test("no engine is started either", async () => {
+  test("does not start an external engine", async () => {
     const { status, stderr } = await run("plan", "-no-exec", "-engine=tofu");
     expect([status, recorded(), traps()]).toEqual([1, [], []]);
     expect(stderr).toContain("-no-exec option cannot be used with the engine");
   });
 });
 
-test("without it the same checkout does start what it says", async () => {
+test("the same checkout starts the configured programs without -no-exec", async () => {
   await run("plan");
   expect(recorded().filter((one) => one.startsWith("program")).length).toBeGreaterThan(2);
   expect(traps()).toEqual(expect.arrayContaining(["proxy", "config", "ssh", "module"]));

@@ -1,6 +1,6 @@
 /**
- * What the program does around another engine: what it leaves alone, what it does when it is interrupted, and that it
- * says so when the engine fails. The engine is a script.
+ * Tests how the program drives an external engine: which files it preserves, how it handles interrupts and how it
+ * reports engine failures. A shell script stands in for the engine.
  */
 import {
   existsSync,
@@ -22,7 +22,7 @@ beforeAll(async () => {
   program = await bundleProgram();
 });
 
-/** Of the configuration; the engine, and what the program leaves in its place for temporary files, are beside it. */
+/** The configuration directory. The fake engine and the program's temporary directory are next to it. */
 let directory: string;
 let around: string;
 let temporary: string;
@@ -58,7 +58,7 @@ describe("force-unlock", () => {
     return conn3x(["force-unlock", `-engine=${engine}`, ...more, "an-id"], { input: input ?? "" });
   };
 
-  test("is the engine's, once a person has said yes", async () => {
+  test("is passed to the engine only after the user enters yes", async () => {
     for (const input of ["y\n", "YES\n"]) {
       const { status, stdout } = await unlock(input);
       expect([status, calls()]).toEqual([1, ""]);
@@ -72,7 +72,7 @@ describe("force-unlock", () => {
     expect(calls()).toBe("force-unlock -force an-id\n");
   });
 
-  test("asks nobody with -force, and fails where there is nobody", async () => {
+  test("skips the prompt with -force, and fails without -force if there is no input", async () => {
     const { status, stdout } = await unlock(undefined, "-force");
     expect([status, stdout]).toEqual([0, "Unlocked it\n"]);
     const nobody = await unlock(undefined);
@@ -83,7 +83,7 @@ describe("force-unlock", () => {
     expect(nobody.stderr).toContain("-force");
   });
 
-  test("takes no file: the engine looks where the configuration has the state", async () => {
+  test("rejects -state, because the engine uses the configured backend", async () => {
     const { status, stderr } = await unlock(undefined, "-force", "-state=x");
     expect([status, stderr]).toEqual([
       1,
@@ -96,7 +96,7 @@ describe("force-unlock", () => {
 describe("a configuration with errors", () => {
   const address = 'conn3x_file.web__page["web1"]';
 
-  test("keeps no state from being changed, and compiled files stay as they are", async () => {
+  test("does not prevent state rm, and leaves the compiled files unchanged", async () => {
     const engine = fakeEngine(around, `"state rm"*) echo "Removed $*";;`);
     write("web.circuit.hcl", circuit);
     expect((await conn3x(["compile"])).status).toBe(0);
@@ -107,7 +107,7 @@ describe("a configuration with errors", () => {
     expect(readFileSync(join(directory, "web.circuit.tf"), "utf8")).toBe(compiled);
   });
 
-  test("is not prepared for where the engine has to fetch a backend's configuration", async () => {
+  test("prevents state rm if the engine needs the backend configuration", async () => {
     const engine = fakeEngine(around, "");
     write("web.circuit.hcl", circuit);
     write("backend.tf", 'terraform {\n  backend "http" {}\n}\n');
@@ -121,7 +121,7 @@ describe("a configuration with errors", () => {
   });
 });
 
-test("a state that is pushed reaches the engine on standard input, so that no unencrypted copy is written", async () => {
+test("state push passes the state to the engine on standard input, so that no unencrypted copy is written", async () => {
   const engine = fakeEngine(around, `"state push"*) cat;;`);
   write("web.circuit.hcl", circuit);
   const { status, stdout } = await conn3x(["state", "push", "-force", `-engine=${engine}`, "-"], {
@@ -142,7 +142,7 @@ describe("^C", () => {
     ["init", ["init"]],
     ["validate", ["validate"]],
     ["import", ["import", 'conn3x_file.web__page["web1"]', "web/web1:/srv/page"]],
-  ])("%s asks the engine to stop, and leaves nothing behind", async (command, args) => {
+  ])("%s forwards the interrupt to the engine and removes its temporary files", async (command, args) => {
     const engine = fakeEngine(around, cases(command));
     write("web.circuit.hcl", circuit);
     const words = args[0] === "state" ? 2 : 1;
@@ -189,7 +189,7 @@ kill -INT $pid; wait $pid`;
     { args: ["plan", "-limit=web1"], command: "show -json" },
     { args: ["plan"], command: "plan" },
   ])(
-    "$args while the engine does $command: nothing is started any more, and no error is told",
+    "$args starts no further commands and reports no error when interrupted during $command",
     async ({ args, command }) => {
       const { status, stdout, stderr } = await interruptedIn(command, args);
       expect([status, stdout + stderr]).toEqual([1, expect.stringContaining("Stopping")]);
@@ -201,7 +201,7 @@ kill -INT $pid; wait $pid`;
 });
 
 describe("drift", () => {
-  test("is an error where the state cannot be read", async () => {
+  test("fails if the engine cannot read the state", async () => {
     const engine = fakeEngine(around, `"state pull") echo 'Error: no such bucket' >&2; exit 1;;`);
     write("web.circuit.hcl", circuit);
     const { status, stdout, stderr } = await conn3x(["drift", `-engine=${engine}`]);
@@ -210,14 +210,14 @@ describe("drift", () => {
     expect(stdout).not.toContain("No drift");
   });
 
-  test("is an error where what the engine gives is no state", async () => {
+  test("fails if the engine returns an unsupported state", async () => {
     const engine = fakeEngine(around, `"state pull") echo '{"version": 7}';;`);
     write("web.circuit.hcl", circuit);
     const { status, stderr } = await conn3x(["drift", `-engine=${engine}`]);
     expect([status, stderr]).toEqual([1, expect.stringContaining("format is too new")]);
   });
 
-  test("is an error where the file of the state cannot be read", async () => {
+  test("fails if the state file cannot be read", async () => {
     const engine = fakeEngine(around, "");
     write("web.circuit.hcl", circuit);
     mkdirSync(join(directory, "other.tfstate"));
@@ -226,16 +226,16 @@ describe("drift", () => {
   });
 });
 
-test("an engine that cannot show its plan is an error, not a defect", async () => {
+test("reports an engine's failure to show its plan as a normal error, not as a bug", async () => {
   const engine = fakeEngine(around, `"show -json"*) echo 'Error: out of memory' >&2; exit 1;;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["plan", `-engine=${engine}`]);
   expect([status, stderr]).toEqual([1, expect.stringContaining("Failed to read the plan from OpenTofu")]);
   expect(stderr).toContain("out of memory");
-  expect(stderr).not.toContain("defect");
+  expect(stderr).not.toMatch(/bug\s+in\s+Conn3x/);
 });
 
-test("arguments for all commands of an engine are not for those that only answer", async () => {
+test("does not pass TF_CLI_ARGS to engine commands that only query data", async () => {
   const engine = fakeEngine(
     around,
     `plan*|show*|"state pull"|validate*) echo "$1 got \${TF_CLI_ARGS_show:-}\${TF_CLI_ARGS:-nothing}" >>'${join(around, "got")}';;`,
@@ -253,19 +253,19 @@ test("arguments for all commands of an engine are not for those that only answer
   ]);
 });
 
-describe("an engine that succeeds and did not do what it was asked to", () => {
+describe("an engine that exits successfully without doing its work", () => {
   test.each(['{ "resource_changes": [', "", "[1, 2]", '{"format_version": "2.0"}', "noise"])(
-    "a plan that is %j is an error",
+    "fails if the engine prints %j as the plan",
     async (printed) => {
       const engine = fakeEngine(around, `"show -json"*) echo '${printed}';;`);
       write("web.circuit.hcl", circuit);
       const { status, stdout, stderr } = await conn3x(["plan", `-engine=${engine}`]);
       expect([status, stderr]).toEqual([1, expect.stringContaining("Failed to read the plan from OpenTofu")]);
-      expect(stdout + stderr).not.toMatch(/defect|No changes/);
+      expect(stdout + stderr).not.toMatch(/bug\s+in\s+Conn3x|No changes/);
     },
   );
 
-  test("an import that nobody was asked for is an error", async () => {
+  test("fails an import that never reached the provider", async () => {
     const engine = fakeEngine(around, "");
     write("web.circuit.hcl", circuit);
     const args = [`-engine=${engine}`, 'conn3x_file.web__page["web1"]', "web/web1:/srv/page"];
@@ -274,7 +274,7 @@ describe("an engine that succeeds and did not do what it was asked to", () => {
     expect(stdout).not.toContain("successful");
   });
 
-  test("what validates nothing is an error", async () => {
+  test("fails if the output of validate is not a validation result", async () => {
     const engine = fakeEngine(around, "validate*) echo noise;;");
     write("web.circuit.hcl", circuit);
     const { status, stderr } = await conn3x(["validate", `-engine=${engine}`]);
@@ -282,14 +282,14 @@ describe("an engine that succeeds and did not do what it was asked to", () => {
   });
 });
 
-test("an engine that is killed while it plans is an error that says so", async () => {
+test("reports the exit status of an engine that is killed while planning", async () => {
   const engine = fakeEngine(around, `plan*) echo '{"type": "version"}'; kill -9 $$;;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["plan", `-engine=${engine}`]);
   expect([status, stderr]).toEqual([1, expect.stringContaining("plan exited with status 137")]);
 });
 
-test("an engine's console has what is typed, and its status is passed on", async () => {
+test("console forwards standard input to the engine, and fails if the engine fails", async () => {
   const engine = fakeEngine(around, "console*) cat; exit 3;;");
   write("web.circuit.hcl", circuit);
   const { status, stdout } = await conn3x(["console", `-engine=${engine}`, "-var=x=1"], { input: "1 + 1\n" });
@@ -297,7 +297,7 @@ test("an engine's console has what is typed, and its status is passed on", async
   expect(calls()).toBe("console -var=x=1\n");
 });
 
-test("an engine that may not be started says why", async () => {
+test("reports an engine that is not executable", async () => {
   write("web.circuit.hcl", circuit);
   write("engine", "");
   const { status, stderr } = await conn3x(["plan", "-engine=./engine"]);
@@ -305,7 +305,7 @@ test("an engine that may not be started says why", async () => {
   expect(stderr).not.toContain("spawnSync");
 });
 
-test("validate says what is wrong with values of variables", async () => {
+test("validate reports an unreadable variables file", async () => {
   const engine = fakeEngine(around, `validate*) echo '{"diagnostics": []}';;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["validate", `-engine=${engine}`, "-var-file=none.tfvars"]);

@@ -5,7 +5,7 @@ import { expect } from "vitest";
 import type { Outcome } from "../../support/program.ts";
 import type { Site } from "./site.ts";
 
-/** By what holds them. */
+/** Secret values, keyed by the setting that contains them. */
 export const secrets = {
   content: "pl4nted-content",
   base64: "cGw0bnRlZC1iYXNlNjQ=",
@@ -17,23 +17,23 @@ export const secrets = {
   output: "pl4nted-output",
   nested: "pl4nted-nested",
 };
-/** What logs in: never stored. */
+/** Login secrets, which must never be stored. */
 export const logins = {
   password: "pl4nted-password",
   passphrase: "pl4nted-passphrase",
   become_password: "pl4nted-become-password",
   provider_password: "pl4nted-provider-password",
 };
-/** What somebody else wrote into a file whose content is sensitive. */
+/** The content that is written outside Conn3x to a file with sensitive content. */
 export const found = "pl4nted-found-on-the-host";
 
 export const all = { ...secrets, ...logins };
-/** The variables of {@link circuit}. */
+/** The environment variables that set the input variables of {@link circuit}. */
 export const environment = Object.fromEntries(
   Object.entries(all).map(([name, value]) => [`TF_VAR_${name}`, value]),
 );
 
-/** @param more steps behind its own */
+/** Returns a configuration that uses all the secrets. `more` contains additional steps to append to the circuit. */
 export const circuit = (site: Site, more = ""): string => `
 ${Object.keys(all)
   .map((name) => `variable "${name}" {\n  sensitive = true\n}\n`)
@@ -99,7 +99,7 @@ circuit "web" {
 ${more}}
 `;
 
-/** @param what printed it */
+/** Asserts that the output contains no planted secret. `source` names the command in the failure message. */
 export function expectNothingOf({ stdout, stderr }: Outcome, what: string): void {
   const text = stdout + stderr;
   const hashes = [secrets.content, secrets.line, found];

@@ -1,6 +1,4 @@
-/**
- * A kind's program that fails while the command is blocked in a call to it.
- */
+/** Tests plug-in programs that fail while a command is blocked in a call to them. */
 import { createHash } from "node:crypto";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +16,10 @@ beforeAll(async () => {
   program = await bundleProgram();
 });
 
-/** @param onCheck JavaScript @returns the directory of a configuration with the plug-in */
+/**
+ * Creates a configuration with a plug-in and returns its directory. `onCheck` is the JavaScript that handles every call
+ * except GetSchema.
+ */
 async function configure(onCheck: string): Promise<string> {
   const cwd = mkdtempSync(join(tmpdir(), "conn3x-programs-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -37,7 +38,7 @@ async function configure(onCheck: string): Promise<string> {
   return cwd;
 }
 
-/** Runs a command that checks a configuration, and expects that nothing is left of the plug-in. @param onCheck JavaScript */
+/** Runs a command against the plug-in, and asserts that its process and working directory are gone afterwards. */
 async function runWith(onCheck: string, command = "validate") {
   const cwd = await configure(onCheck);
   const outcome = await program.run([command], { cwd, env: { CONN3X_PLUGINS: "allow" } });
@@ -47,24 +48,24 @@ async function runWith(onCheck: string, command = "validate") {
   return outcome;
 }
 
-test("a flood of logs blocks nothing, and the plug-in ends with the command", async () => {
+test("does not block on a flood of log output, and stops the plug-in when the command exits", async () => {
   expect(await runWith('process.stderr.write("x".repeat(2e6), () => respond([]))')).toMatchObject({
     status: 0,
     stderr: "",
   });
 });
 
-test("a crash is an error of the plug-in", async () => {
+test("reports a crash as an error of the plug-in", async () => {
   const { status, stderr } = await runWith("process.exit(3)");
   expect(status).toBe(1);
   expect(stderr.replace(/[\s│]+/g, " ")).toMatch(/conn3x-resource-word crashed.*status 3 during Check/);
 });
 
-test("a plug-in ends when the command is killed", async () => {
+test("stops the plug-in when the command is killed", async () => {
   expect(await runWith('process.kill(process.ppid, "SIGKILL")')).toMatchObject({ status: undefined });
 });
 
-test("^C ends the wait for a plug-in that hangs", async () => {
+test("^C interrupts a call to a plug-in that hangs", async () => {
   const { status } = await runWith(
     'const { ppid } = process; setInterval(() => process.kill(ppid, "SIGINT"), 1500)',
     "plan",
@@ -72,7 +73,7 @@ test("^C ends the wait for a plug-in that hangs", async () => {
   expect(status).not.toBe(0);
 });
 
-test("under the API it ends with the last run that uses it, and each later run checks it anew", {
+test("the API stops a plug-in after the last run that uses it, and verifies its checksum again for later runs", {
   timeout: 120_000,
 }, async () => {
   const cwd = await configure("respond([])");

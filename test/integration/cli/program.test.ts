@@ -1,6 +1,4 @@
-/**
- * What the program prints and how it ends, where no host is needed.
- */
+/** Tests the output and exit codes of commands that need no host. */
 import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,14 +41,14 @@ describe("version", () => {
     expect(status).toBe(0);
   });
 
-  test("as JSON", async () => {
+  test("prints JSON with -json", async () => {
     const { stdout } = await conn3x("version", "-json");
     expect(JSON.parse(stdout)).toMatchObject({ conn3x_version: "1.2.3", platform: expect.any(String) });
   });
 });
 
 describe("help", () => {
-  test("is on standard output when asked for, else an error", async () => {
+  test("goes to standard output when requested, and to standard error when no command is given", async () => {
     const asked = await conn3x("help");
     expect([asked.status, asked.stderr]).toEqual([0, ""]);
     expect(asked.stdout).toContain("Usage: conn3x");
@@ -60,7 +58,7 @@ describe("help", () => {
   });
 });
 
-describe("a wrong command line", () => {
+describe("an invalid command line", () => {
   test.each<[string[], string]>([
     [["aply"], 'Unknown command "aply"\n\nDid you mean "apply"?'],
     [["plan", "-refesh=false"], 'Unknown option -refesh\n\nDid you mean "-refresh"?'],
@@ -76,7 +74,7 @@ describe("a wrong command line", () => {
 });
 
 describe("validate", () => {
-  test("accepts a good configuration", async () => {
+  test("accepts a valid configuration", async () => {
     writeFileSync(join(directory, "web.circuit.hcl"), good);
     expect(await conn3x("validate")).toEqual({
       status: 0,
@@ -85,7 +83,7 @@ describe("validate", () => {
     });
   });
 
-  test("shows what is wrong, and where", async () => {
+  test("reports an error with its source location", async () => {
     writeFileSync(join(directory, "web.circuit.hcl"), good.replace("directory {", "directry {"));
     const { status, stdout, stderr } = await conn3x("validate");
     expect([status, stdout]).toEqual([1, ""]);
@@ -96,7 +94,7 @@ describe("validate", () => {
     expect(stderr).toContain('"directory"');
   });
 
-  test("as JSON", async () => {
+  test("reports errors as JSON with -json", async () => {
     writeFileSync(join(directory, "web.circuit.hcl"), good.replace("directory {", "directry {"));
     const { status, stdout, stderr } = await conn3x("validate", "-json");
     expect([status, stderr]).toEqual([1, ""]);
@@ -108,7 +106,7 @@ describe("validate", () => {
     });
   });
 
-  test("looks at values, with what is not given unknown", async () => {
+  test("checks values, and treats unset variables as unknown", async () => {
     const text = good
       .replace('hosts = { web1 = "192.0.2.1" }', "hosts = var.hosts")
       .replace('path = "/srv/site"', 'path = "srv/${var.name}"');
@@ -122,7 +120,7 @@ describe("validate", () => {
     expect(given.stderr.replace(/\s+/g, " ")).toContain('Did you mean "name"?');
   });
 
-  test("in another directory", async () => {
+  test("validates another directory with -chdir", async () => {
     writeFileSync(join(directory, "web.circuit.hcl"), good);
     const { status } = await program.run([`-chdir=${directory}`, "validate"], { cwd: tmpdir() });
     expect(status).toBe(0);
@@ -130,7 +128,7 @@ describe("validate", () => {
 });
 
 describe("compile", () => {
-  test("writes, then has nothing to write; -check tells", async () => {
+  test("writes the compiled files, and -check reports whether they are up to date", async () => {
     writeFileSync(join(directory, "web.circuit.hcl"), good);
     expect(await conn3x("compile", "-check")).toMatchObject({ status: 1 });
     expect(readdirSync(directory)).toEqual(["web.circuit.hcl"]);
@@ -149,13 +147,13 @@ describe("compile", () => {
   });
 });
 
-describe("compiled files that are left over", () => {
+describe("existing compiled files", () => {
   const compiled = async () => {
     writeFileSync(join(directory, "web.circuit.hcl"), good);
     await conn3x("compile");
   };
 
-  test("are removed with the last circuit, and no configuration for anything else", async () => {
+  test("do not count as a configuration after the last circuit is deleted, and compile removes them", async () => {
     expect((await conn3x("validate")).stderr).toContain("No .circuit.hcl, .tf or .tofu files");
     await compiled();
     rmSync(join(directory, "web.circuit.hcl"));
@@ -167,7 +165,7 @@ describe("compiled files that are left over", () => {
     expect(await conn3x("compile")).toMatchObject({ stdout: "No circuits to compile.\n" });
   });
 
-  test("are reported once when they were changed by hand", async () => {
+  test("are reported once if they were edited manually", async () => {
     await compiled();
     appendFileSync(join(directory, "web.circuit.tf"), "# mine\n");
     const { status, stdout, stderr } = await conn3x("compile");
@@ -179,7 +177,7 @@ describe("compiled files that are left over", () => {
   });
 });
 
-test("compile says when the directory of the outputs cannot be made", async () => {
+test("compile reports an output directory that cannot be created", async () => {
   writeFileSync(join(directory, "web.circuit.hcl"), good);
   const { status, stderr } = await conn3x("compile", "-out=web.circuit.hcl/x");
   expect(status).toBe(1);
@@ -199,7 +197,7 @@ describe("files that cannot be read or written", () => {
 });
 
 describe("apply", () => {
-  test("refuses without anybody to ask", async () => {
+  test("fails if it cannot prompt for approval", async () => {
     writeFileSync(join(directory, "web.circuit.hcl"), good);
     const { status, stderr } = await conn3x("apply");
     expect(status).toBe(1);
@@ -209,7 +207,7 @@ describe("apply", () => {
 });
 
 describe("show", () => {
-  test("says that there is no state, and refuses a damaged one", async () => {
+  test("reports an empty state, and rejects a corrupt state", async () => {
     expect(await conn3x("show")).toMatchObject({
       status: 0,
       stdout: "The state is empty. No objects are managed yet.\n",

@@ -1,6 +1,4 @@
-/**
- * `conn3x run`, `fmt`, `init` and `completion`.
- */
+/** Tests `conn3x run`, `fmt`, `init` and `completion`. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +24,7 @@ describe("run", () => {
 
   afterAll(() => site?.remove());
 
-  test("groups what a command says by host", async () => {
+  test("groups the command's output by host", async () => {
     expect(await conn3x("run", "--", "echo a; echo b >&2")).toEqual({
       status: 0,
       stdout: "web1: done\n  a\n  b\n",
@@ -35,7 +33,7 @@ describe("run", () => {
     expect(await conn3x("run", "echo", "x", "y")).toMatchObject({ stdout: "web1: done\n  x y\n" });
   });
 
-  test("fails when it fails on a host, or cannot be run", async () => {
+  test("fails if the command fails or the host is unreachable", async () => {
     expect(await conn3x("run", "--", "exit 3")).toMatchObject({ status: 1, stdout: "web1: exit status 3\n" });
     site.write(site.circuit.replace(`port = ${site.host.port}`, "port = 1"));
     const { status, stdout, stderr } = await conn3x("run", "--", "true");
@@ -44,7 +42,7 @@ describe("run", () => {
     site.write(site.circuit);
   });
 
-  test("says it in JSON, once all hosts are done", async () => {
+  test("prints one JSON document after all hosts have finished", async () => {
     const json = async (...args: string[]) => {
       const { status, stdout, stderr } = await conn3x("run", "-json", ...args);
       expect(stderr).toBe("");
@@ -67,7 +65,7 @@ describe("run", () => {
     site.write(site.circuit);
   });
 
-  test("chooses hosts", { timeout: 60_000 }, async () => {
+  test("selects hosts with -limit and -circuit", { timeout: 60_000 }, async () => {
     expect(await conn3x("run", "-limit=w*", "--", "true")).toMatchObject({ status: 0, stderr: "" });
     expect((await conn3x("run", "-limit=db?", "--", "true")).stderr).toContain("Valid names: web1.");
     const some = await conn3x("run", "-limit=web1, {web1,web2}", "--", "true");
@@ -83,7 +81,7 @@ describe("run", () => {
   });
 });
 
-describe("run logs in as apply does", () => {
+describe("run uses the same login settings as apply", () => {
   let host: DemoHost;
   let directory: string;
 
@@ -142,7 +140,7 @@ circuit "web" {
     ["the step", () => written({ step: secret })],
     ["the provider", () => written({ provider: secret })],
     ["the provider, for hosts in a variable", () => written({ hosts: "var.hosts", provider: secret })],
-  ])("with a secret of %s", async (_, text) => {
+  ])("uses a password set on %s", async (_, text) => {
     writeFileSync(join(directory, "web.circuit.hcl"), text());
     expect(await program.run(["run", "--", "echo here"], { cwd: directory })).toEqual({
       status: 0,
@@ -151,7 +149,7 @@ circuit "web" {
     });
   });
 
-  test("with a secret of a circuit whose steps are all in a module", async () => {
+  test("uses the password of a circuit whose steps are all in a module", async () => {
     const [circuit, step] = written({ of: secret }).split(/(?=step "note")/);
     writeFileSync(join(directory, "site/web.circuit.hcl"), `circuit "site" {\n${step}`);
     writeFileSync(
@@ -162,7 +160,7 @@ circuit "web" {
     expect([status, stdout]).toEqual([0, "web1: done\n  here\n"]);
   });
 
-  test("a host of which it is not known yet how it is reached is its own trouble", async () => {
+  test("still runs on the other hosts if the login settings of one host are unknown", async () => {
     const text = written({ of: secret })
       .replace(`hosts = { web1 = { ${at()}`, `hosts = { new1 = conn3x_command.made.stdout, web1 = { ${at()}`)
       .concat(
@@ -177,7 +175,7 @@ circuit "web" {
   });
 });
 
-describe("on a directory", () => {
+describe("commands in a local directory", () => {
   let directory: string;
   const conn3x = (args: string[], input?: string) =>
     program.run(args, { cwd: directory, ...(input === undefined ? {} : { input }) });
@@ -189,7 +187,7 @@ describe("on a directory", () => {
     return () => rmSync(directory, { recursive: true });
   });
 
-  test("fmt refuses what is no text", async () => {
+  test("fmt rejects a file that is not valid UTF-8", async () => {
     const path = join(directory, "bytes.circuit.hcl");
     writeFileSync(path, Buffer.from([0x23, 0xff, 0xfe, 0x0a]));
     const { status, stderr } = await conn3x(["fmt", "-check"]);
@@ -200,7 +198,7 @@ describe("on a directory", () => {
     });
   });
 
-  test("fmt rewrites, lists, checks and shows", async () => {
+  test("fmt rewrites, lists, checks and diffs files", async () => {
     writeFileSync(join(directory, "a.circuit.hcl"), "locals {\na=1\n}\n");
     writeFileSync(join(directory, "b.tf"), "locals {\n  b = 1\n}\n");
     mkdirSync(join(directory, "sub"));
@@ -220,7 +218,7 @@ describe("on a directory", () => {
     expect((await conn3x(["fmt", "nowhere"])).stderr).toContain("nowhere: no such file or directory.");
   });
 
-  test("where there is no configuration, one to begin with is offered", async () => {
+  test("suggests init -example if there is no configuration", async () => {
     for (const command of ["init", "plan"]) {
       const { status, stderr } = await conn3x([command]);
       expect({ status, stderr }).toEqual({
@@ -230,18 +228,20 @@ describe("on a directory", () => {
     }
   });
 
-  test("where no host can be found out, that is all that is wrong", async () => {
+  test("run reports only one error if there is no configuration", async () => {
     const { status, stderr } = await conn3x(["run", "--", "true"]);
     expect([status, stderr.match(/^Error: .*$/gm)]).toEqual([1, ["Error: No configuration files"]]);
   });
 
-  test("what a command lacks is named", async () => {
+  test("names a missing required argument", async () => {
     expect((await conn3x(["completion"])).stderr).toContain("Error: Missing required argument SHELL\n");
-    expect((await conn3x(["import", "conn3x_file.a"])).stderr).toContain("Error: Missing required argument ID\n");
+    expect((await conn3x(["import", "conn3x_file.a"])).stderr).toContain(
+      "Error: Missing required argument ID\n",
+    );
   });
 
   test.each([["init"], ["state", "list"], ["show"], ["output"], ["force-unlock", "-force", "x"], ["plan"]])(
-    "a backend that only other engines have is no file beside the configuration: %s",
+    "%s rejects a backend that requires an external engine instead of using a local state",
     async (...args) => {
       write("main.tf", `terraform {\n  backend "s3" {\n    bucket = "b"\n  }\n}\n`);
       const { status, stdout, stderr } = await conn3x(args);
@@ -254,7 +254,7 @@ describe("on a directory", () => {
     },
   );
 
-  test("a state in a file is looked at whatever the configuration says", async () => {
+  test("-state overrides the configured backend", async () => {
     write("main.tf", `terraform {\n  backend "s3" {}\n}\n`);
     expect(await conn3x(["state", "list", "-state=x.tfstate"])).toMatchObject({ status: 0, stderr: "" });
   });
@@ -268,7 +268,7 @@ describe("on a directory", () => {
     expect(await conn3x(["init"])).toMatchObject({ status: 0 });
   });
 
-  test("completion knows commands, options and groups", async () => {
+  test("completes commands, options and subcommands", async () => {
     const { stdout: script } = await conn3x(["completion", "bash"]);
     const complete = (...words: string[]) =>
       spawnSync(

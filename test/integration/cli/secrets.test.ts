@@ -1,7 +1,7 @@
 /**
- * X11: secrets in every place that can hold one, and everything that any command prints searched for them. What holds
- * sensitive values on purpose, as OpenTofu's does (state, saved plan, `-plan-json`, `show -json`, `output -json`), is
- * named here; login secrets are not even there.
+ * X11: plants secrets in every setting that can hold one, and searches the output of every command for them. As in
+ * OpenTofu, the state, saved plans, `-plan-json`, `show -json` and `output -json` contain sensitive values by design.
+ * Login secrets must not appear in the state or in `show -json`.
  */
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { bundleProgram, type Outcome, type Program } from "../../support/program
 import { all, circuit, environment, expectNothingOf, found, logins, secrets } from "./planted-secrets.ts";
 import { openSite, type Site } from "./site.ts";
 
-/** A dozen commands each. */
+/** Each test runs about a dozen commands. */
 vi.setConfig({ testTimeout: 90_000 });
 
 let program: Program;
@@ -37,7 +37,7 @@ async function silent(status: number, ...args: string[]): Promise<Outcome> {
   return outcome;
 }
 
-test("neither Markdown nor the source of a page has one", { timeout: 60_000 }, async () => {
+test("Markdown and HTML reports contain no secrets", { timeout: 60_000 }, async () => {
   for (const format of ["markdown", "html"]) {
     const outcome = await silent(0, "plan", `-format=${format}`);
     expect(outcome.stdout).toContain("(sensitive)");
@@ -48,7 +48,7 @@ test("neither Markdown nor the source of a page has one", { timeout: 60_000 }, a
   }
 });
 
-test("nothing that is printed before and while something is made has one", async () => {
+test("the output of validate, plan and the first apply contains no secrets", async () => {
   for (const args of [
     ["validate"],
     ["validate", "-json"],
@@ -66,7 +66,7 @@ test("nothing that is printed before and while something is made has one", async
   );
 });
 
-test("nothing that is printed of what is stored has one", async () => {
+test("the output of commands that read the state contains no secrets", async () => {
   for (const args of [["show"], ["state", "list"], ["output"], ["drift"], ["drift", "-json"], ["plan"]])
     await silent(0, ...args);
   const shown = await silent(0, "state", "show", "conn3x_file.web__content", "conn3x_command.web__command");
@@ -80,7 +80,7 @@ test("nothing that is printed of what is stored has one", async () => {
   expectNothingOf(asked, "console");
 });
 
-test("nothing that is printed of drift and edits has one", { timeout: 180_000 }, async () => {
+test("the output for drift and updates contains no secrets", { timeout: 180_000 }, async () => {
   writeFileSync(site.path("srv/content"), found);
   await silent(2, "drift");
   await silent(2, "drift", "-json");
@@ -93,7 +93,7 @@ test("nothing that is printed of drift and edits has one", { timeout: 180_000 },
   await silent(0, "apply", "-auto-approve", "-format=html");
 });
 
-test("nothing that is printed of what is wrong, or fails, has one", async () => {
+test("error messages contain no secrets", async () => {
   const failing = (body: string) => `  step "failing" {\n    ${body}\n  }\n`;
   const cases: readonly [string, number][] = [
     ['command {\n run = "echo ${var.command} >&2; exit 3"\n }', 1],
@@ -127,7 +127,7 @@ test("nothing that is printed of what is wrong, or fails, has one", async () => 
   expectNothingOf(missing, "plan with variables");
 });
 
-test("what holds sensitive values on purpose is for its owner alone, and has no login secret", async () => {
+test("files with sensitive values are readable only by their owner, and the state contains no login secrets", async () => {
   await run("plan", "-out=saved", "-plan-json=plan.json");
   await run("apply", "-auto-approve");
   const names = readdirSync(site.directory).filter((name) => !["key", "web.circuit.hcl"].includes(name));
@@ -149,32 +149,26 @@ test("what holds sensitive values on purpose is for its owner alone, and has no 
 
 const hasScript = spawnSync("script", ["--version"]).status === 0;
 
-test.runIf(hasScript)(
-  "X11: what is drawn on a terminal while something runs has none, also where it fails",
-  async () => {
-    const step = (name: string, run: string) =>
-      `  step "${name}" {\n    command {\n      run = "${run}"\n    }\n  }\n`;
-    site.write(
-      circuit(
-        site,
-        step("slow", "sleep 1; : ${var.command}") + step("fails", "echo ${var.stdin} >&2; exit 3"),
-      ),
-    );
-    const seen = await program.spawn(
-      "script",
-      ["-qefc", `stty cols 150; ${process.execPath} ${program.file} apply -auto-approve`, "/dev/null"],
-      { cwd: site.directory, env: { ...environment, TERM: "xterm" } },
-    );
-    expect(seen.status, seen.stdout).toBe(1);
-    expect(seen.stdout).toMatch(/ \/ slow on web1 \(/);
-    expect(seen.stdout).toContain("output hidden");
-    expectNothingOf(seen, "a terminal");
-    site.write(circuit(site));
-    await silent(0, "destroy", "-auto-approve");
-  },
-);
+test.runIf(hasScript)("X11: the live progress display shows no secrets, even when a step fails", async () => {
+  const step = (name: string, run: string) =>
+    `  step "${name}" {\n    command {\n      run = "${run}"\n    }\n  }\n`;
+  site.write(
+    circuit(site, step("slow", "sleep 1; : ${var.command}") + step("fails", "echo ${var.stdin} >&2; exit 3")),
+  );
+  const seen = await program.spawn(
+    "script",
+    ["-qefc", `stty cols 150; ${process.execPath} ${program.file} apply -auto-approve`, "/dev/null"],
+    { cwd: site.directory, env: { ...environment, TERM: "xterm" } },
+  );
+  expect(seen.status, seen.stdout).toBe(1);
+  expect(seen.stdout).toMatch(/ \/ slow on web1 \(/);
+  expect(seen.stdout).toContain("output hidden");
+  expectNothingOf(seen, "a terminal");
+  site.write(circuit(site));
+  await silent(0, "destroy", "-auto-approve");
+});
 
-test("X11: nothing that a killed apply, logs and conn3x run leave behind has a login secret, or is for others", async () => {
+test("X11: files left by a killed apply, -log and conn3x run contain no login secrets and are private if sensitive", async () => {
   const slow = '  step "slow" {\n    command {\n      run = "sleep 5"\n    }\n  }\n';
   site.write(circuit(site, slow));
   let isKilled = false;
@@ -192,7 +186,7 @@ test("X11: nothing that a killed apply, logs and conn3x run leave behind has a l
   const said = await run("run", "-v", "-log=logs", "--", "true");
   expect(said.status).toBe(0);
   expectNothingOf(said, "run -v");
-  // Of an earlier test: as OpenTofu's, they hold what variables were given.
+  // An earlier test created these files. As in OpenTofu, they contain the values of the variables.
   const before = ["saved", "plan.json"];
   const left = readdirSync(site.directory, { recursive: true, withFileTypes: true }).filter(
     (entry) => entry.isFile() && !["key", "web.circuit.hcl", ...before].includes(entry.name),

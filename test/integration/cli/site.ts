@@ -1,6 +1,4 @@
-/**
- * @module A circuit on a host inside this process, for tests of the program.
- */
+/** @module Provides a circuit on an in-process host for CLI tests. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,11 +6,11 @@ import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-ho
 
 export interface Site {
   readonly host: DemoHost;
-  /** Of the configuration. */
+  /** The configuration directory. */
   readonly directory: string;
-  /** The configuration's text: a directory, a file in it with `var.text`, and a handler. */
+  /** The source of the configuration: a directory, a file with `var.text`, a file with `var.secret`, and a handler. */
   readonly circuit: string;
-  /** Path on this machine of one on the host. */
+  /** Converts a path on the host to the corresponding local path. */
   path(path: string): string;
   write(text: string): void;
   remove(): Promise<void>;

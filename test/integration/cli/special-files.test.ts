@@ -1,6 +1,6 @@
 /**
- * A checkout with links to a device, and with pipes, under the names of files that are looked for: nothing is read without an
- * end, and nobody is waited for.
+ * Tests checkouts in which expected files are named pipes or links to devices. Conn3x must neither read forever nor
+ * block on them.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -42,7 +42,7 @@ function checkout(text = circuit()): string {
   return cwd;
 }
 
-/** Exit code 124 is that of `timeout`. */
+/** Runs `conn3x` under `timeout`, which exits with 124 if the command hangs. */
 const run = (args: readonly string[], cwd: string): Promise<Outcome> =>
   program.spawn("timeout", ["20", process.execPath, program.file, ...args], { cwd });
 
@@ -54,7 +54,7 @@ test.each([
   ["terraform.tfstate", "plan"],
   ["x.tf", "validate"],
   ["x.circuit.hcl", "fmt"],
-])("%s is a device or a pipe: conn3x %s %s", async (name, ...args) => {
+])("rejects a device or pipe named %s in conn3x %s %s", async (name, ...args) => {
   const [device, pipe] = [checkout(), checkout()];
   symlinkSync("/dev/zero", join(device, name));
   execFileSync("mkfifo", [join(pipe, name)]);
@@ -73,13 +73,13 @@ test.each([
   ["ssh_config_file", circuit('ssh_config_file = "/dev/zero"')],
   ["known_hosts_file", circuit('known_hosts_file = "/dev/zero"')],
   ["private_key_file", circuit('private_key_file = "/dev/zero"')],
-])("%s names a device", async (_, text) => {
+])("rejects a device in %s", async (_, text) => {
   const { status, stdout, stderr } = await run(["plan"], checkout(text));
   expect(status).not.toBe(124);
   expect(`${stdout}${stderr}`).toMatch(/not\s+a\s+regular\s+file/i);
 });
 
-test("the null device holds nothing, and a pipe that is named is read", async () => {
+test("reads /dev/null as an empty file, and reads a pipe that is given on the command line", async () => {
   const cwd = checkout(
     'output "n" {\n  value = file("/dev/null")\n}\nvariable "a" {}\noutput "a" {\n  value = var.a\n}\n',
   );

@@ -1,6 +1,4 @@
-/**
- * Commands that read or change what is stored, after an apply on a host inside this process.
- */
+/** Tests the commands that read or modify the state, after an apply on an in-process host. */
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -38,7 +36,7 @@ const page = 'conn3x_file.web__page["web1"]';
 const urn = "urn:conn3x:default::.::conn3x_file::web__page@web1";
 
 describe("output", () => {
-  test("shows what is not sensitive, and what is named", async () => {
+  test("hides sensitive values unless they are requested by name or as JSON", async () => {
     const path = site.path("srv/site/page");
     expect(await answer("output")).toBe(`path = "${path}"\nsecret = <sensitive>\n`);
     expect(await answer("output", "path")).toBe(`"${path}"\n`);
@@ -51,7 +49,7 @@ describe("output", () => {
     });
   });
 
-  test("says what is not there", async () => {
+  test("reports unknown and missing outputs", async () => {
     expect(await refusal("output", "paht")).toContain('no output "paht". Did you mean "path"?');
     expect(await refusal("output", "-raw")).toContain("Missing output name");
     const { status, stdout } = await conn3x("output", "-state=none");
@@ -61,7 +59,7 @@ describe("output", () => {
 });
 
 describe("state", () => {
-  test("list and show", async () => {
+  test("list and show print the instances in the state", async () => {
     expect(await answer("state", "list")).toBe(
       [
         'conn3x_directory.web__site["web1"]',
@@ -89,7 +87,7 @@ describe("state", () => {
     expect(await refusal("state", "show")).toContain("conn3x state show [options] ADDRESS...");
   });
 
-  test("mv gives an instance or a resource another address, and back", async () => {
+  test("mv changes the address of an instance or a resource", async () => {
     const before = state();
     const other = 'conn3x_file.web__other["web1"]';
     expect(await answer("state", "mv", "-dry-run", page, other)).toBe(`Would move ${page} to ${other}\n`);
@@ -108,7 +106,7 @@ describe("state", () => {
     expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
   });
 
-  test("rm forgets and leaves the host alone; push brings it back", async () => {
+  test("rm forgets an instance without changing the host, and push restores it", async () => {
     const pulled = await answer("state", "pull");
     expect(JSON.parse(pulled)).toEqual(state());
     expect(await answer("state", "rm", "-dry-run", page)).toContain(
@@ -131,13 +129,13 @@ describe("state", () => {
     expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
   });
 
-  test("nothing of it is left locked", () => {
+  test("leaves no lock or journal file behind", () => {
     expect(readdirSync(site.directory).filter((name) => /lock|journal/.test(name))).toEqual([]);
   });
 });
 
 describe("show -json", () => {
-  test("has OpenTofu's shape", async () => {
+  test("uses OpenTofu's format", async () => {
     const shown = JSON.parse(await answer("show", "-json"));
     expect(Object.keys(shown)).toEqual(["format_version", "terraform_version", "values"]);
     const found = shown.values.root_module.resources.find(
@@ -164,32 +162,32 @@ describe("show -json", () => {
 describe("console", () => {
   const ask = (input: string) => program.run(["console"], { cwd: site.directory, input });
 
-  test("evaluates with variables and what is stored", async () => {
+  test("evaluates expressions with variables and the state", async () => {
     const { status, stdout } = await ask(`upper(var.text)\nvar.secret\n${page}.mode\n1 + 1\n`);
     expect([status, stdout]).toEqual([0, '"HELLO"\n(sensitive value)\n"0640"\n2\n']);
   });
 
-  test("ends at what is wrong on a pipe", async () => {
+  test("exits at the first error when reading from a pipe", async () => {
     const { status, stdout, stderr } = await ask("nope(1)\n2\n");
     expect([status, stdout]).toEqual([1, ""]);
     expect(stderr).toContain("nope");
   });
 });
 
-test("graph prints arrows to what is waited for", async () => {
+test("graph prints an edge from each resource to its dependencies", async () => {
   const text = await answer("graph");
   expect(text).toContain('  "conn3x_file.web__page" -> "conn3x_directory.web__site";\n');
   expect(text).toContain('  "conn3x_file.web__page" [label="web / page"];\n');
-  // Through the page: an arrow of its own would say nothing new.
+  // The token depends on the directory through the page, so a direct edge would be redundant.
   expect(text).not.toContain('"conn3x_file.web__token" -> "conn3x_directory.web__site"');
 });
 
 describe("drift", () => {
-  test("finds nothing where nothing changed", async () => {
+  test("reports no drift if nothing has changed", async () => {
     expect(await answer("drift")).toBe("\nNo drift found in 4 instances on 1 host.\n");
   });
 
-  test("says by host and step what was expected and what was found, and writes nothing", async () => {
+  test("reports expected and actual values by host and step, and writes no files", async () => {
     chmodSync(site.path("srv/site/page"), 0o600);
     writeFileSync(site.path("srv/site/token"), "theirs");
     const before = readdirSync(site.directory).map((name) => [
@@ -222,7 +220,7 @@ describe("drift", () => {
     ).toEqual(before);
   });
 
-  test("is still drift when a refresh has stored it, until it is put back", async () => {
+  test("keeps reporting drift after a refresh until an apply reverts it", async () => {
     const planned = await conn3x("plan", "-refresh-only", "-detailed-exitcode");
     expect(planned.status).toBe(2);
     expect(planned.stdout).toContain('mode: expected "0640", found "0600"');
@@ -237,7 +235,7 @@ describe("drift", () => {
     expect(await conn3x("drift")).toMatchObject({ status: 0 });
   });
 
-  test("does not pass a host over that does not answer", async () => {
+  test("reports an unreachable host instead of skipping it silently", async () => {
     site.write(site.circuit.replace(`port = ${site.host.port}`, "port = 1"));
     const { status, stdout } = await conn3x("drift");
     expect(status).toBe(3);
@@ -247,14 +245,14 @@ describe("drift", () => {
     expect(planned.stdout).toContain("No host was read, so drift was not checked.");
   });
 
-  test("what is gone is said to be", async () => {
+  test("reports an object that was deleted outside Conn3x", async () => {
     rmSync(site.path("srv/site/page"));
     const { status, stdout } = await conn3x("drift");
     expect([status, /- page .* web1 +deleted outside Conn3x\n/.test(stdout)]).toEqual([2, true]);
   });
 });
 
-describe("what a replacement left", () => {
+describe("a deposed object", () => {
   const other = () => join(site.directory, "left.tfstate");
   const leave = (onlyOld: boolean): void => {
     const file = state();
@@ -293,7 +291,7 @@ describe("what a replacement left", () => {
     );
   });
 
-  test("moves and goes with its instance", async () => {
+  test("is moved and removed together with its instance", async () => {
     leave(false);
     const moved = 'conn3x_file.web__page["web2"]';
     expect(await answer("state", "mv", "-state=left.tfstate", page, moved)).toBe(

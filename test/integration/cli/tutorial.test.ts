@@ -1,6 +1,6 @@
 /**
- * Holds the tutorial to what really happens: its files are written, its commands run in their order on a host inside
- * this process, and what it shows of their output must be in it.
+ * Verifies the tutorial by writing its files, running its commands in order against an in-process host, and checking
+ * the documented output.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +26,7 @@ afterAll(async () => {
   if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
 });
 
-/** The reader's host is ours here, and paths are below its directory. */
+/** Replaces the tutorial's host with the test host, and moves its paths under the test host's root directory. */
 const ours = (text: string): string =>
   text
     .replace(
@@ -39,7 +39,7 @@ const ours = (text: string): string =>
     )
     .replaceAll("/srv/site", join(host.root, "srv/site"));
 
-test("the tutorial", async () => {
+test("the commands in the tutorial print the documented output", async () => {
   const commands = await followPage("tutorials/getting-started.md", {
     directory,
     ours,

@@ -1,5 +1,6 @@
 /**
- * What is wrong with values of variables is told where they are written, or with the name of what gave them.
+ * Tests that errors in variable values are reported at their source location, or name the option or environment
+ * variable that set them.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -52,10 +53,12 @@ interface Reported {
   readonly snippet?: { readonly code: string };
 }
 
-/** What the configuration itself has wrong is told whatever the values are. */
+/** The summary of an error in the configuration itself, which is reported regardless of the variable values. */
 const ofConfiguration = "Too many function arguments";
 
-/** `FILE:LINE SUMMARY: DETAIL` of everything but that. */
+/**
+ * Runs `validate`. `texts` contains every diagnostic except the configuration error, as `FILE:LINE SUMMARY: DETAIL`.
+ */
 async function reported(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
   const outcome = await program.run(["validate", "-json", ...args], { cwd: directory, env });
   const diagnostics = JSON.parse(outcome.stdout).diagnostics as readonly Reported[];
@@ -70,8 +73,8 @@ async function reported(args: readonly string[], env: Readonly<Record<string, st
   };
 }
 
-describe("a wrong value", () => {
-  it("of a variables file is shown there, the part that is wrong", async () => {
+describe("an invalid value", () => {
+  it("is reported at the invalid element in a variables file", async () => {
     put("bad.tfvars", 'size = "x"\nlist = [\n  { a = 1 },\n  { a = "y" },\n]\n');
     expect((await reported(["-var-file=bad.tfvars"])).texts).toEqual([
       'bad.tfvars:1 Invalid value for variable "size": The value from bad.tfvars line 1 is not valid: a number is required.',
@@ -79,14 +82,14 @@ describe("a wrong value", () => {
     ]);
   });
 
-  it("of a variables file in JSON as well", async () => {
+  it("is reported at the invalid element in a JSON variables file", async () => {
     put("bad.json", '{\n  "list": [{ "a": "y" }]\n}\n');
     expect((await reported(["-var-file=bad.json"])).texts).toEqual([
       'bad.json:2 Invalid value for variable "list": The value from bad.json line 2 is not valid at [0].a: a number is required.',
     ]);
   });
 
-  it("of an option or the environment names it", async () => {
+  it("is reported with the option or environment variable that set it", async () => {
     expect((await reported(["-var", "size=x"], { TF_VAR_list: '[{ a = "y" }]' })).texts).toEqual([
       'main.circuit.hcl:1 Invalid value for variable "size": The value from -var is not valid: a number is required.',
       'main.circuit.hcl:9 Invalid value for variable "list": The value from TF_VAR_list is not valid at [0].a: a number is required.',
@@ -97,14 +100,14 @@ describe("a wrong value", () => {
     [["-var", "size=3"], {}, "-var"],
     [[], { TF_VAR_size: "3" }, "TF_VAR_size"],
     [["-var-file=three.tfvars"], {}, "three.tfvars line 2"],
-  ])("that misses a condition names where it is from: %j %j", async (args, env, place) => {
+  ])("is reported with its source if it fails a validation rule: %j %j", async (args, env, place) => {
     put("three.tfvars", "\nsize = 3\n");
     expect((await reported(args, env)).texts).toEqual([
       `main.circuit.hcl:5 Validation failed for variable "size": Not three.\n\nThe value was set by ${place}.`,
     ]);
   });
 
-  it("that is secret is not shown, wherever it is from and whatever is wrong with it", async () => {
+  it("is never shown if the variable is sensitive", async () => {
     put("secret.tfvars", 'secret = { a = "hunter2" }\n');
     const place = 'main.circuit.hcl:13 Invalid value for variable "secret"';
     const unfit = `${place}: The value from secret.tfvars line 1 is not valid: it does not match the declared type.`;
@@ -120,7 +123,7 @@ describe("a wrong value", () => {
     expect(ofFile.json).not.toContain("hunter2");
   });
 
-  it("is no expression: it refers to nothing and calls nothing", async () => {
+  it("is reported for each reference and function call in a variables file", async () => {
     put("refers.tfvars", "list = [var.x, upper(y)]\n");
     const found = (await reported(["-var-file=refers.tfvars"])).texts;
     expect(found.map((text) => text.slice(0, text.indexOf(": ")))).toEqual([
@@ -131,12 +134,12 @@ describe("a wrong value", () => {
   });
 });
 
-describe("a mistake in a variables file", () => {
+describe("an error in a variables file", () => {
   it.each([
     ["a block", "misplaced {\n}\n", ["Unexpected block in variables file"]],
     ["a value", "secret = [,]\n", ["Invalid expression"]],
     ["a line", "secret\n", ["Attribute or block expected"]],
-  ])("hides neither the values beside it nor the configuration: %s", async (_, text, summaries) => {
+  ])("does not hide errors in other values or in the configuration: %s", async (_, text, summaries) => {
     put("mistaken.tfvars", `${text}size = "x"\n`);
     const { all } = await reported(["-var-file=mistaken.tfvars"]);
     expect(all.toSorted()).toEqual(
@@ -144,7 +147,7 @@ describe("a mistake in a variables file", () => {
     );
   });
 
-  it("hides nothing when the file cannot be read at all, and what it would give is not guessed", async () => {
+  it("does not hide other errors if the file is unreadable, and defaults are not validated in its place", async () => {
     const { all } = await reported(["-var-file=missing.tfvars"], { TF_VAR_size: "x" });
     expect(all).toEqual([
       "Failed to read missing.tfvars",

@@ -51,25 +51,29 @@ const attacks: readonly (readonly [title: string, command: string, files: () => 
   ],
   ["a link as the journal", plan, () => ({ ".terraform.tfstate.journal": { link: "../outside/line" } })],
   [
-    "a link beside the file of -state",
+    "a link next to the -state file",
     `${plan} -state=terraform.tfstate`,
     () => ({ ...interrupted, "terraform.tfstate.backup": victim }),
   ],
   ["the path of a local backend", plan, () => backend("../outside/state")],
-  ["a backend path beside a named file", `${plan} -out=../outside/state`, () => backend("../outside/state")],
+  [
+    "a backend path that is also given to -out",
+    `${plan} -out=../outside/state`,
+    () => backend("../outside/state"),
+  ],
   ["a link as .conn3x", "init -reconfigure", () => ({ ".conn3x": outside })],
-  ["a link as the findings", "lint -no-exec -findings=out.json", () => ({ "out.json": victim })],
-  ["a link as the findings' directory", "lint -findings=out/victim", () => ({ out: outside })],
+  ["a link as the findings file", "lint -no-exec -findings=out.json", () => ({ "out.json": victim })],
+  ["a link as the directory of the findings file", "lint -findings=out/victim", () => ({ out: outside })],
   ["a link as the saved plan", `${plan} -out=saved`, () => ({ saved: victim })],
   ["a link as the plan's JSON", `${plan} -plan-json=saved`, () => ({ saved: victim })],
-  ["a link as the page", "drift -no-exec -format=html -out=page", () => ({ page: victim })],
+  ["a link as the HTML report", "drift -no-exec -format=html -out=page", () => ({ page: victim })],
   ["a link as the log directory", `${plan} -log=logs`, () => ({ logs: outside })],
   ["a link as a source file", "fmt -diff", () => ({ "a.tfvars": victim })],
-  ["a link that fmt is given", "fmt -diff a.tfvars", () => ({ "a.tfvars": victim })],
-  ["a link as the directory that fmt is given", "fmt -diff sub", () => ({ sub: outside })],
+  ["a link passed to fmt as a file", "fmt -diff a.tfvars", () => ({ "a.tfvars": victim })],
+  ["a link passed to fmt as a directory", "fmt -diff sub", () => ({ sub: outside })],
   ["a link as the directory of -chdir", "-chdir=sub fmt -diff", () => ({ sub: outside })],
-  ["a link as the directory of the outputs", "compile -out=build", () => ({ build: outside })],
-  ["a module outside", "compile", () => module("../outside/module")],
+  ["a link as the output directory of compile", "compile -out=build", () => ({ build: outside })],
+  ["a module outside the checkout", "compile", () => module("../outside/module")],
   ["a link as a module", "compile", () => ({ ...module("./m"), m: { link: "../outside/module" } })],
   ["a link as the parent of a copied circuit", "circuits copy nginx", () => ({ modules: outside })],
   ["known_hosts_file", plan, () => acceptNew("../outside/victim")],
@@ -90,7 +94,7 @@ const attacks: readonly (readonly [title: string, command: string, files: () => 
   ],
 ];
 
-test.each(attacks)("writes nothing outside through %s", async (_, command, files) => {
+test.each(attacks)("does not write outside the checkout through %s", async (_, command, files) => {
   add({
     ".git/config": "[core]\n",
     "../outside/victim": unformatted,
@@ -126,8 +130,8 @@ test("refuses to record a host key in the default known_hosts file", async () =>
   expect(output).toContain(`${host().hostKey} `);
 });
 
-describe("still writes", () => {
-  test("the paths on the command line, and host keys in the configuration directory", async () => {
+describe("legitimate writes", () => {
+  test("writes to paths given on the command line, and records host keys in the configuration directory", async () => {
     add({ ...acceptNew("keys/hosts"), "../real/.keep": "", "../linked": { link: "real" } });
     const options = [
       "-state=../linked/state",
@@ -142,14 +146,14 @@ describe("still writes", () => {
     expect(readFileSync(path("keys/hosts"), "utf8")).toContain(host().hostKey);
   });
 
-  test("through links that stay inside, and to directories that fmt is given", async () => {
+  test("writes through links within the checkout, and to directories passed to fmt", async () => {
     add({ "a.tfvars": { link: "sub/a" }, "sub/a": "a   = 1\n", "../outside/b.tfvars": "b   = 1\n" });
     expect(await run(["fmt", ".", "../outside"])).toMatchObject({ status: 0 });
     expect(readFileSync(path("sub/a"), "utf8")).toBe("a = 1\n");
     expect(readFileSync(path("../outside/b.tfvars"), "utf8")).toBe("b = 1\n");
   });
 
-  test("a state outside without -no-exec", async () => {
+  test("writes a state outside the checkout if -no-exec is not set", async () => {
     add({ ...backend("../outside/state"), "main.tf": 'output "a" {\nvalue = 1\n}\n' });
     expect(await run(["apply", "-auto-approve"])).toMatchObject({ status: 0 });
     expect(existsSync(path("../outside/state"))).toBe(true);

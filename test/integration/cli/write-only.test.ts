@@ -1,6 +1,6 @@
 /**
- * What is write-only is in nothing that a run prints, stores or logs, as text, hash or base64: not in what holds other
- * sensitive values on purpose either.
+ * Tests that a write-only value is never printed, stored or logged, whether as plain text, a hash or base64. This
+ * includes the files that contain other sensitive values by design.
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
@@ -28,7 +28,7 @@ const traces = secrets.flatMap((secret) => {
   return [secret, Buffer.from(secret).toString("base64"), hash.toString("hex"), hash.toString("base64")];
 });
 
-/** The secret comes from a file, so that nothing but the setting itself has it. */
+/** Returns a circuit that reads the secret from a file, so that only the write-only setting receives it. */
 const circuit = ({ circuit: text }: Site): string =>
   text.replace(
     /content = var\.secret\n/,
@@ -46,7 +46,7 @@ async function run(...args: string[]) {
 }
 
 function expectNoTrace(what: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${what} has ${trace}`).toBe(false);
+  for (const trace of traces) expect(text.includes(trace), `${what} contains ${trace}`).toBe(false);
 }
 
 function expectNoFileHasIt(directory = site.directory): void {
@@ -61,7 +61,7 @@ function expectNoFileHasIt(directory = site.directory): void {
   }
 }
 
-test("nothing that is printed, stored or logged has it", async () => {
+test("never prints, stores or logs a write-only value", async () => {
   useSecret(0);
   for (const args of [["validate"], ["compile"], ["plan"], ["plan", "-json"]]) await run(...args);
   await run("plan", "-out=saved", "-plan-json=plan.json");
@@ -80,7 +80,7 @@ test("nothing that is printed, stored or logged has it", async () => {
     await run(...args);
 });
 
-test("drift and edits are told without it, and a saved plan writes what was planned", async () => {
+test("reports drift and edits without showing the value, and a saved plan writes the planned value", async () => {
   writeFileSync(site.path("srv/site/token"), secrets[1]!);
   const drift = await run("drift");
   expect([drift.status, drift.stdout]).toEqual([
@@ -99,7 +99,7 @@ test("drift and edits are told without it, and a saved plan writes what was plan
   expectNoFileHasIt();
 });
 
-test("it cannot be referred to", async () => {
+test("evaluates a reference to a write-only setting as null", async () => {
   const output = 'output "token" {\n  value = conn3x_file.web__token["web1"].secret_content == null\n}\n';
   site.write(output + circuit(site));
   await run("apply", "-auto-approve");

@@ -1,6 +1,4 @@
-/**
- * @module A circuit's text, compiled and applied by the embedded engine.
- */
+/** @module Compiles the source of a circuit and applies it with the embedded engine. */
 import { expect } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
@@ -9,7 +7,10 @@ import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
-/** @returns what was planned and done, without complaints: `create conn3x_file.web__note["web1"]` */
+/**
+ * Applies a configuration and asserts that there are no diagnostics. Returns the planned actions, such as
+ * `create conn3x_file.web__note["web1"]`.
+ */
 export async function applyText(text: string, statePath: string): Promise<readonly string[]> {
   const sessions = createSessionPool();
   const provider = createProvider({ sessions });

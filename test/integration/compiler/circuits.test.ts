@@ -1,6 +1,6 @@
 /**
- * Circuits and what they compile to, as files. Each `expected.tf` was read by a person, line by line, before it was
- * added: it is what the compiler should print, not what it happened to print. The header's lines are not in it.
+ * Compares compiled circuits with fixture files. Each `expected.tf` was reviewed line by line before it was added, so
+ * it specifies the correct output and is not just a snapshot. The fixtures omit the header lines.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -31,11 +31,11 @@ describe.each(readdirSync(fixtures).sort())("circuit %s", (name) => {
     expect(configuration.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   });
 
-  it("compiles to what is expected", () => {
+  it("compiles to the expected output", () => {
     expect(withoutHeader(outputs.get("main.circuit.tf")!)).toBe(read("expected.tf"));
   });
 
-  it("compiles to text in canonical form", () => {
+  it("compiles to canonically formatted HCL", () => {
     expect(formatText(outputs.get("main.circuit.tf")!)).toBe(outputs.get("main.circuit.tf"));
   });
 
@@ -55,12 +55,12 @@ describe.each(readdirSync(fixtures).sort())("circuit %s", (name) => {
     expect(inJson(reread)).toEqual(inJson(configuration));
   });
 
-  it("is compiled to the same wherever it is compiled from", () => {
+  it("compiles to the same output regardless of its location", () => {
     expect(emitHcl(compile(read("main.circuit.hcl"), "/some/where/main.circuit.hcl"))).toEqual(outputs);
   });
 });
 
-/** Every resource, local value, output and default as JSON, in an order of its own. */
+/** Returns every resource, local value, output and variable default as a sorted list of JSON strings. */
 function inJson({ resources, locals, variables, outputs }: Configuration): readonly string[] {
   const named = [...locals.values(), ...outputs.values()];
   const defaults = [...variables.values()].flatMap((one) => (one.default === undefined ? [] : [one.default]));
@@ -84,7 +84,7 @@ describe("the override file", () => {
     );
   });
 
-  it("is not written where there is no circuit file", () => {
+  it("is not written if there is no circuit file", () => {
     expect(emitHcl(compile("locals {\n}\n", "main.tf"))).toEqual(new Map());
   });
 });

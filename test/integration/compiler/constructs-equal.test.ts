@@ -1,6 +1,6 @@
 /**
- * Equal definitions in HCL and TypeScript compile to equal resources. The circuits of the repository are turned into calls of the
- * constructs mechanically, so a new example is covered as it is.
+ * Tests that equivalent definitions in HCL and TypeScript compile to the same resources. The repository's circuits are
+ * converted to construct calls automatically, so new examples are covered without changes to this file.
  */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +26,7 @@ const circuitFiles = folders
   .filter((path) => path.endsWith(".circuit.hcl") && isOurs(path))
   .filter((path) => /^circuit "/m.test(readFileSync(join(root, path), "utf8")));
 
-/** With what the compiler needs of the kind of `examples/plugin`. */
+/** The kind from `examples/plugin` is stubbed with the link kind, plus the attributes that the compiler needs. */
 const link = builtIn.get("conn3x_link")!;
 const text = string({ optional: true, description: "" });
 const kinds = new Map(builtIn).set("conn3x_profile_variable", {
@@ -42,7 +42,7 @@ function temporary(): string {
   return directory;
 }
 
-/** The compiled files, without the comments that name lines of the source. */
+/** Compiles a directory and returns the JSON files without their source-line comments. */
 async function compiled(directory: string): Promise<Record<string, unknown>> {
   const configuration = await loadConfiguration(directory, { kinds });
   const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
@@ -89,7 +89,7 @@ function defineCircuit(app: ts.App, { labels, body }: Block): void {
     labels[0]!.value,
     toProps(body.items.filter((item) => !members.includes(item as Block))),
   );
-  // As in a program, handlers exist before the steps that name them.
+  // As in a TypeScript program, handlers must be created before the steps that notify them.
   for (const member of members) if (member.type === "handler") defineMember(app, circuit, member);
   for (const member of members) if (member.type !== "handler") defineMember(app, circuit, member);
 }
@@ -120,7 +120,10 @@ function defineMember(app: ts.App, circuit: ts.Circuit, { type, labels, body }: 
   return circuit.handler(id, { role: "handler", ...definition }, options);
 }
 
-/** Replaces the circuits of a file by what `define` synthesizes; everything else in it stays HCL. */
+/**
+ * Asserts that a file compiles to the same output after its circuits are replaced by the constructs from `define`. All
+ * other blocks remain HCL.
+ */
 async function expectEqual(
   path: string,
   define = (app: ts.App, circuits: Block[]): void => {
@@ -148,7 +151,7 @@ function fileWith(source: string): string {
   return path;
 }
 
-test.each(circuitFiles)("%s", async (path) => {
+test.each(circuitFiles)("%s compiles to the same output as its constructs", async (path) => {
   const copy = temporary();
   // An example calls its own modules and the ready-made circuits.
   for (const folder of [path.split("/", 2).join("/"), "circuits"])
@@ -157,7 +160,7 @@ test.each(circuitFiles)("%s", async (path) => {
 });
 
 test.each(documentedKinds().map(({ name, role, example = "" }) => [role, name, example]))(
-  "the reference's example of %s %s",
+  "the reference example of %s %s compiles to the same output as its constructs",
   async (_role, _name, example) => {
     const variables = [...new Set(example.match(/(?<=\bvar\.)\w+/g))].map(
       (name) => `variable "${name}" {}\n`,
@@ -168,7 +171,7 @@ test.each(documentedKinds().map(({ name, role, example = "" }) => [role, name, e
   },
 );
 
-test("a data source has its ssh block, and an analyzer is where no other engine reads it", async () => {
+test("synthesizes a data source with its ssh block, and puts an analyzer in a file that external engines ignore", async () => {
   const app = new ts.App({ outdir: temporary() });
   new ts.Block(app, "security", { type: "analyzer", body: {} });
   const body = { path: "/a", ssh: { address: "a" } };
@@ -181,7 +184,7 @@ test("a data source has its ssh block, and an analyzer is where no other engine 
   expect((await loadConfiguration(app.outdir, { kinds })).diagnostics).toEqual([]);
 });
 
-test("references by object, written by hand", async () => {
+test("handwritten constructs with object references compile to the same output as the HCL", async () => {
   const path = fileWith(`variable "password" {}
 circuit "web" {
   hosts = { a = "10.0.0.1", b = { address = "10.0.0.2", groups = ["canary"] } }

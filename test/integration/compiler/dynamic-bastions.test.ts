@@ -1,6 +1,6 @@
 /**
- * `dynamic "bastion"` wherever bastions may be: in the `ssh` block of a circuit, a step, a handler and a resource. What each
- * one makes, and which are errors, is as OpenTofu 1.12.6 plans the same blocks in a resource.
+ * Tests `dynamic "bastion"` in the `ssh` block of a circuit, a step, a handler and a resource. The expected blocks and
+ * errors match the behaviour of OpenTofu 1.12.6 for the same blocks in a resource.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -41,7 +41,9 @@ const circuit = (ssh: string, step = "", handler = "") => `circuit "c" {
 }
 `;
 
-/** The text, and the address of what logs in so. */
+/**
+ * For each position of an `ssh` block, builds the configuration and the address of the instance that uses the block.
+ */
 const positions: Readonly<Record<string, (ssh: string) => readonly [text: string, address: string]>> = {
   circuit: (ssh) => [circuit(ssh), 'conn3x_thing.c__s["h"]'],
   "circuit's handler": (ssh) => [circuit(ssh), 'conn3x_service_action.c__r["h"]'],
@@ -53,7 +55,7 @@ const positions: Readonly<Record<string, (ssh: string) => readonly [text: string
   ],
 };
 
-/** @returns each hop as `address:port`, or the first summary of what is wrong */
+/** Plans a configuration and returns each bastion as `address:port`, or the summary of the first error. */
 async function planned(text: string, address: string): Promise<readonly string[] | string> {
   const made = `resource "conn3x_thing" "made" {\n  ${thing("made", 'ssh {\n address = "a"\n }')}\n}\n`;
   const run = await startRun({
@@ -88,7 +90,7 @@ const value = "address = bastion.value";
 const blocks: Readonly<Record<string, readonly [text: string, hops: readonly string[] | RegExp]>> = {
   "a list": [dynamic('["b1", "b2"]', `${value}\nport = 22 + bastion.key`), ["b1:22", "b2:23"]],
   "an iterator": [dynamic('["b1"]', "address = hop.value", "iterator = hop"), ["b1:"]],
-  "an iterator with the name of a root": [
+  "an iterator that shadows a built-in name": [
     dynamic('["b1"]', "address = each.value", "iterator = each"),
     ["b1:"],
   ],
@@ -101,17 +103,23 @@ const blocks: Readonly<Record<string, readonly [text: string, hops: readonly str
     dynamic('toset([{ a = "b1" }])', 'address = "${bastion.key.a}${bastion.value.a}"'),
     ["b1b1:"],
   ],
-  nothing: [dynamic("[]", value), []],
-  "beside other blocks, in order": [
+  "an empty list": [dynamic("[]", value), []],
+  "keeps the order of static and dynamic blocks": [
     `bastion {\naddress = "a"\n}\n${dynamic('["b"]', value)}\n${dynamic('["c"]', value)}\nbastion {\naddress = "d"\n}`,
     ["a:", "b:", "c:", "d:"],
   ],
-  "something sensitive": [dynamic('sensitive(["b1"])', value), ["b1:"]],
+  "a sensitive collection": [dynamic('sensitive(["b1"])', value), ["b1:"]],
   "a sensitive element": [dynamic('[sensitive("b1")]', value), ["b1:"]],
-  "something unknown": [dynamic('split(",", conn3x_thing.made.revision)', value), /^unknown$/],
+  "an unknown collection": [dynamic('split(",", conn3x_thing.made.revision)', value), /^unknown$/],
   "an unknown element": [dynamic("{ k = conn3x_thing.made.revision }", "address = bastion.key"), ["k:"]],
-  "the old name beside an iterator": [dynamic('["b1"]', value, "iterator = hop"), /^Unknown variable$/],
-  "an iterator with parts": [dynamic('["b1"]', value, "iterator = hop.x"), /Invalid dynamic block iterator/],
+  "the default iterator name when an iterator is set": [
+    dynamic('["b1"]', value, "iterator = hop"),
+    /^Unknown variable$/,
+  ],
+  "an iterator with an attribute access": [
+    dynamic('["b1"]', value, "iterator = hop.x"),
+    /Invalid dynamic block iterator/,
+  ],
   "an iterator with an index": [
     dynamic('["b1"]', value, 'iterator = x["y"]'),
     /Invalid dynamic block iterator/,
@@ -122,36 +130,45 @@ const blocks: Readonly<Record<string, readonly [text: string, hops: readonly str
   "a string": [dynamic('"x"', value), /Invalid "for_each" argument in dynamic block|non-iterable value/],
   "no content": ['dynamic "bastion" {\nfor_each = ["b1"]\n}', /one "content"/],
   "content twice": [dynamic('["b1"]', value, content(value)), /one "content"/],
-  "a named content": [dynamic('["b1"]', value).replace("content", 'content "x"'), /Unexpected label/],
+  "a content block with a label": [
+    dynamic('["b1"]', value).replace("content", 'content "x"'),
+    /Unexpected label/,
+  ],
   labels: [dynamic('["b1"]', value, "labels = []"), /Unknown argument "labels"/],
-  "another argument": [dynamic('["b1"]', value, "foo = 1"), /Unknown argument "foo"/],
-  "another block": [dynamic('["b1"]', value, "foo {\n}"), /Unknown block "foo"/],
-  "no name": [dynamic('["b1"]', value).replace('"bastion"', ""), /Unknown block "dynamic"/],
-  "two names": [
+  "an unknown argument": [dynamic('["b1"]', value, "foo = 1"), /Unknown argument "foo"/],
+  "an unknown block": [dynamic('["b1"]', value, "foo {\n}"), /Unknown block "foo"/],
+  "no label": [dynamic('["b1"]', value).replace('"bastion"', ""), /Unknown block "dynamic"/],
+  "two labels": [
     dynamic('["b1"]', value).replace('"bastion"', '"bastion" "x"'),
     /Invalid dynamic block labels/,
   ],
-  "a name that is no block": [
+  "a label that is not a block type": [
     dynamic('["b1"]', value).replace('"bastion"', '"nosuch"'),
     /Unknown block "dynamic"/,
   ],
-  "a dynamic block in it": [
+  "a nested dynamic block": [
     dynamic('["b1"]', `address = "x"\n${dynamic("[]", value)}`),
     /Unknown block "dynamic"/,
   ],
-  "another setting": [dynamic('["b1"]', `${value}\nfoo = 1`), /Unknown (argument|setting) "foo"/],
+  "an unknown setting": [dynamic('["b1"]', `${value}\nfoo = 1`), /Unknown (argument|setting) "foo"/],
   "no address": [
     dynamic('["b1"]', "port = 22"),
     /Missing bastion address|Missing required setting "address"/,
   ],
-  "no address, for nothing": [
+  "no address with an empty collection": [
     dynamic("[]", "port = 22"),
     /Missing bastion address|Missing required setting "address"/,
   ],
   "a null element": [dynamic("[null]", value), /must not be null/],
-  "something that an element has not": [dynamic('["b1"]', "address = bastion.foo"), /Unsupported attribute/],
-  "the element itself": [dynamic('["b1"]', "address = jsonencode(bastion)\nport = bastion"), /.+/],
-  "its own name in for_each": [dynamic("[bastion.value]", value), /Unknown variable/],
+  "an unknown attribute of the iterator": [
+    dynamic('["b1"]', "address = bastion.foo"),
+    /Unsupported attribute/,
+  ],
+  "the iterator object used as a value": [
+    dynamic('["b1"]', "address = jsonencode(bastion)\nport = bastion"),
+    /.+/,
+  ],
+  "the iterator used in its own for_each": [dynamic("[bastion.value]", value), /Unknown variable/],
 };
 
 describe.each(Object.entries(positions))("in a %s", (_, text) => {
@@ -162,7 +179,7 @@ describe.each(Object.entries(positions))("in a %s", (_, text) => {
   });
 });
 
-test("what the host has can be what is gone through", async () => {
+test("can iterate over a host variable", async () => {
   const hosts = '{ h = { address = "a", vars = { hops = ["b1", "b2"] } } }';
   const [text, address] = positions.circuit!(`ssh {\n${dynamic("host.vars.hops", value)}\n}`);
   expect(await planned(text.replace('{ h = "a" }', hosts), address)).toEqual(["b1:", "b2:"]);

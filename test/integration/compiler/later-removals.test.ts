@@ -1,4 +1,7 @@
-/** What a package step is told of the packages that later steps of its circuit remove. */
+/**
+ * Tests `removed_later`, through which the compiler passes a package step the packages that later steps of its circuit
+ * remove.
+ */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
@@ -22,48 +25,51 @@ const mta = pack("mta", 'name = "postfix"');
 
 describe("a package step", () => {
   it.each([
-    ["one", pack("b", 'name = "exim4"\n      state = "absent"'), ['["exim4"]']],
-    ["several, purged", pack("b", 'names = ["a", "b"]\n      state = "purged"'), ['["a", "b"]']],
+    ["one package", pack("b", 'name = "exim4"\n      state = "absent"'), ['["exim4"]']],
+    ["several purged packages", pack("b", 'names = ["a", "b"]\n      state = "purged"'), ['["a", "b"]']],
     [
-      "with keys",
+      "a step with for_each",
       pack("b", 'name = each.key\n      state = "absent"', '    for_each = toset(["a"])\n'),
       ['[for conn3x_key, conn3x_value in toset(["a"]) : [conn3x_key]]'],
     ],
     [
-      "depending on the host",
+      "a state that depends on the host",
       pack("b", 'name = "a"\n      state = host.vars.state'),
       expect.arrayContaining([expect.stringContaining('contains(["absent", "purged"], coalesce(')]),
     ],
     [
-      "on some hosts",
+      "a step with a when condition",
       pack("b", 'name = "a"\n      state = "absent"', "    when = host.vars.old\n"),
       expect.arrayContaining([expect.stringContaining("for conn3x_name in")]),
     ],
-  ])("is told of later removals: %s", (_, later, lists) => {
+  ])("receives the packages that later steps remove: %s", (_, later, lists) => {
     const compiled = compile(mta, later);
     expect(compiled.diagnostics).toEqual([]);
-    // One with keys is told of its own instances as well.
+    // A step with for_each also receives a list for its own instances, so only the first list is compared.
     expect(compiled.lists.slice(0, 1)).toEqual(lists);
   });
 
   it.each([
     ["earlier steps", [pack("b", 'name = "a"\n      state = "absent"'), mta]],
-    ["what is present", [mta, pack("b", 'name = "a"\n      state = "present"'), pack("c", 'name = "c"')]],
     [
-      "what refers to a step that is not there yet",
+      "packages that stay installed",
+      [mta, pack("b", 'name = "a"\n      state = "present"'), pack("c", 'name = "c"')],
+    ],
+    [
+      "a name that depends on a later step",
       [mta, pack("b", 'name = "a"'), pack("c", 'name = "x-${step.b.version}"\n      state = "absent"')],
     ],
-    ["files", ['  step "f" {\n    file {\n      path = "/a"\n      content = ""\n    }\n  }', mta]],
-  ])("is told nothing of %s", (_, steps) => {
+    ["file steps", ['  step "f" {\n    file {\n      path = "/a"\n      content = ""\n    }\n  }', mta]],
+  ])("receives no removal list for %s", (_, steps) => {
     expect(compile(...steps).lists.slice(0, 1)).toEqual([]);
   });
 
-  it("does not let anybody write the list", () => {
+  it("rejects removed_later in the configuration", () => {
     const own = pack("b", 'name = "a"\n      removed_later = ["x"]');
     expect(compile(own).diagnostics).toEqual([["error", expect.stringContaining('"removed_later"')]]);
   });
 
-  it("with keys is told of its own instances", () => {
+  it("receives the removals of its own instances if it has for_each", () => {
     const own = pack("b", 'name = each.key\n      state = "absent"', '    for_each = toset(["a", "b"])\n');
     expect(compile(own).lists).toEqual([
       '[for conn3x_key, conn3x_value in toset(["a", "b"]) : [conn3x_key]]',

@@ -1,6 +1,4 @@
-/**
- * A circuit whose host wants a password: it is logged in to, and the password is nowhere in the state.
- */
+/** Tests that a circuit can log in to a host with a password, and that the password is not stored in the state. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -48,7 +46,7 @@ circuit "web" {
 
 const apply = (text: string) => applyText(text, statePath());
 
-it("logs in with what was lifted out of the circuit, until the host is gone from it", async () => {
+it("logs in with the circuit's password, even after the host is removed from the circuit", async () => {
   const address = 'conn3x_file.web__note["web1"]';
   const web1 = `{ address = "127.0.0.1", port = ${host.port} }`;
   expect(await apply(circuit(`{ web1 = ${web1} }`))).toEqual([`create ${address}`]);
@@ -61,7 +59,7 @@ it("logs in with what was lifted out of the circuit, until the host is gone from
   expect(await apply(circuit("{}"))).toEqual([`delete ${address}`]);
 });
 
-it("logs in with a host's own secret", async () => {
+it("logs in with a password that is set on the host", async () => {
   const hosts = `{ web1 = { address = "127.0.0.1", port = ${host.port}, password = var.password } }`;
   expect(await apply(circuit(hosts, ""))).toEqual(['create conn3x_file.web__note["web1"]']);
   expect(readFileSync(statePath(), "utf8")).not.toContain(password);

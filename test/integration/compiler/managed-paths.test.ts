@@ -1,6 +1,6 @@
 /**
- * What a step that purges a directory, or sets what is in it, is told of the other steps: the fixture `purge` has the usual
- * forms.
+ * Tests `managed`, the list of other steps' paths that the compiler passes to a directory step with `purge` or
+ * `recurse`. The `purge` fixture covers the common cases.
  */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
@@ -23,24 +23,24 @@ const purge = (more = "purge = true") =>
   `  step "conf" {\n    directory {\n      path  = "/etc/d"\n      ${more}\n    }\n  }`;
 
 describe("a step that purges a directory", () => {
-  it("spares what is put there before it and after it", () => {
+  it("preserves the files of earlier and later steps", () => {
     const steps = [file("a", '"/etc/d/a"'), purge(), file("b", '"/etc/d/b"')].join("\n");
     expect(compile(steps)).toEqual({ diagnostics: [], managed: '["/etc/d/a", "/etc/d/b"]' });
   });
 
-  it("is told nothing where it does not purge, or nothing else is there", () => {
+  it("receives no list if purge is off or there are no other steps", () => {
     for (const setting of ["purge = false", "purge = null", ""])
       expect(compile([purge(setting), file("b", '"/etc/d/b"')].join("\n")).managed).toBe(undefined);
     expect(compile(purge())).toEqual({ diagnostics: [], managed: undefined });
   });
 
-  it("is told all the same where purge is not known yet", () => {
+  it("receives the list if the value of purge is not known yet", () => {
     expect(compile([purge("purge = host.vars.clean"), file("b", '"/etc/d/b"')].join("\n")).managed).toBe(
       '["/etc/d/b"]',
     );
   });
 
-  it("knows lines, links, directories and what commands make", () => {
+  it("preserves the paths of lines, links, directories and files that commands create", () => {
     const steps = [
       purge(),
       '  step "l" {\n    line {\n      path = "/etc/d/l"\n      line = "x"\n    }\n  }',
@@ -56,16 +56,16 @@ describe("a step that purges a directory", () => {
     ['tree {\npath = "/etc/d/t"\nsource = "t"\n}', '["/etc/d/t", "/etc/d/t/**"]'],
     ['template {\npath = "/etc/d/t"\nsource = "t"\n}', '["/etc/d/t"]'],
     ['container {\nname = "a"\nimage = "b"\n}', '"/etc/containers/systemd/a.container"'],
-  ])("knows the paths that a kind declares: %j", (block, managed) =>
+  ])("preserves the paths that a kind declares: %j", (block, managed) =>
     expect(compile(`${purge()}\nstep "other" {\n${block}\n}`).managed).toContain(managed),
   );
 
-  it("refers to steps before it as the others do", () => {
+  it("resolves references to earlier steps in the paths of other steps", () => {
     const steps = [file("a", '"/etc/d/a"'), purge(), file("b", '"${step.a.path}-b"')].join("\n");
     expect(compile(steps).managed).toBe('["/etc/d/a", "${conn3x_file.web__a[each.key].path}-b"]');
   });
 
-  it("with keys of its own has its own host in the paths of others, and its other instances", () => {
+  it("with for_each, evaluates other steps' paths for its own host and preserves its other instances", () => {
     const own =
       '  step "conf" {\n    for_each = toset(["x"])\n    directory {\n      path  = "/etc/${each.key}"\n      purge = true\n    }\n  }';
     expect(compile([own, file("b", '"/etc/x/${each.key}-${host.name}"')].join("\n")).managed).toBe(
@@ -78,8 +78,8 @@ describe("a step that purges a directory", () => {
     ["a variable", "recurse = host.vars.all", '["/etc/d/sub/"]'],
     ["false", "recurse = false", '["/etc/d/sub"]'],
     ["null", "recurse = null", '["/etc/d/sub"]'],
-    ["none", "", '["/etc/d/sub"]'],
-  ])("knows which directories set what is in them themselves: %s", (_, setting, managed) => {
+    ["unset", "", '["/etc/d/sub"]'],
+  ])("marks subdirectories that manage their contents with recurse: %s", (_, setting, managed) => {
     const sub = `  step "sub" {\n    directory {\n      path = "/etc/d/sub"\n      ${setting}\n    }\n  }`;
     expect(compile([purge("recurse = true"), sub].join("\n")).managed).toBe(managed);
     const computed = sub.replace('"/etc/d/sub"', '"/etc/d/${host.name}"');
@@ -88,19 +88,19 @@ describe("a step that purges a directory", () => {
     );
   });
 
-  it("cannot know a path that comes from a step that is not before it", () => {
+  it("reports an error for a path that depends on a later step", () => {
     const steps = [purge(), file("a", '"/etc/d/a"'), file("b", '"${step.a.path}-b"')].join("\n");
     expect(compile(steps).diagnostics).toEqual([
       ["error", 'Step "conf" cannot determine the path of step "b"'],
     ]);
   });
 
-  it("says nothing of a path that is wrong in itself", () => {
+  it("reports no additional error for a path that is already invalid", () => {
     const steps = [purge(), file("b", '"${step.nosuch.path}-b"')].join("\n");
     expect(compile(steps).diagnostics).toEqual([["error", 'Unknown step "nosuch"']]);
   });
 
-  it("does not let anybody write the list", () => {
+  it("rejects managed in the configuration", () => {
     expect(compile(purge('purge = true\n      managed = ["/etc/d/x"]')).diagnostics).toEqual([
       ["error", expect.stringContaining('"managed"')],
     ]);

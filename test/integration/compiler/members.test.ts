@@ -1,6 +1,4 @@
-/**
- * Steps that apply on some hosts only, or on others than their own, on two hosts.
- */
+/** Tests `run_once`, `run_on` and `when` on two hosts. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -46,7 +44,7 @@ const read = (at: number, name: string): string | undefined => {
   return existsSync(path) ? readFileSync(path, "utf8") : undefined;
 };
 
-it("does a step once, or on another host, and refers to what it gave", async () => {
+it("runs a step once or on another host, and makes its output available to later steps", async () => {
   const members = `
   step "once" {
     run_once = true
@@ -83,7 +81,7 @@ it("does a step once, or on another host, and refers to what it gave", async () 
   expect(new Set((await apply(members)).map((done) => done.split(" ")[0]))).toEqual(new Set(["none"]));
 });
 
-it("leaves out what does not apply, with the handler that only this notifies, once what there was is removed", async () => {
+it("skips a step and its handler if when is false, after removing the existing object and notifying once", async () => {
   const members = (number: number): string => `
   step "some" {
     when = host.vars.number == ${number} && host.facts.kernel != ""

@@ -1,6 +1,6 @@
 /**
- * A mistake in the syntax of a good configuration is told, and nothing that only follows from it: what else is wrong is
- * told as well (`gaps.ts`), and there is nothing else.
+ * Tests that a syntax error causes no follow-up errors. Independent errors are still reported (see `gaps.ts`), but the
+ * fixtures used here have none.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ import { kinds } from "../../../src/resources/index.ts";
 const fixtures = join(import.meta.dirname, "../../fixtures/circuits");
 const provider = createProvider({ sessions: createSessionPool() });
 
-/** What is wrong, the syntax apart: `LINE SUMMARY`. Undefined where the syntax is right. */
+/** Returns the diagnostics other than syntax errors as `LINE SUMMARY`, or undefined if the syntax is valid. */
 function followUps(text: string): readonly string[] | undefined {
   const file = new SourceFile("main.circuit.hcl", text);
   if (!hasErrors(parseFile(file).diagnostics)) return undefined;
@@ -42,7 +42,7 @@ const good = readdirSync(fixtures)
   .map((name) => readFileSync(join(fixtures, name, "main.circuit.hcl"), "utf8"))
   .filter((text) => beyondSyntax(new SourceFile("main.circuit.hcl", text)).length === 0);
 
-/** Words, texts, signs: what a person leaves out or writes too much of. */
+/** Matches the words, strings and punctuation that a user might omit or follow with a stray token. */
 const piece = /[\p{L}\d_]+|"[^"\n]*"|[^\s\p{L}\d_]/gu;
 const junk = [
   "=",
@@ -77,8 +77,8 @@ const damage = fc
     return put === null ? text.slice(0, index) + after : `${text.slice(0, index)}${found} ${put}${after}`;
   });
 
-describe("a mistake in the syntax", () => {
-  it("is all that is told", () => {
+describe("a syntax error", () => {
+  it("causes no follow-up errors", () => {
     expect(good.length).toBeGreaterThan(40);
     fc.assert(
       fc.property(damage, (text) => {

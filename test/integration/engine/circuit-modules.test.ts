@@ -1,6 +1,6 @@
 /**
- * Modules in circuits under the embedded engine, with this machine's shell for hosts. What all engines do alike on real hosts is in
- * `test/e2e/circuit-modules`.
+ * Tests circuit modules with the embedded engine, using the local shell as hosts. `test/e2e/circuit-modules` tests all
+ * engines against real hosts.
  */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -33,14 +33,14 @@ const call = (name: string, ...lines: string[]) =>
   block(`module "${name}"`, `source = "./${name}"`, ...lines);
 const role = (name: string, members: string, beside = "") =>
   write(`${name}/main.circuit.hcl`, block(`circuit "${name}"`, members) + beside);
-/** Notes and prints `HOST:TEXT`. */
+/** Returns a command block that prints `HOST:TEXT` and appends it to the log. */
 const noting = (text: string) =>
   block("command", `run = "echo \${host.name}:${text} | tee -a ${directory}/log"`);
 const step = (name: string, ...lines: string[]) => block(`step "${name}"`, noting(name), ...lines);
 const handler = (name: string) => block(`handler "${name}"`, noting(name));
 const oneByOne = block("rollout", "batch = 1");
 
-/** @throws Error with the summaries where there is no plan */
+/** Writes and applies a configuration. Throws an error with the diagnostic summaries if planning fails. */
 async function apply(text: string, file = "main.circuit.hcl") {
   write(file, text);
   write("log", "");
@@ -73,7 +73,7 @@ async function apply(text: string, file = "main.circuit.hcl") {
   }
 }
 
-test("a module and its handlers run at its position, which an empty one keeps as well", async () => {
+test("runs a module and its handlers at the position of the call, and keeps the order across an empty module", async () => {
   role("m", step("inner", "notify = [handler.own]") + handler("own"));
   role("none", step("never"));
   const { log } = await apply(
@@ -96,7 +96,7 @@ const printed = block(
   "value = { for name, one in conn3x_command.m__inner : name => trimspace(one.stdout) }",
 );
 
-test("each batch gets the values that it has made, also through a typed variable and a for_each", async () => {
+test("passes each host batch its own module outputs, even through a typed variable and for_each", async () => {
   role("m", step("inner"), printed);
   const user = block('step "s"', "for_each = { k = var.given[host.name] }", noting("${each.value}"));
   role("user", user, block('variable "given"', "type = map(string)"));
@@ -105,7 +105,7 @@ test("each batch gets the values that it has made, also through a typed variable
 });
 
 test.each(["step", "host"])(
-  "when, outputs and notify are about one host alone, with order = %s",
+  "evaluates when, outputs and notify separately for each host with order = %s",
   async (order) => {
     role("m", step("inner"), printed);
     const { log, failed } = await apply(
@@ -121,7 +121,7 @@ test.each(["step", "host"])(
   },
 );
 
-test("when chooses among the keys for each host, and no handler runs where nothing applies", async () => {
+test("when selects for_each keys per host, and no handler runs on a host without instances", async () => {
   role("m", step("inner", "notify = [handler.own]") + step("off", "when = false") + handler("own"));
   const chosen = [
     'for_each = { x = "b", y = "c" }',
@@ -131,7 +131,7 @@ test("when chooses among the keys for each host, and no handler runs where nothi
   expect((await apply(web(call("m", ...chosen), handler("h")))).log).toEqual(["b:inner", "b:own", "b:h"]);
 });
 
-test("a module that goes notifies its caller and not its own handlers; one that comes back does both", async () => {
+test("removing a module runs only the caller's handlers, and adding it back also runs its own", async () => {
   const state = block("file", `path = "${directory}/state-file"`, 'content = "x"');
   role("m", block('step "s"', state, "notify = [handler.own]") + handler("own"));
   const text = (when: boolean) =>
@@ -142,7 +142,7 @@ test("a module that goes notifies its caller and not its own handlers; one that 
   expect(logs).toEqual(["a:own a:h", "a:h", "", "a:own a:h", "a:h"]);
 });
 
-test("run_once comes before what the other hosts do next, and notifies its own host", async () => {
+test("a run_once module finishes before any host continues, and notifies only the host that ran it", async () => {
   role("m", step("one") + step("two"));
   const once = call("m", "run_once = true", "notify = [handler.h]");
   const { log } = await apply(web('order = "host"', once, step("next"), handler("h")));
@@ -152,7 +152,7 @@ test("run_once comes before what the other hosts do next, and notifies its own h
   ]);
 });
 
-test("circuit chooses one of several", async () => {
+test("the circuit argument selects one of a module's circuits", async () => {
   role("m", step("server"), block('circuit "client"', step("client")));
   const { log } = await apply(
     web(oneByOne, call("m", 'circuit = "client"', "notify = [handler.h]"), handler("h")),
@@ -160,7 +160,7 @@ test("circuit chooses one of several", async () => {
   expect(log).toEqual(["a:client", "a:h", "b:client", "b:h"]);
 });
 
-test("JSON says the same", async () => {
+test("supports module calls in the JSON syntax", async () => {
   role("m", step("inner"));
   const command = (text: string) => ({ command: { run: `echo ${text} >> ${directory}/log` } });
   const members = {
@@ -173,7 +173,7 @@ test("JSON says the same", async () => {
   expect(log).toEqual(["a:inner", "after", "h"]);
 });
 
-test("logins: the step's settings, the module's, the host's, the caller's; secrets by the name of their entry", async () => {
+test("merges login settings with the precedence step, module, host, caller, and refers to secrets by login name", async () => {
   role("inner", step("deep"));
   role(
     "m",
@@ -217,7 +217,7 @@ test("logins: the step's settings, the module's, the host's, the caller's; secre
 });
 
 test.each(["", "for_each = { x = 1 }", "for_each = merge({ x = 1 })"])(
-  "a host, a module and their circuit are renamed, and nothing runs: %s",
+  "runs nothing when a host, a module and their circuit are renamed with moved blocks: %s",
   async (keys) => {
     role("m", (step("one") + step("many", "for_each = { k = 1 }")).replaceAll("${host.name}", ""));
     const text = (...moves: string[]) => web(call("m", keys, "notify = [handler.h]"), handler("h"), ...moves);
@@ -240,7 +240,7 @@ test.each(["", "for_each = { x = 1 }", "for_each = merge({ x = 1 })"])(
 const file = (name: string) =>
   block(`step "${name}"`, block("file", `path = "${directory}/\${host.name}-${name}"`, 'content = "x"'));
 
-test("an import names the host by the outermost circuit", async () => {
+test("an import ID identifies the host by the outermost circuit", async () => {
   role("m", file("f"));
   write("a-f", "x");
   const taken = block("import", 'to = module.web__m.conn3x_file.m__f["a"]', `id = "web/a:${directory}/a-f"`);
@@ -258,7 +258,7 @@ test("modules cost no more round trips than their steps", async () => {
   expect((await apply(web(...names.map((name) => call(name))))).roundTrips).toBe(flat.roundTrips);
 });
 
-test("what a removed module has made still belongs to its circuit", async () => {
+test("attributes the objects of a removed module to its circuit", async () => {
   role("m", file("f"));
   await apply(web(call("m", 'for_each = { "x/y" = 1 }', "run_once = true")));
   expect((await apply(web())).changes).toMatchObject([
@@ -266,18 +266,18 @@ test("what a removed module has made still belongs to its circuit", async () => 
   ]);
 });
 
-test("a circuit whose hosts line is lost removes nothing", async () => {
+test("rejects a circuit without a hosts argument instead of removing its objects", async () => {
   await apply(web(file("f")));
   await expect(apply(block('circuit "web"', file("f")))).rejects.toThrow('Missing hosts in circuit "web"');
 });
 
-test("a wrong login setting is reported where the caller has it", async () => {
+test("reports an invalid login setting in the caller's file", async () => {
   role("m", step("one") + step("two"));
   const { message } = await apply(web(block("ssh", "keepalive = -1"), call("m"))).catch((error) => error);
   expect(new Set(message.split("\n"))).toEqual(new Set([`${directory}/main.circuit.hcl: Invalid value`]));
 });
 
-test("when turns false: the plan says what stays, and a directory that is not empty yet is no failure", async () => {
+test("plans the effect of each removal when a module is disabled, and tolerates a non-empty directory", async () => {
   const inside = (name: string, ...lines: string[]) =>
     block(`step "${name}"`, block("file", `path = "${directory}/d/${name}"`, 'content = "x"'), ...lines);
   const holder = block('step "d"', block("directory", `path = "${directory}/d"`));
@@ -288,13 +288,13 @@ test("when turns false: the plan says what stays, and a directory that is not em
   expect({ failed, left: readdirSync(join(directory, "d")) }).toEqual({ failed: [], left: ["stays"] });
 });
 
-test("hosts that a function makes sensitive are one error, where they are written", async () => {
+test("reports one error at the hosts argument if a function makes it sensitive", async () => {
   role("m", step("one") + step("two"));
   const text = block('circuit "web"', 'hosts = yamldecode(sensitive("a: b"))', call("m"));
   await expect(apply(text)).rejects.toThrow(/^\S*main.circuit.hcl: Invalid sensitive value for hosts$/);
 });
 
-test("a when that fails on some hosts names them", async () => {
+test("names the hosts on which a when condition fails to evaluate", async () => {
   role("m", step("one"));
   const { cause } = await apply(web(call("m", "when = { a = true }[host.name]"))).catch((error) => error);
   expect(cause).toMatchObject([{ detail: expect.stringMatching(/This error occurs on b\.$/) }]);

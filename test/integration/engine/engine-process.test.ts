@@ -18,7 +18,7 @@ const running = (script: string, more: Partial<EngineCommand> = {}) => {
   return runEngine({ program, args: [], environment: process.env, ...more });
 };
 
-test("what a program prints is returned, or told line by line", async () => {
+test("returns the engine's output, or streams it line by line", async () => {
   const script = "printf 'one\\ntwo'; echo three >&2; exit 3";
   expect(await running(script)).toEqual({ status: 3, stdout: "one\ntwo", stderr: "three\n" });
   const lines: string[] = [];
@@ -29,19 +29,19 @@ test("what a program prints is returned, or told line by line", async () => {
   expect(lines).toEqual(["one", "two"]);
 });
 
-test("a program that is not there ends with status 127", async () => {
+test("returns status 127 if the engine does not exist", async () => {
   const program = { path: join(directory, "none"), product: "OpenTofu", version: "1.12.6" } as const;
   expect(await runEngine({ program, args: [], environment: {} })).toMatchObject({ status: 127 });
 });
 
-test("argument list is too long than the system takes are a failure like others", async () => {
+test("reports an argument list that exceeds the system limit as an ordinary failure", async () => {
   const args = Array.from({ length: 100_000 }, (_, place) => `-target=conn3x_file.web__page["host${place}"]`);
   const ended = await running("exit 0", { args });
   expect(ended.status).toBe(127);
   expect(ended.stderr).toContain("argument list is too long");
 });
 
-test("it is asked to stop, and is not started when that was wanted before", async () => {
+test("interrupts the engine on abort, and does not start it if already aborted", async () => {
   const script = "trap 'echo stopped; exit 1' INT; echo ready; while :; do sleep 0.1; done";
   const stop = new AbortController();
   const lines: string[] = [];
@@ -55,7 +55,7 @@ test("it is asked to stop, and is not started when that was wanted before", asyn
     expect(await running("echo started", late)).toEqual({ status: 130, stdout: "", stderr: "" });
 });
 
-test("one that does not stop is ended after the second ^C", async () => {
+test("kills an engine that ignores the interrupt after the second ^C", async () => {
   const hurry = new AbortController();
   const script = "trap '' INT; echo ready; while :; do sleep 0.1; done";
   const ended = await running(script, { hurry: hurry.signal, onLine: () => hurry.abort() });

@@ -1,6 +1,4 @@
-/**
- * Where ephemeral values may be used, and where not: nowhere that is stored, in no key, and in no message.
- */
+/** Tests where ephemeral values are allowed. They must not appear in stored values, instance keys or messages. */
 import { describe, expect, it } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
@@ -15,7 +13,7 @@ const circuit = (body: string, more = ""): string =>
 const file = (settings: string): string =>
   `step "a" {\n    file {\n      path = "/a"\n      ${settings}\n    }\n  }`;
 
-/** What validation says: `SUMMARY | what is underlined`. */
+/** Validates a configuration and returns each diagnostic as `SUMMARY | UNDERLINED SOURCE`. */
 function said(text: string, value: string | undefined = "s3cret"): readonly string[] {
   const configuration = compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
   const provider = createProvider({ sessions: createSessionPool() });
@@ -30,22 +28,28 @@ function said(text: string, value: string | undefined = "s3cret"): readonly stri
   );
 }
 
-describe("an ephemeral value may be", () => {
+describe("an ephemeral value is allowed", () => {
   it.each([
-    ["secret content", circuit(file('secret_content = "<${var.e}>"'))],
+    ["in secret_content", circuit(file('secret_content = "<${var.e}>"'))],
     ["in local values", circuit(file("secret_content = local.x.y"), "locals {\n  x = { y = var.e }\n}\n")],
-    ["a secret of a login", circuit(`ssh {\n    password = var.e\n  }\n  ${file('content = "x"')}`)],
     [
-      "a secret of a host",
+      "in a login secret of a circuit",
+      circuit(`ssh {\n    password = var.e\n  }\n  ${file('content = "x"')}`),
+    ],
+    [
+      "in a login secret of a host",
       `${variable}circuit "web" {\n  hosts = { web1 = { address = "10.0.1.5", password = var.e } }\n  ${file('content = "x"')}\n}\n`,
     ],
     [
       "in the provider's configuration",
       circuit(file('content = "x"'), 'provider "conn3x" {\n  ssh {\n    user = var.e\n  }\n}\n'),
     ],
-    ["null where it is stored", circuit(file('content = "x"\n      validate = ephemeralasnull(var.e)'))],
     [
-      "in a condition",
+      "in a stored setting through ephemeralasnull()",
+      circuit(file('content = "x"\n      validate = ephemeralasnull(var.e)')),
+    ],
+    [
+      "in a validation condition",
       `variable "e" {\n  type      = string\n  ephemeral = true\n  validation {\n    condition     = var.e != ""\n    error_message = "Empty."\n  }\n}\n${circuit(file('content = "x"')).replace(variable, "")}`,
     ],
   ])("%s", (_, text) => {
@@ -54,35 +58,35 @@ describe("an ephemeral value may be", () => {
   });
 });
 
-describe("an ephemeral value may not be", () => {
+describe("an ephemeral value is rejected", () => {
   const refused = (underlined: string): readonly string[] => [`Ephemeral value not allowed | ${underlined}`];
   it.each([
-    ["stored", circuit(file("content = var.e")), "var.e"],
+    ["in a stored setting", circuit(file("content = var.e")), "var.e"],
     [
-      "a part of what is stored",
+      "in part of a stored setting",
       circuit(file('content = "<${local.x}>"'), "locals {\n  x = var.e\n}\n"),
       '"<${local.x}>"',
     ],
     [
-      "a setting of a login that is no secret",
+      "in a login setting that is not a secret",
       circuit(`ssh {\n    user = var.e\n  }\n  ${file('content = "x"')}`),
       "var.e",
     ],
-    ["an output", `${circuit(file('content = "x"'))}output "o" {\n  value = [var.e]\n}\n`, "[var.e]"],
+    ["in an output", `${circuit(file('content = "x"'))}output "o" {\n  value = [var.e]\n}\n`, "[var.e]"],
     [
-      "an output that says so",
+      "in a root output that is declared ephemeral",
       `${circuit(file('content = "x"'))}output "o" {\n  value     = 1\n  ephemeral = true\n}\n`,
       "1",
     ],
     [
-      "keys",
+      "in for_each keys",
       circuit(
         `step "a" {\n    for_each = toset([var.e])\n    file {\n      path    = "/a"\n      content = "x"\n    }\n  }`,
       ),
       undefined,
     ],
     [
-      "a count",
+      "in count",
       `${variable}resource "conn3x_file" "a" {\n  count   = length(var.e)\n  path    = "/a"\n  content = "x"\n  ssh {\n    address = "a"\n  }\n}\n`,
       "length(var.e)",
     ],
@@ -93,7 +97,7 @@ describe("an ephemeral value may not be", () => {
   });
 });
 
-it("a message that would tell it is not shown", () => {
+it("hides a validation message that contains an ephemeral value", () => {
   const text = circuit(file('content = "x"')).replace(
     "ephemeral = true\n",
     'ephemeral = true\n  validation {\n    condition     = var.e == ""\n    error_message = "No ${var.e}."\n  }\n',

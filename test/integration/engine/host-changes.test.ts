@@ -1,6 +1,7 @@
 /**
- * Hosts come and go, in every form in which they are written and wherever their secrets are: whatever is edited is applied
- * and then there is nothing to do. Only a host whose secret was removed along with it refuses, and the advice helps.
+ * Tests adding, removing and renaming hosts, for every way of writing `hosts` and every location of the login secret.
+ * Each edit must apply and leave an empty plan. The login may fail only if a host's secret was removed with the host,
+ * and the suggested command must then work.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -64,7 +65,7 @@ function start(edited: Edited, more: Partial<RunOptions> = {}): Promise<Run> {
   });
 }
 
-/** Applies. @returns what was wrong */
+/** Applies a scenario and returns its diagnostics. */
 async function apply(edited: Edited, more: Partial<RunOptions> = {}): Promise<readonly string[]> {
   const run = await start(edited, more);
   const outcome = run.plan === undefined ? undefined : await run.apply();
@@ -74,7 +75,7 @@ async function apply(edited: Edited, more: Partial<RunOptions> = {}): Promise<re
   );
 }
 
-/** What there is on each host of the circuit. */
+/** Returns the names of the objects on each host of the circuit. */
 const things = () =>
   Object.fromEntries(
     [...fleet.hosts].flatMap(([address, one]) =>
@@ -87,7 +88,7 @@ const expectedThings = ({ hosts = {}, steps }: Edited) =>
     ["a1", "a2", "a3"].map((one) => [one, Object.values(hosts).includes(one) ? [...steps] : []]),
   );
 
-/** Something was to be done that is not a resource of the hosts' own. */
+/** Checks whether an address belongs to the circuit, as opposed to a standalone resource that supplies host values. */
 const isCircuits = (address: string): boolean => address.includes(".c__");
 
 const cells = (Object.keys(forms) as Form[]).flatMap((form) =>
@@ -96,7 +97,7 @@ const cells = (Object.keys(forms) as Form[]).flatMap((form) =>
     .map((secret) => [form, secret] as const),
 );
 
-describe.each(cells)("hosts as %s, secret of %s", (form, secret) => {
+describe.each(cells)("hosts written as %s, secret location %s", (form, secret) => {
   test.each(Object.keys(changes) as Change[])("%s", async (change) => {
     fleet = memoryHosts(["a1", "a2", "a3", "own"]);
     if (secret !== "none")

@@ -1,60 +1,63 @@
 /**
- * @module The text of a circuit by what is edited in it every day: which hosts it has, in which form they are written, and
- * from where the secret comes that they are logged in to with.
+ * @module Generates circuits for common edits. They vary in their hosts, in how `hosts` is written, and in where the
+ * login secret is set.
  */
 
 /** Ways to write `hosts`. */
 export const forms = {
-  strings: "addresses, written out",
-  objects: "objects, written out",
-  iterated: "made of a variable by `for`",
+  strings: "literal addresses",
+  objects: "literal objects",
+  iterated: "a `for` expression over a variable",
   variable: "a variable",
   typed: "a variable with a type",
   local: "a local value",
-  module: "what a module gives",
+  module: "a module output",
   resource: "a resource's address",
-  unknown: "with something that is known after an apply",
+  unknown: "objects with a value that is known only after apply",
 } as const;
 export type Form = keyof typeof forms;
 
-/** Where the secret is. */
+/** The places where the login secret can be set. */
 export const secrets = {
   none: "no secrets",
-  circuit: "one of the circuit",
-  byHost: "one for each host, of the circuit",
-  host: "one of the host",
-  step: "one of each step",
-  provider: "one of the provider",
+  circuit: "set on the circuit",
+  byHost: "set on the circuit, with one value per host",
+  host: "set on the host",
+  step: "set on each step",
+  provider: "set on the provider",
 } as const;
 export type Secret = keyof typeof secrets;
 
 export interface Edited {
-  /** Addresses by name; undefined: there is no circuit. */
+  /** The host addresses by name, or undefined if the configuration has no circuit. */
   readonly hosts: Readonly<Record<string, string>> | undefined;
   readonly form: Form;
   readonly secret: Secret;
   readonly steps: readonly string[];
 }
 
-/** What differs between the hosts that a test works on. */
+/** The parts of the configuration that depend on the hosts and engine that a test uses. */
 export interface Stage {
   readonly password: string;
-  /** The block of a kind in a step. */
+  /** Returns the kind block for the step with the given name. */
   readonly kind: (step: string) => string;
-  /** Settings of each circuit's `ssh`. */
+  /** The settings for the circuit's `ssh` block. */
   readonly ssh: string;
-  /** Whether the resource is one of Conn3x. */
+  /** Whether {@link resource} generates a Conn3x resource. */
   readonly isOurs: boolean;
-  /** A resource, and an expression for its value that is unknown until it is made. */
+  /** Returns a resource block, and an expression for its value that is unknown until the resource is created. */
   readonly resource: (name: string, value: string) => { readonly text: string; readonly value: string };
 }
 
-/** Hosts that are only addresses have no secret; and those that come from a Conn3x resource have none of their own. */
+/**
+ * Checks whether a combination can be written. Plain addresses cannot carry a secret, and hosts that depend on a Conn3x
+ * resource cannot have per-host or per-step secrets.
+ */
 export const isPossible = ({ form, secret }: Pick<Edited, "form" | "secret">, { isOurs }: Stage): boolean =>
   (secret !== "host" || !["strings", "typed", "resource"].includes(form)) &&
   (!isOurs || !["resource", "unknown"].includes(form) || !["host", "byHost", "step"].includes(secret));
 
-/** Name → text. */
+/** Returns the contents of the scenario's configuration files, keyed by file name. */
 export function filesOf(edited: Edited, stage: Stage): Readonly<Record<string, string>> {
   const { hosts, secret, steps } = edited;
   const password = "password = var.password";
@@ -150,7 +153,7 @@ function writtenHosts({ hosts = {}, form, secret }: Edited, stage: Stage): Writt
 
 const quote = (text: string): string => `"${text}"`;
 
-/** What is edited. */
+/** The edits to test, keyed by test title. */
 export const changes = {
   "a host is added": ({ hosts, ...rest }) => ({ ...rest, hosts: { ...hosts, h3: "a3" } }),
   "a host is removed": ({ hosts, ...rest }) => ({ ...rest, hosts: { h1: hosts!.h1! } }),
@@ -170,7 +173,7 @@ function nextForm({ form, secret }: Edited, stage: Stage): Form {
   return possible[(possible.indexOf(form) + 1) % possible.length]!;
 }
 
-/** The hosts whose secret went with them: they can only refuse. */
+/** Returns the hosts that must refuse the login because the edit removed their secret along with them. */
 export function refusing({ hosts = {} }: Edited, { secret }: Edited, change: Change): readonly string[] {
   const withHost = secret === "host" || secret === "byHost";
   switch (change) {

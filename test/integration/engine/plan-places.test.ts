@@ -1,6 +1,4 @@
-/**
- * What a plan says of steps that want one path to be two things: an error, before any host is touched.
- */
+/** Tests that a plan fails before changing any host if two steps require different file types at the same path. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,7 +12,7 @@ import { kinds } from "../../../src/resources/index.ts";
 const directory = mkdtempSync(join(tmpdir(), "conn3x-places-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Plans for a host that nobody asks anything. */
+/** Plans the steps for an unreachable host without a refresh, and returns the error summaries. */
 async function planned(steps: string): Promise<readonly string[]> {
   const text = `circuit "web" {\n hosts = { a = { address = "127.0.0.1", port = 1 } }\n ssh {\n agent = false\n }\n${steps}}\n`;
   writeFileSync(join(directory, "main.circuit.hcl"), text);
@@ -33,7 +31,7 @@ async function planned(steps: string): Promise<readonly string[]> {
   return run.diagnostics.filter(({ severity }) => severity === "error").map(({ summary }) => summary);
 }
 
-test("a path that is known only when all is evaluated may be a file or a directory, and not both", async () => {
+test("rejects a file and a directory at the same path, even if the path is computed", async () => {
   const file = 'step "a" {\n file {\n path = "/srv/${host.name}"\n content = ""\n }\n}\n';
   const directoryAt = (path: string) => `step "b" {\n directory {\n path = "${path}"\n }\n}\n`;
   expect(await planned(file + directoryAt("/srv/a"))).toEqual(["Conflicting path types"]);

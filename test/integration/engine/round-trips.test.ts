@@ -1,6 +1,6 @@
 /**
- * How often a host is waited for: in a plan that finds everything as it is wanted once, however many steps there are; in an
- * apply once to look at what a step is about, and once to do it and see that it is done.
+ * Counts round trips to a host. A plan without changes needs one, regardless of the number of steps. An apply needs two
+ * per step: one to read the object, and one to change and verify it.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -42,7 +42,7 @@ const circuit = (count: number): string => {
   return `circuit "a" {\n hosts = { a = ${login} }\n ssh {\n agent = false\n host_key_checking = "off"\n }\n${steps.join("")}}\n`;
 };
 
-/** @returns what the host was asked for a plan, with `acts` for an apply as well */
+/** Runs a plan, followed by an apply if requested, and returns the counters of the host's session. */
 async function trips(acts: boolean): Promise<Session["counters"]> {
   const pool = createSessionPool();
   const seen = new Set<Session>();
@@ -73,10 +73,10 @@ async function trips(acts: boolean): Promise<Session["counters"]> {
   return one!.counters;
 }
 
-test("a plan without changes waits for its host once, with at most a question a kind and who it is", async () => {
+test("a plan without changes takes one round trip, with at most one query per kind plus one to identify the host", async () => {
   writeFileSync(join(directory, "main.circuit.hcl"), circuit(12));
   await trips(true);
-  // Files and directories share one.
+  // Files and directories share one query.
   expect(await trips(false)).toMatchObject({ flushes: 1, requests: bodies.length });
 });
 
@@ -85,8 +85,8 @@ test.each([
   ["line", (path: string) => `line {\n path = "${path}"\n line = "x"\n create = true\n }`],
   ["file", (path: string) => `file {\n path = "${path}/in/new"\n content = "x"\n }`],
   ["link", (path: string) => `link {\n path = "${path}/in/new"\n target = "/"\n }`],
-])("a step that makes a %s, with the directories above it, waits for its host twice", async (_, body) => {
-  // With `retries` it is in no series.
+])("a step that creates a %s and its parent directories takes two round trips", async (_, body) => {
+  // `retries` keeps the step out of step batches.
   const step = (name: string) => `step "${name}" {\n retries {}\n ${body(`${host.root}/${name}`)}\n}\n`;
   const applied = async (...names: string[]) => {
     rmSync(join(directory, "terraform.tfstate"), { force: true });

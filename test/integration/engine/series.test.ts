@@ -1,4 +1,4 @@
-/** Steps that go to their host together, against the same steps applied one by one: on this machine's own shell and files. */
+/** Compares step batches with the same steps applied one at a time, using the local shell and file system. */
 import { execFileSync } from "node:child_process";
 import {
   existsSync,
@@ -55,7 +55,7 @@ interface Options {
   readonly signal?: AbortSignal;
 }
 
-/** Steps are named `s0`, `s1`, …; each host has a directory of its name. */
+/** Writes a circuit with steps named `s0`, `s1`, …. Each host is represented by a directory with its name. */
 function configure(steps: readonly string[], { hosts = ["a"], settings = "", before = "" }: Options): void {
   for (const host of hosts) mkdirSync(join(directory, host), { recursive: true });
   onHost(before);
@@ -67,7 +67,7 @@ function configure(steps: readonly string[], { hosts = ["a"], settings = "", bef
 async function apply(steps: readonly string[], options: Options = {}) {
   configure(steps, options);
   const sessions = localSessions();
-  /** Names of the files of each request that writes some. */
+  /** The file names in each write request. */
   const writes: string[] = [];
   const note = (files: readonly { readonly path: string }[]) =>
     void writes.push(files.map(({ path }) => basename(path)).join(" "));
@@ -86,7 +86,7 @@ async function apply(steps: readonly string[], options: Options = {}) {
     sessions: { ...sessions, session },
     kinds: options.kinds ?? kinds,
   });
-  /** Numbers of the instances that went together. */
+  /** The number of instances in each step batch. */
   const together: number[] = [];
   const counting: Provider["series"] = {
     ...series!,
@@ -123,7 +123,7 @@ async function apply(steps: readonly string[], options: Options = {}) {
   return { ...outcome, events, together, writes };
 }
 
-/** All that an apply leaves behind, without what is random. */
+/** Applies the steps and returns the resulting events, files and state, with random values removed. */
 async function traces(steps: readonly string[], options: Options) {
   const { together, events, failed, notDone } = await apply(steps, options);
   const state = JSON.parse(readFileSync(statePath(), "utf8"), (key, value) =>
@@ -150,17 +150,21 @@ test.each<[string, readonly string[], readonly number[], string?]>([
     [4],
   ],
   [
-    "edits that follow each other",
+    "consecutive edits",
     [line("f", "1"), line("f", "0"), line("f", "2"), file("g")],
     [4],
     "echo 0 >f; chmod 640 f",
   ],
-  ["an edit with a backup of the one before", [line("f", "1"), line("f", "2", "backup = true")], [2]],
-  ["new files that follow each other", [file("f", 'mode = "0600"'), file("g"), file("d/h"), file("i")], [4]],
+  [
+    "an edit that backs up the result of the previous edit",
+    [line("f", "1"), line("f", "2", "backup = true")],
+    [2],
+  ],
+  ["consecutive new files", [file("f", 'mode = "0600"'), file("g"), file("d/h"), file("i")], [4]],
   ["a line that an earlier step writes", [file("f"), line("f", "x", "backup = true")], [2]],
   ["one file under two names", [line("d/f", "1"), line("l/f", "2")], [2], "mkdir d; ln -s d l"],
   [
-    "a directory that a file has made",
+    "a directory that an earlier file step created",
     [file("d/f"), at("directory", "d", 'mode = "0700"'), file("g")],
     [1, 2],
   ],
@@ -185,25 +189,28 @@ test.each<[string, readonly string[], readonly number[], string?]>([
   ],
   ["a failure", [file("f"), failing("g"), file("same"), line("h", "1")], [4], "echo x >same"],
   ["a failed edit that later ones build on", [file("f"), line("d/g", "1"), line("d/g", "2")], [3]],
-  ["a refusal", [file("f"), file("g"), at("line", "none", 'line = "1"'), file("h")], [2]],
+  ["a line in a missing file", [file("f"), file("g"), at("line", "none", 'line = "1"'), file("h")], [2]],
   [
     "a large file",
     [file("f"), at("file", "g", 'content = format("%40000s", "x")'), file("h"), file("i")],
     [1, 2],
   ],
   ["a skipped step", [file("f"), file("g"), `when = false\n${file("h")}`, file("i"), file("j")], [2, 2]],
-])("host, state and events are as one by one: %s", async (_, steps, sizes, before = "") => {
-  const expected = await traces(steps, { before, oneByOne: true });
-  const { left, together } = await traces(steps, { before });
-  expect(left).toEqual(expected.left);
-  expect(together).toEqual(sizes);
-});
+])(
+  "a step batch produces the same files, state and events as individual steps: %s",
+  async (_, steps, sizes, before = "") => {
+    const expected = await traces(steps, { before, oneByOne: true });
+    const { left, together } = await traces(steps, { before });
+    expect(left).toEqual(expected.left);
+    expect(together).toEqual(sizes);
+  },
+);
 
 test.each([
   ["edits of one file", [line("f", "1"), line("f", "2"), line("f", "3")], ["f"]],
   ["edits with another file between them", [line("f", "1"), line("g", "1"), line("f", "2")], ["f", "g", "f"]],
   ["new files", [file("f"), file("g"), link("l", "f"), file("h")], ["f g", "h"]],
-])("requests that write: %s", async (_, steps, expected) => {
+])("combines write requests if possible: %s", async (_, steps, expected) => {
   expect((await apply(steps)).writes).toEqual(expected);
 });
 
@@ -215,7 +222,7 @@ test("a failure does not stop the other instances of its step", async () => {
   expect(onHost("echo *")).toBe("e f1 f3\n");
 });
 
-test("all steps of a transaction are recorded when the host is lost before it is read again", async () => {
+test("records all steps of a transaction if the connection is lost before the result is verified", async () => {
   const merging: typeof linkKind = {
     ...linkKind,
     batch: { ...linkKind.batch!, merge: (steps) => steps.flatMap(({ operations }) => operations) },
@@ -254,7 +261,7 @@ test.each([
   ]);
 });
 
-test("all are in the journal before the first is written", async () => {
+test("records all steps in the journal before writing the first file", async () => {
   const seen: unknown[] = [];
   await apply(
     times(3, (i) => file(`f${i}`)),
@@ -268,11 +275,11 @@ test("all are in the journal before the first is written", async () => {
       },
     },
   );
-  // With its header.
+  // The journal has a header line and one line per step.
   expect(seen).toEqual([4, ""]);
 });
 
-test("^C: what was sent is finished and stored, and no more is sent", async () => {
+test("^C finishes and stores the batch that was already sent, and sends no more", async () => {
   const stop = new AbortController();
   const { created, notDone } = await apply(
     times(35, (i) => link(`l${i}`, "x")),
@@ -291,8 +298,8 @@ describe("on two hosts", () => {
     'lifecycle {\npostcondition {\ncondition = self.path != ""\nerror_message = "No."\n}\n}\n';
 
   test.each<[string, string, readonly number[], string?]>([
-    ["a known value of the own host", link("l", `\${step.s0.path}`), [3, 3]],
-    ["a value of another host", link("l", `\${conn3x_link.c__s0["a"].path}`), [2, 2]],
+    ["a known value from the same host", link("l", `\${step.s0.path}`), [3, 3]],
+    ["a value from another host", link("l", `\${conn3x_link.c__s0["a"].path}`), [2, 2]],
     ["an earlier step's result", link("l", `\${step.s0.revision}`), []],
     ["a command", 'command {\nrun = "true"\n}', []],
     ["a validation", file("l", 'validate = "true %s"'), []],
@@ -301,12 +308,12 @@ describe("on two hosts", () => {
     ["a postcondition", `${postcondition}${link("l", "x")}`, []],
     ["on_failure = stop", link("l", "x"), [], 'on_failure = "stop"'],
     ["order = host", link("l", "x"), [3, 3], 'order = "host"'],
-  ])("where a series ends: %s", async (_, middle, sizes, settings = "") => {
+  ])("splits step batches only if necessary: %s", async (_, middle, sizes, settings = "") => {
     const { together, failed } = await apply([link("f", "x"), middle, link("g", "x")], { hosts, settings });
     expect({ together, failed }).toEqual({ together: sizes, failed: [] });
   });
 
-  test("a failure in a series stops a rollout", async () => {
+  test("a failure in a step batch stops a rollout", async () => {
     await apply([file("f"), failing("g")], { hosts, settings: "rollout {\nbatch = 1\n}" });
     expect(hosts.map((host) => onHost("ls", host))).toEqual(["f\n", ""]);
   });

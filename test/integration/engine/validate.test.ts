@@ -1,5 +1,6 @@
 /**
- * What `conn3x validate` says of values: as much as can be known, each thing once, where it is written.
+ * Tests the value checks of `conn3x validate`. It checks every known value and reports each problem once, at its source
+ * location.
  */
 import { describe, expect, it } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
@@ -28,7 +29,7 @@ function validate(text: string, inputs: Readonly<Record<string, string>> = {}): 
   };
 }
 
-/** `SUMMARY | DETAIL | HOST | what is underlined`, the parts that there are. */
+/** Formats each diagnostic as `SUMMARY | DETAIL | HOST | UNDERLINED SOURCE`, omitting missing parts. */
 const lines = (found: readonly Diagnostic[]): readonly string[] =>
   found.map(({ summary, detail, host, range }) =>
     [summary, detail, host, range?.file.text.slice(range.start, range.end)]
@@ -42,34 +43,34 @@ const circuit = (hosts: string, more = "") => `circuit "web" {\n  hosts = ${host
 const unknownPort =
   'Unknown setting "prt" | This setting is not supported in a host. Did you mean "port"? | web1 | ';
 
-describe("misspelt settings of hosts", () => {
+describe("a misspelt host setting", () => {
   it.each([
     [
-      "of a variable's default",
+      "is reported in a variable's default",
       'variable "fleet" {\n  default = { web1 = { address = "a", prt = 1 } }\n}\n',
       "var.fleet",
       "var.fleet",
     ],
     [
-      "of a local value, where it is written",
+      "is reported at its position in a local value",
       'locals {\n  fleet = { web1 = { address = "a", prt = 1 } }\n}\n',
       "local.fleet",
       "prt",
     ],
     [
-      "of a merge",
+      "is reported in an argument of merge()",
       'locals {\n  a = { web1 = { address = "a", prt = 1 } }\n}\n',
       'merge({ web2 = "b" }, local.a)',
       "prt",
     ],
     [
-      "that a for makes",
+      "is reported in the result of a for expression",
       'locals {\n  a = { web1 = "a" }\n}\n',
       "{ for k, v in local.a : k => merge({ address = v }, { prt = 1 }) }",
       undefined,
     ],
     [
-      "that the type of a variable has",
+      "is reported if a variable's type declares it",
       'variable "fleet" {\n  type    = map(object({ address = string, prt = optional(number) }))\n  default = { web1 = { address = "a", prt = 1 } }\n}\n',
       "var.fleet",
       "var.fleet",
@@ -80,7 +81,7 @@ describe("misspelt settings of hosts", () => {
     expect(lines(values)).toEqual([unknownPort + (place ?? hosts)]);
   });
 
-  it("is said of a value that is given, though the variable's type drops it", () => {
+  it("is reported in an input value even if the variable's type discards it", () => {
     const text = `variable "fleet" {\n  type = map(object({ address = string, port = optional(number) }))\n}\n${circuit("var.fleet")}`;
     const found = validate(text, {
       fleet:
@@ -92,7 +93,7 @@ describe("misspelt settings of hosts", () => {
     ]);
   });
 
-  it("is not said of what is not known", () => {
+  it("is not reported for unknown values", () => {
     const text = `variable "fleet" {\n}\nresource "aws_instance" "m" {\n}\n`;
     expect(validate(text + circuit("var.fleet")).values).toEqual([]);
     expect(
@@ -102,10 +103,10 @@ describe("misspelt settings of hosts", () => {
   });
 });
 
-describe("values of hosts", () => {
+describe("invalid host values", () => {
   const ofShells = "must not contain quotes, brackets or other shell metacharacters.";
 
-  it("point to the host, each of them, and name it; so do those of ssh and of steps at their own places", () => {
+  it("are reported with the host's name at the setting that defines them", () => {
     const hosts =
       '{ a = { address = "x", port = 0 }, b = { address = "y", become = "maybe" }, c = { address = "u@z", connect_timeout = -3 }, d = "h:22", e = "a$(id)", f = { address = "x", user = "a;id" } }';
     const { text, values } = validate(circuit(hosts, "  ssh {\n    keepalive = -1\n  }"));
@@ -122,14 +123,14 @@ describe("values of hosts", () => {
     ]);
   });
 
-  it("those of ssh point to their own setting, though hosts may have it as well", () => {
+  it("are reported in the ssh block if a host inherits them from there", () => {
     const hosts = '{ a = { address = "x", port = 22 }, b = "y" }';
     expect(lines(validate(circuit(hosts, '  ssh {\n    user = "u"\n    port = 0\n  }')).values)).toEqual([
       "Invalid value | ssh.port must be a whole number from 1 to 65535, not 0. | b | 0",
     ]);
   });
 
-  it("include those of hosts on the way", () => {
+  it("are reported in bastions", () => {
     const hosts =
       '{ for n in ["a"] : n => { address = "x", bastion = [merge({ address = "y", port = 0, usr = "z" }, {})] } }';
     expect(lines(validate(circuit(hosts)).values).map((line) => line.split(" | ").slice(0, 3))).toEqual([
@@ -138,13 +139,13 @@ describe("values of hosts", () => {
     ]);
   });
 
-  it("are told apart where hosts of two circuits have the same name", () => {
+  it("are reported separately for hosts with the same name in two circuits", () => {
     const one = circuit('{ a = { address = "x", port = 0 } }');
     const two = one.replace('"web"', '"two"');
     expect(validate(one + two).values).toHaveLength(2);
   });
 
-  it("do not show what is sensitive", () => {
+  it("are not shown if they are sensitive", () => {
     const text = `variable "port" {\n  sensitive = true\n  default   = 99999\n}\n${circuit('{ a = { address = "x", port = var.port } }')}`;
     const found = lines(validate(text).values);
     expect(found).toEqual(["Invalid value | port must be a whole number from 1 to 65535. | a | var.port"]);
@@ -171,11 +172,11 @@ describe("values of hosts", () => {
   });
 });
 
-describe("what is not known here", () => {
+describe("unknown values", () => {
   const others =
     'resource "terraform_data" "d" {\n}\ndata "aws_ami" "x" {\n}\nmodule "net" {\n  source = "example/net/aws"\n}\n';
 
-  it("keeps nothing else from being looked at", () => {
+  it("do not prevent known values from being checked", () => {
     const text = `${others}locals {\n  ip = data.aws_ami.x.id\n}\ncircuit "web" {
   hosts = { a = terraform_data.d.output, b = { address = local.ip, port = 0 }, c = module.net.ip }
   step "a" {
@@ -195,33 +196,33 @@ describe("what is not known here", () => {
     ]);
   });
 
-  it("includes hosts of which nothing is known: a step is looked at once", () => {
+  it("a step is checked once if the hosts are entirely unknown", () => {
     const text = `${others}${circuit("{ for k, v in terraform_data.d.output : k => v }").replace('"/a"', '"a"')}`;
     expect(lines(validate(text).values)).toEqual([
       'Invalid value | path must be an absolute path, but "a" does not start with "/". | "a"',
     ]);
   });
 
-  it("includes circuits without hosts", () => {
+  it("a step is checked even if its circuit has no hosts", () => {
     expect(validate(circuit("{}").replace('"/a"', '"a"')).values).toHaveLength(1);
   });
 });
 
-describe("a null that shows when it is known", () => {
+describe("run_on from a variable that may be null", () => {
   const onOther = (value: string) =>
     `variable "other" {\n  default = ${value}\n}\n${circuit('{ a = { address = "x" }, b = "y" }').replace("file {", "file {\n      on_remove = null").replace('step "a" {', 'step "a" {\n    run_on = var.other')}`;
 
-  it.each(["null", '"b"', '{ address = "z" }'])("run_on = %s", (value) => {
+  it.each(["null", '"b"', '{ address = "z" }'])("accepts run_on = %s", (value) => {
     expect(lines(validate(onOther(value)).values)).toEqual([]);
   });
 
-  it("is not a name that is none", () => {
+  it("rejects an unknown host name", () => {
     expect(validate(onOther('"c"')).values).toHaveLength(1);
   });
 });
 
-describe("beside errors of the text", () => {
-  it("values are looked at that do not depend on them", () => {
+describe("a configuration with compile errors", () => {
+  it("still has its unaffected values checked", () => {
     const text = `circuit "web" {
   hosts = { a = { address = "x", port = 0, usr = "y" } }
   step "a" {
@@ -266,7 +267,7 @@ circuit "none" {
     ]);
   });
 
-  it("circles of locals and steps are no endless ones", () => {
+  it("is validated without looping if local values form a cycle", () => {
     const text = `locals {\n  a = local.b\n  b = local.a\n}\n${circuit('{ x = "y" }').replace('"x"\n', "local.a\n").replace('"/a"', '"a"')}`;
     const found = validate(text);
     expect(found.text.map(({ summary }) => summary)).toEqual(["Dependency cycle"]);
@@ -274,7 +275,7 @@ circuit "none" {
   });
 });
 
-describe("how a circuit goes through its hosts, and how often a step is tried", () => {
+describe("rollout, retries and ignore_errors settings", () => {
   const settings = (values: string) => `${values}
 circuit "web" {
   hosts = { web1 = "a" }
@@ -299,7 +300,7 @@ circuit "web" {
   const variables = (defaults: readonly string[]) =>
     names.map((name, at) => `variable "${name}" {\n${defaults[at] ?? ""}\n}\n`).join("");
 
-  it("is looked at where it comes from variables", () => {
+  it("are checked if they come from variables", () => {
     const wrong = ['"x"', "-1", '"3 days"', '"maybe"', "0", "[]"].map((value) => `  default = ${value}`);
     const { text, values } = validate(settings(variables(wrong)));
     expect(text).toEqual([]);
@@ -314,13 +315,13 @@ circuit "web" {
     ]);
   });
 
-  it("is not missed where it is not known", () => {
+  it("are accepted if their values are unknown", () => {
     expect(validate(settings(variables([])))).toEqual({ text: [], values: [] });
   });
 });
 
-describe("settings of the provider", () => {
-  it("are told where they are written", () => {
+describe("invalid provider settings", () => {
+  it("are reported at their source location", () => {
     const text = `provider "conn3x" {
   ssh {
     port = 99999
@@ -341,14 +342,14 @@ describe("settings of the provider", () => {
   });
 });
 
-describe("steps of one object", () => {
+describe("steps that manage the same object", () => {
   const file = (name: string, content: string, more = "") =>
     `  step "${name}" {\n    file {\n      path    = "/a"\n      content = ${content}\n    }\n${more}  }\n`;
   const circuits = (first: string, second: string, hosts = '{ db1 = "10.0.0.1" }') =>
     `variable "v" {\n  type = string\n}\ncircuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n${first}}\ncircuit "db" {\n  hosts = ${hosts}\n${second}}\n`;
 
-  it("that want it differently are told of, in one circuit or in two", () => {
-    // A circuit with one step is 10 lines long, after 3 of a variable.
+  it("conflict if their settings differ, within a circuit or across circuits", () => {
+    // The variable takes 3 lines, and a circuit with one step takes 10.
     const detail = (first: string, second: string, line: number) =>
       `${first} (main.circuit.hcl:6) and ${second} (main.circuit.hcl:${line}) both manage /a on 10.0.0.1 with different values for content, so they would revert each other's changes in every run. Manage the object in only one place.`;
     const beside = circuits(file("a", '"x"') + file("b", '"y"'), "", "{}");
@@ -362,22 +363,22 @@ describe("steps of one object", () => {
   });
 
   it.each([
-    ["that agree", file("a", '"x"'), file("b", '"x"'), undefined],
-    ["of different hosts", file("a", '"x"'), file("b", '"y"'), '{ db1 = "10.0.0.2" }'],
-    ["of hosts that are not known", file("a", '"x"'), file("b", '"y"'), "{ db1 = var.v }"],
+    ["their settings agree", file("a", '"x"'), file("b", '"x"'), undefined],
+    ["their hosts differ", file("a", '"x"'), file("b", '"y"'), '{ db1 = "10.0.0.2" }'],
+    ["their hosts are unknown", file("a", '"x"'), file("b", '"y"'), "{ db1 = var.v }"],
     [
-      "of which one may be skipped",
+      "one of them may be skipped",
       file("a", '"x"'),
       file("b", '"y"', '    when = var.v == "x"\n'),
       undefined,
     ],
-    ["with a value that is not known", file("a", '"x"'), file("b", "var.v"), undefined],
-  ])("%s are fine", (_, first, second, hosts) => {
+    ["a value is unknown", file("a", '"x"'), file("b", "var.v"), undefined],
+  ])("do not conflict if %s", (_, first, second, hosts) => {
     expect(validate(circuits(first, second, hosts)).values).toEqual([]);
   });
 });
 
-describe("steps of one path", () => {
+describe("steps that manage the same path", () => {
   const circuit = (...steps: string[]) =>
     `circuit "web" {\n  hosts = { web1 = "10.0.0.1" }\n${steps.map((body, i) => `step "s${i}" {\n${body}\n}\n`).join("")}}\n`;
   const file = 'file {\n path = "/srv/x"\n content = ""\n}';
@@ -387,7 +388,7 @@ describe("steps of one path", () => {
     ["a file", "a directory", file, 'directory {\n path = "/srv/x"\n}'],
     ["a directory", "a file", 'directory {\n path = "/srv/x"\n}', 'line {\n path = "/srv/x"\n line = "x"\n}'],
     ["a file", "a symbolic link", file, link],
-  ])("one that wants %s and one that wants %s are told of", (one, other, first, second) => {
+  ])("conflict if one requires %s and the other requires %s", (one, other, first, second) => {
     expect(lines(validate(circuit(first, second)).values)).toEqual([
       expect.stringMatching(
         new RegExp(
@@ -397,14 +398,14 @@ describe("steps of one path", () => {
     ]);
   });
 
-  it("are fine where a file is written through a link that is made before it, and where they edit one file", () => {
+  it("do not conflict if a file follows an earlier link, or if both edit lines of one file", () => {
     const through = file.replace(/\}$/, " follow = true\n}");
     expect(validate(circuit(link, through)).values).toEqual([]);
     const line = (text: string) => `line {\n path = "/srv/x"\n line = "${text}"\n}`;
     expect(validate(circuit(line("x"), line("y"))).values).toEqual([]);
   });
 
-  it("are not where one writes the whole file and another changes a line of it", () => {
+  it("conflict if one writes the whole file and the other changes a line in it", () => {
     const line = 'line {\n path = "/srv//x"\n line = "not in it"\n}';
     expect(validate(circuit(file, line)).values).toMatchObject([{ summary: "Conflicting file contents" }]);
   });
@@ -416,7 +417,7 @@ describe("long chains of local values", () => {
       at === 0 ? `  ${name}0 = ${first}` : `  ${name}${at} = local.${name}${at - 1}`,
     ).join("\n");
 
-  it("have a value, whatever they are for", () => {
+  it("are evaluated in hosts, logins, steps and outputs", () => {
     const text = `locals {\n${chain("h", '{ web1 = "a" }')}\n${chain("k", 'toset(["x"])')}\n${chain("t", '"x"')}\n}
 circuit "web" {
   hosts = local.h11999
@@ -443,7 +444,7 @@ output "last" {
     expect(validate(text)).toEqual({ text: [], values: [] });
   }, 120_000);
 
-  it("that refer twice to the one before are not looked at twice as often each time", () => {
+  it("are evaluated without exponential cost if each refers to the previous one twice", () => {
     const twice = Array.from({ length: 60 }, (_, at) =>
       at === 0
         ? "  h0 = { web1 = conn3x_directory.d.path }\n  s0 = conn3x_directory.d.path"
@@ -454,8 +455,8 @@ output "last" {
   }, 120_000);
 });
 
-describe("what nothing refers to", () => {
-  it("is looked at all the same", () => {
+describe("unreferenced blocks", () => {
+  it("unused local values are checked", () => {
     const text = `locals {\n  a = upper(1, 2)\n  b = step.x.path\n}\n${circuit('{ web1 = "a" }')}`;
     const found = validate(text);
     expect(lines([...found.values, ...found.text])).toEqual([
@@ -464,7 +465,7 @@ describe("what nothing refers to", () => {
     ]);
   });
 
-  it("includes what is imported", () => {
+  it("import blocks are checked once their ID is known", () => {
     const block = (to: string) => `import {\n  to = ${to}\n  id = var.id\n}\n`;
     const declared = 'variable "id" {\n}\nresource "conn3x_directory" "d" {\n  path = "/d"\n}\n';
     const text = declared + block("conn3x_directory.d") + block("conn3x_directory.e");
@@ -475,8 +476,8 @@ describe("what nothing refers to", () => {
   });
 });
 
-describe("conditions of variables", () => {
-  it("may refer to local values", () => {
+describe("variable validation", () => {
+  it("allows references to local values", () => {
     const text = `variable "x" {
   default = "b"
   validation {
@@ -494,7 +495,7 @@ locals {
     expect(validate(text, { x: '"a"' }).values).toEqual([]);
   });
 
-  it("that a default does not fit its type shows at the default", () => {
+  it("reports a default of the wrong type at the default", () => {
     const text = 'variable "x" {\n  type    = number\n  default = "many"\n}\n';
     expect(lines(validate(text).values)).toEqual([
       'Invalid value for variable "x" | The value from its default is not valid: a number is required. | "many"',
@@ -502,7 +503,7 @@ locals {
   });
 });
 
-describe("a way to hosts with a wrong value is told where the value is", () => {
+describe("reports invalid bastion and jump host settings at their source location", () => {
   const reached = (ssh: string, hosts = '{ web1 = "a" }') => circuit(hosts, `  ssh {\n    ${ssh}\n  }`);
   const badPort = "must be a whole number from 1 to 65535, not 99999.";
 
@@ -553,7 +554,7 @@ describe("a way to hosts with a wrong value is told where the value is", () => {
       '"g:99999"',
     ],
     [
-      "a bastion where some host has a way of its own",
+      "a bastion when another host overrides the route",
       reached(
         'bastion {\n      address = "g"\n      port = 99999\n    }',
         '{ web1 = { address = "a", proxy_jump = "x" }, web2 = "b" }',
@@ -562,7 +563,7 @@ describe("a way to hosts with a wrong value is told where the value is", () => {
       "99999",
     ],
     [
-      "a jump host where some host has a way of its own",
+      "a jump host when another host overrides the route",
       reached(
         'proxy_jump = "g:0"',
         '{ web1 = { address = "a", bastion = [{ address = "x" }] }, web2 = "b" }',
@@ -578,12 +579,15 @@ describe("a way to hosts with a wrong value is told where the value is", () => {
     expect(lines(values)[0]?.endsWith(` | ${underlined}`)).toBe(true);
   });
 
-  it.each(["none", "u@g", "g:22,[fe80::1]:2222", "ssh://u@g:2/", "u@[::1], h"])("%s is a way", (way) => {
-    expect(validate(reached(`proxy_jump = "${way}"`)).values).toEqual([]);
-  });
+  it.each(["none", "u@g", "g:22,[fe80::1]:2222", "ssh://u@g:2/", "u@[::1], h"])(
+    "accepts proxy_jump = %s",
+    (way) => {
+      expect(validate(reached(`proxy_jump = "${way}"`)).values).toEqual([]);
+    },
+  );
 });
 
-it("a step that runs once may be referred to where there is no host", () => {
+it("allows a reference to a run_once step in a circuit without hosts", () => {
   const text = circuit(
     "{}",
     '  step "once" {\n    run_once = true\n    command {\n      run = "x"\n    }\n  }\n  step "b" {\n    file {\n      path    = "/b"\n      content = step.once.stdout\n    }\n  }',
@@ -592,16 +596,16 @@ it("a step that runs once may be referred to where there is no host", () => {
 });
 
 it.each([
-  ["a type that nothing declares", 'locals {\n  x = conn3x_fil.web__a["web1"].path\n}\n'],
+  ["an undeclared resource type", 'locals {\n  x = conn3x_fil.web__a["web1"].path\n}\n'],
   [
-    "hosts that are sensitive as a whole",
+    "an entirely sensitive hosts value",
     `variable "h" {\n  default   = { a = "1" }\n  sensitive = true\n}\n${circuit("var.h")}`,
   ],
-])("what follows from an error of the text is no other one: %s", (_, text) => {
+])("reports no follow-up error after a compile error: %s", (_, text) => {
   expect(validate(text).values).toEqual([]);
 });
 
-it("a run_on that has no value is told where it is written", () => {
+it("reports a run_on expression that fails to evaluate at its source location", () => {
   const text = circuit(
     '{ web1 = "a" }',
     '  step "b" {\n    run_on = host.vars.lb\n    command {\n      run = "x"\n    }\n  }',
@@ -611,7 +615,7 @@ it("a run_on that has no value is told where it is written", () => {
   ]);
 });
 
-describe("run_on by a name that shows when it is known", () => {
+describe("run_on from a variable", () => {
   const text = `variable "where" {
 }
 circuit "web" {
@@ -627,7 +631,7 @@ circuit "web" {
   }
 }
 `;
-  it("is the name of a host, or has an address", () => {
+  it("must be a host name, an object with an address, or null", () => {
     expect(validate(text).values).toEqual([]);
     for (const right of ['"web2"', '{ address = "c" }', "null"])
       expect(validate(text, { where: right }).values).toEqual([]);
@@ -637,7 +641,7 @@ circuit "web" {
   });
 });
 
-it("lifecycle is looked at beside errors of the text", () => {
+it("checks the lifecycle block even if there are compile errors", () => {
   const text = circuit(
     '{ web1 = "a" }',
     '  step "b" {\n    directory {\n      path = "/b"\n    }\n    lifecycle {\n      prevent_destroy      = 3\n      replace_triggered_by = [host.name, step.nope]\n    }\n  }',
@@ -660,7 +664,7 @@ describe("numbers that cannot be stored", () => {
     ],
     ["a setting", ofStep("port = 1 / 0"), "Invalid value | port must be a finite number, not infinity."],
     [
-      "a setting that takes fractions",
+      "a setting that accepts fractions",
       ofStep("port = 80\n      timeout = -1 / 0"),
       "Invalid value | timeout must be a finite number, not infinity.",
     ],
@@ -669,12 +673,12 @@ describe("numbers that cannot be stored", () => {
       circuit('{ a = { address = "10.0.0.1", connect_timeout = 1 / 0 } }'),
       "Invalid value | connect_timeout must be a finite number, not infinity.",
     ],
-  ])("%s", (_, text, expected) => {
+  ])("are rejected in %s", (_, text, expected) => {
     const { values } = validate(text);
     expect(lines(values)).toEqual([expect.stringContaining(expected)]);
   });
 
-  it("are no matter where nothing is stored", () => {
+  it("are allowed in values that are not stored", () => {
     const { text, values } = validate(
       circuit('{ a = { address = "10.0.0.1", connect_timeout = 1 / 3, vars = { x = 1 / 0 } } }'),
     );
@@ -686,7 +690,7 @@ it.each([
   ['["canary"]', ['Unknown host or group canry | Did you mean canary? Valid names: a, canary. | ["canry"]']],
   ['["canry"]', []],
   ["var.groups", []],
-])("rollout.first is held against the groups %s", (groups, expected) => {
+])("checks rollout.first against the groups %s", (groups, expected) => {
   const text = circuit(`{ a = { address = "a", groups = ${groups} } }`, 'rollout {\nfirst = ["canry"]\n}');
   expect(lines(validate(`variable "groups" {}\n${text}`).values)).toEqual(expected);
 });

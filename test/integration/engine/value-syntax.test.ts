@@ -53,7 +53,7 @@ test.each([...kinds])("%s: a one-line setting refuses every kind of line break",
   expect(accepted).toEqual([]);
 });
 
-describe("a value with another meaning for the program that reads it", () => {
+describe("a value that has a special meaning to the program that reads it", () => {
   function refusedSettings(kind: string, settings: PlainObject): readonly string[] {
     const type = `conn3x_${kind}`;
     const config = fromPlain(

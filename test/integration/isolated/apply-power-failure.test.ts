@@ -1,5 +1,6 @@
 /**
- * Whenever the power fails during an apply, the next one runs the handlers of what was changed before (C9, C10).
+ * Tests that after a power failure at any point in an apply, the next apply runs the handlers for the changes already
+ * made (C9, C10).
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -23,7 +24,7 @@ const scenario = fc.record({
   parallelism: fc.integer({ min: 1, max: 4 }),
 });
 
-test("when the power fails no handler is lost", async () => {
+test("no handler run is lost in a power failure", async () => {
   await fc.assert(
     fc.asyncProperty(scenario, fc.nat(12), fc.constantFrom(...lossModes), async (of, survives, loss) => {
       const engine = testEngine();
@@ -50,9 +51,8 @@ test("when the power fails no handler is lost", async () => {
 }, 240_000);
 
 /**
- * Applies, and looks when so many calls have been made on hosts: none returns from then on. At the latest in the end.
- *
- * @returns what was seen then, as soon as nothing moves any more
+ * Starts an apply, lets `survives` host calls complete and blocks all later ones. Takes a snapshot at the first blocked
+ * call, or when the apply finishes, and returns it after pending work has settled.
  */
 async function atCall<T>(
   survives: number,

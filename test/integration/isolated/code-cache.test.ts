@@ -23,7 +23,7 @@ function cachedModule(): string {
   return file;
 }
 
-test("a cache is used until its module is replaced, also by one of the same length", () => {
+test("invalidates the cache when its module is replaced, even by a file of the same length", () => {
   const file = cachedModule();
   expect(requireCached(file)).toMatchObject({ exports: 1, wasCached: true });
   writeFileSync(`${file}.new`, "module.exports = 2");
@@ -31,7 +31,7 @@ test("a cache is used until its module is replaced, also by one of the same leng
   expect(requireCached(file)).toMatchObject({ exports: 2, wasCached: false });
 });
 
-test("four runs add to a cache, and later ones leave it alone", () => {
+test("updates the cache in the first four runs only", () => {
   const file = cachedModule();
   const rewrites = [2, 3, 4, 5, 6].map(() => {
     const before = statSync(`${file}.cache`).ino;
@@ -42,7 +42,7 @@ test("four runs add to a cache, and later ones leave it alone", () => {
   expect(requireCached(file)).toMatchObject({ exports: 1, wasCached: true });
 });
 
-test("what a later run calls is added", () => {
+test("adds functions that are first called in a later run", () => {
   const file = cachedModule();
   const statements = 20_000;
   writeFileSync(file, `module.exports = () => { let a = 0; ${"a++;".repeat(statements)} return a; }`);
@@ -54,14 +54,14 @@ test("what a later run calls is added", () => {
   expect(statSync(`${file}.cache`).size).toBeGreaterThan(statements);
 });
 
-test("a link instead of the cache is not followed", () => {
+test("does not follow a symbolic link in place of the cache", () => {
   const file = cachedModule();
   renameSync(`${file}.cache`, `${file}.other`);
   symlinkSync(`${file}.other`, `${file}.cache`);
   expect(requireCached(file)).toMatchObject({ exports: 1, wasCached: false });
 });
 
-test("one that cannot be written leaves nothing behind", () => {
+test("leaves no temporary file if the cache cannot be written", () => {
   const file = cachedModule();
   rmSync(`${file}.cache`);
   mkdirSync(`${file}.cache`);
@@ -69,7 +69,7 @@ test("one that cannot be written leaves nothing behind", () => {
   expect(readdirSync(dirname(file))).toEqual(["a.cjs", "a.cjs.cache"]);
 });
 
-test("the cache of a run with other flags and many collections is accepted, and has all that ran", () => {
+test("saves a valid, complete cache despite changed V8 flags and garbage collection", () => {
   const file = cachedModule();
   const bundle = (outfile: string, contents: string) =>
     buildSync({

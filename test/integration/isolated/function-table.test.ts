@@ -5,7 +5,7 @@ import { createScope } from "../../../src/lang/eval/scope.ts";
 import { parseTestExpression } from "../../../src/lang/eval/testing.ts";
 import { showValue } from "../../../src/values/show.ts";
 
-/** What `tofu metadata functions -json` lists, without those for providers and the console. */
+/** The functions listed by `tofu metadata functions -json`, except the provider and console functions. */
 const names =
   "abs abspath alltrue anytrue base64decode base64encode base64gunzip base64gzip base64sha256 base64sha512 basename bcrypt can ceil chomp chunklist cidrcontains cidrhost cidrnetmask cidrsubnet cidrsubnets coalesce coalescelist compact concat contains csvdecode dirname distinct element endswith ephemeralasnull file filebase64 filebase64sha256 filebase64sha512 fileexists filemd5 fileset filesha1 filesha256 filesha512 flatten floor format formatdate formatlist indent index issensitive join jsondecode jsonencode keys length log lookup lower matchkeys max md5 merge min nonsensitive one parseint pathexpand plantimestamp pow range regex regexall replace reverse rsadecrypt sensitive setintersection setproduct setsubtract setunion sha1 sha256 sha512 signum slice sort split startswith strcontains strrev substr sum templatefile templatestring textdecodebase64 textencodebase64 timeadd timecmp timestamp title tobool tolist tomap tonumber toset tostring transpose trim trimprefix trimspace trimsuffix try upper urldecode urlencode uuid uuidv5 values yamldecode yamlencode zipmap".split(
     " ",
@@ -20,18 +20,18 @@ function shown(text: string, options: Partial<FunctionTableOptions> = {}): strin
 }
 
 describe("createFunctionTable", () => {
-  it("has OpenTofu's functions", () => {
+  it("contains all of OpenTofu's functions", () => {
     expect([...createFunctionTable({ baseDirectory: "/" }).keys()].sort()).toEqual(names);
   });
 
-  it("knows the time only when it is told", () => {
+  it("takes the current time and the plan time from its options", () => {
     const date = new Date("2026-01-02T03:04:05.678Z");
     expect(shown("timestamp()", { planTime: date })).toBe("(known after apply)");
     expect(shown("timestamp()", { now: date })).toBe('"2026-01-02T03:04:05Z"');
     expect(shown("plantimestamp()", { planTime: date })).toBe('"2026-01-02T03:04:05Z"');
   });
 
-  it("makes up identifiers only while applying", () => {
+  it("generates UUIDs only during an apply", () => {
     expect(shown("uuid()")).toBe("(known after apply)");
     expect(shown("uuid()", { now: new Date() })).toMatch(/^"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"$/);
   });
@@ -46,7 +46,7 @@ describe("createFunctionTable", () => {
     expect([loaded("re2js"), loaded("yaml")]).toEqual([true, true]);
   });
 
-  it("says why a function is not there", () => {
+  it("explains why a function is unavailable", () => {
     expect(shown('bcrypt("x")')).toContain(
       "this function is not available: it returns a different result on each call",
     );

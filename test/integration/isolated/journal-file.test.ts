@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { JournalFile } from "../../../src/engine/state/journal/journal-file.ts";
 
-/** What the disk refuses. */
+/** Controls which disk failures are simulated. */
 const disk = vi.hoisted(() => ({ isFull: false, cannotTruncate: false }));
 
 vi.mock("node:fs", async (original) => {
   const files = await original<typeof import("node:fs")>();
   return {
     ...files,
-    // A full disk takes a part.
+    // A full disk accepts part of the data before it fails.
     writeSync(file: number, bytes: Buffer, from: number): number {
       if (!disk.isFull) return files.writeSync(file, bytes, from);
       files.writeSync(file, bytes, from, Math.ceil((bytes.length - from) / 2));
@@ -36,7 +36,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-test("a line that does not fit is not there, and later ones are", async () => {
+test("discards a partly written line when the disk is full, and appends later lines", async () => {
   const journal = new JournalFile(path);
   journal.append("first\n");
   disk.isFull = true;
@@ -48,7 +48,7 @@ test("a line that does not fit is not there, and later ones are", async () => {
   expect(readFileSync(path, "utf8")).toBe("first\nthird\n");
 });
 
-test("nothing follows half a line that cannot be taken back, until it can", async () => {
+test("refuses to append after a partial line until it can be truncated", async () => {
   const journal = new JournalFile(path);
   journal.append("first\n");
   disk.isFull = true;
@@ -63,7 +63,7 @@ test("nothing follows half a line that cannot be taken back, until it can", asyn
   expect(readFileSync(path, "utf8")).toBe("first\nfourth\n");
 });
 
-test("what was there stays", async () => {
+test("keeps the existing lines when a write to a reopened journal fails", async () => {
   for (const line of ["é\n", "b\n"]) {
     const journal = new JournalFile(path);
     journal.append(line);

@@ -1,6 +1,4 @@
-/**
- * However the steps of several processes fall between each other, one of them gets the lock of a process that is gone.
- */
+/** Tests that exactly one process takes over a stale lock, however the file operations of the processes interleave. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +8,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { type Lock, lockPath, lockState } from "../../../src/engine/state/lock.ts";
 import { readProcessIdentity } from "../../../src/platform/files/process-identity.ts";
 
-/** Called before each operation on files. */
+/** A hook that runs before each file operation. */
 const turn = vi.hoisted(() => ({ wait: async (): Promise<void> => undefined }));
 
 vi.mock("node:fs", async (original) => {
@@ -46,7 +44,7 @@ async function heldByGone(path: string): Promise<void> {
   writeFileSync(path, JSON.stringify({ ID: "gone", Operation: "apply", Process: identity }));
 }
 
-test("of all who find a stale lock at most one holds it, and it is the one the file names", async () => {
+test("exactly one contender acquires a stale lock, and the lock file names that contender", async () => {
   const pauses = fc.array(fc.nat(12), { minLength: 20, maxLength: 120 });
   const starts = fc.array(fc.nat(60), { minLength: 2, maxLength: 5 });
   await fc.assert(
@@ -75,7 +73,7 @@ async function ticks(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-test("a process that was killed while it took a lock over is in nobody's way", async () => {
+test("a process that was killed during a takeover does not block the lock", async () => {
   await heldByGone(lockPath(statePath));
   await heldByGone(`${lockPath(statePath)}.takeover`);
   const { lock } = await lockState(request());
@@ -84,7 +82,7 @@ test("a process that was killed while it took a lock over is in nobody's way", a
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test("who finds another taking the lock over is told of him", async () => {
+test("reports the lock ID of a process whose takeover is in progress", async () => {
   await heldByGone(lockPath(statePath));
   const other: Lock | undefined = (await lockState({ ...request(), statePath: join(folder, "other") })).lock;
   writeFileSync(`${lockPath(statePath)}.takeover`, JSON.stringify(other!.info));

@@ -1,6 +1,6 @@
 /**
- * Whenever the power fails, the next start takes in what is left: all that was said to be durable, and nothing that
- * looks as if another program had been at the state.
+ * Tests recovery of the state after a power failure at any point. Every write that was reported as durable must
+ * survive, and the files must never look as if another program had modified the state.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -57,14 +57,14 @@ const keys = (store: StateStore): readonly unknown[] => [
   ...(store.state.resources.get("conn3x_file.a")?.instances.keys() ?? []),
 ];
 
-/** What the next start finds of what a power failure has left. */
+/** Opens a store on the files that survived a power failure, and returns its instance keys. */
 async function found(left: Folder): Promise<readonly unknown[]> {
   const path = newPath();
   for (const [name, content] of left) writeFileSync(join(path, "..", name), content);
   return keys(await open(path));
 }
 
-test("whenever the power fails, what was durable is there, and the journal fits the state", async () => {
+test("durable writes survive any power failure, and the journal matches the state", async () => {
   const step = fc.constantFrom("put", "durable", "close", "wait");
   await fc.assert(
     fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
@@ -104,7 +104,7 @@ test("whenever the power fails, what was durable is there, and the journal fits 
   );
 });
 
-test("all who wait share a flush, and who comes while it is under way the next one", async () => {
+test("concurrent callers share one flush, and callers that arrive during it share the next", async () => {
   const store = await open(newPath());
   store.put("conn3x_file", "a", instance("0"));
   const before = countFlushes();
@@ -119,7 +119,7 @@ test("all who wait share a flush, and who comes while it is under way the next o
   await store.close();
 });
 
-test("who waits while a flush is under way waits for what he wrote", async () => {
+test("a caller that arrives during a flush waits until its own write is durable", async () => {
   const path = newPath();
   const store = await open(path);
   store.put("conn3x_file", "a", instance("0"));

@@ -1,4 +1,4 @@
-/** What a state takes for each instance: a new setting of logins is stored with every step on every host. */
+/** Checks the size of the state per instance. Any new login setting is stored for every step on every host. */
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { restoreFlags } from "../../../src/platform/v8/flags.ts";
 import { runEngine, simulatedCircuit, stateBudget } from "../../bench/engine.ts";
 
-test("the state of 40 files on 5 hosts is within its budget, and plans no change", async () => {
+test("the state of 40 files on 5 hosts stays within its size budget and produces an empty plan", async () => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-state-size-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   onTestFinished(restoreFlags);

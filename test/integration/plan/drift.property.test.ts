@@ -1,6 +1,4 @@
-/**
- * `drift` and `plan` say the same about the same host, and both say what a model of ownership does.
- */
+/** Tests that `drift` and `plan` agree with each other and with a model of which settings Conn3x manages. */
 import { chmodSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -47,7 +45,7 @@ type Drawn = typeof drawn extends fc.Arbitrary<infer T> ? T : never;
 
 function isDrift({ object, mode, owner, deed }: Drawn): boolean {
   if (deed === "nothing" || owner === "disabled") return false;
-  // The hash of a copy is computed, and what is computed is never ignored.
+  // The hash of a copied file is a computed attribute, and computed attributes are never ignored.
   if (deed === "edit") return owner !== "all" || object === "copy";
   return deed === "remove" || (mode.includes("755") && !withoutMode.includes(owner));
 }
@@ -68,7 +66,7 @@ const drifted = ({ changes }: Plan) =>
 const changing = ({ changes }: Plan) =>
   changes.flatMap(({ member, decision }) => (decision.action === "none" ? [] : [member])).sort();
 
-test("whatever is configured and done by hand, also after a refresh and an apply", {
+test("drift and plan match the model for any settings and manual changes, including after a refresh and an apply", {
   timeout: 300_000,
 }, async () => {
   const property = fc.asyncProperty(
@@ -109,7 +107,7 @@ test("whatever is configured and done by hand, also after a refresh and an apply
 
 const note = (content: string) => step("note", "file", ['path = "ROOT/note"', `content = "${content}"`]);
 
-test("an edit of the configuration is no drift, and neither is a change by hand that it takes up", async () => {
+test("reports no drift for a configuration edit, or for a manual change that matches the new configuration", async () => {
   const circuit = localCircuit();
   await circuit.apply(note("a"));
   expect(drifted(await circuit.drift(note("b")))).toEqual([]);
@@ -118,7 +116,7 @@ test("an edit of the configuration is no drift, and neither is a change by hand 
   expect(drifted(await circuit.drift(note("b")))).toEqual([]);
 });
 
-test("a refresh-only plan with changes and no drift says what they are (hashicorp/terraform#35117)", async () => {
+test("a refresh-only plan explains changes that are not drift (hashicorp/terraform#35117)", async () => {
   const circuit = localCircuit();
   await circuit.apply(note("a"));
   chmodSync(circuit.path("note"), 0o711);
@@ -132,21 +130,24 @@ test.each([
   ["[mode]", "", []],
   ["[mode]", "drift {\nignore = null\n}", []],
   ["[mode]", 'drift {\nignore = toset(["owner"])\n}', []],
-  // The drift block is ignored like everything else, so the provider never learns of it.
+  // `all` also ignores the drift block, so the provider never receives it.
   ["all", "", ["f"]],
-])("ignore_changes = %s %j is added later: both say %j of a chmod", async (ignored, more, expected) => {
-  const circuit = localCircuit();
-  const file = (rest: string) =>
-    step("f", "file", ['path = "ROOT/f"', 'content = "a"', 'mode = "0644"'], rest);
-  const steps = file(`lifecycle {\nignore_changes = ${ignored}\n}\n${more}`);
-  await circuit.apply(file(""));
-  await circuit.apply(steps);
-  chmodSync(circuit.path("f"), 0o600);
-  expect(drifted(await circuit.drift(steps))).toEqual(expected);
-  expect(changing(await circuit.plan(steps))).toEqual(expected);
-});
+])(
+  "after adding ignore_changes = %s %j, drift and plan both report %j for a chmod",
+  async (ignored, more, expected) => {
+    const circuit = localCircuit();
+    const file = (rest: string) =>
+      step("f", "file", ['path = "ROOT/f"', 'content = "a"', 'mode = "0644"'], rest);
+    const steps = file(`lifecycle {\nignore_changes = ${ignored}\n}\n${more}`);
+    await circuit.apply(file(""));
+    await circuit.apply(steps);
+    chmodSync(circuit.path("f"), 0o600);
+    expect(drifted(await circuit.drift(steps))).toEqual(expected);
+    expect(changing(await circuit.plan(steps))).toEqual(expected);
+  },
+);
 
-test("what is not in the state is named, unless it is left out, only runs, or is about to be moved", async () => {
+test("drift reports steps that are missing from the state, except skipped steps, commands and moved steps", async () => {
   const circuit = localCircuit();
   await circuit.apply(note("a"));
   const steps = [

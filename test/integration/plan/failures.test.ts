@@ -1,6 +1,4 @@
-/**
- * What is said of failures, and of what did not go as planned.
- */
+/** Tests how failures, and results that differ from the plan, are reported. */
 import { describe, expect, test } from "vitest";
 import { reportMarkdown } from "../../../src/cli/render/markdown/report-markdown.ts";
 import { localCircuit } from "./local-circuit.ts";
@@ -15,16 +13,16 @@ describe("an error in an expression", () => {
     );
 
   test.each([
-    ["of a setting", file('{ h1 = "a" }[host.name]'), "h2 and h3"],
-    ["of when", file('"a"', "when = { h1 = true, h3 = true }[host.name]"), "h2"],
-    ["of for_each", file('"a"', "for_each = { h1 = { a = 1 } }[host.name]"), "h2 and h3"],
-    ["that reads differently on each host", file("tonumber(host.name)"), "h1, h2 and h3"],
-    ["that is the same everywhere", file('tonumber("x")'), undefined],
+    ["in a setting", file('{ h1 = "a" }[host.name]'), "h2 and h3"],
+    ["in when", file('"a"', "when = { h1 = true, h3 = true }[host.name]"), "h2"],
+    ["in for_each", file('"a"', "for_each = { h1 = { a = 1 } }[host.name]"), "h2 and h3"],
+    ["with a different message on each host", file("tonumber(host.name)"), "h1, h2 and h3"],
+    ["that is identical on all hosts", file('tonumber("x")'), undefined],
   ])("%s is reported once", async (_, steps, hosts) => {
     expect(await endings(["h1", "h2", "h3"], steps)).toEqual([hosts]);
   });
 
-  test("names hosts beyond those that are validated first", async () => {
+  test("names affected hosts beyond the initially validated ones", async () => {
     const hosts = Array.from({ length: 120 }, (_, i) => `h${100 + i}`);
     expect(await endings(hosts, file('["a"][contains(["h101", "h219"], host.name) ? 1 : 0]'))).toEqual([
       "h101 and h219",
@@ -32,7 +30,7 @@ describe("an error in an expression", () => {
   });
 });
 
-test("ignored failures are counted (ansible/ansible#27160), and what a guard spared did not run", async () => {
+test("counts ignored failures (ansible/ansible#27160), and does not count a command skipped by its guard as run", async () => {
   const steps =
     step("warm", "command", ['run = "test ${host.name} = h1"'], "ignore_errors = true") +
     step("once", "command", ['run = "true"', 'unless = "true"']);

@@ -1,6 +1,6 @@
 /**
- * @module A circuit whose hosts are a directory of this machine, with the real kinds and the embedded engine, and what a
- * person reads of its runs.
+ * @module Runs a circuit in a local directory with the real kinds and the embedded engine, and renders its
+ * human-readable output.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,7 +19,10 @@ import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
-/** Call in a test. `ROOT` stands for the directory, in steps and in what is shown. What begins with a resource or an import is a whole configuration. */
+/**
+ * Creates a circuit fixture, and must be called inside a test. `ROOT` stands for its directory in both steps and
+ * rendered plans. Source that starts with a `resource` or `import` block is used as the whole configuration.
+ */
 export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider: Provider) => provider) {
   const root = mkdtempSync(join(tmpdir(), "conn3x-plan-"));
   const sessions = createSessionPool();

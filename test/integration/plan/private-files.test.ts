@@ -1,5 +1,6 @@
 /**
- * Plans are pasted into pull requests: what a host has in a file that only its owner may read is in none of their forms.
+ * Tests that no plan format shows the host's content of a file that only its owner can read, because plans are pasted
+ * into pull requests.
  */
 import { appendFileSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -27,24 +28,27 @@ test.each([
   ["file", 'content = "a"', "17 bytes, 1 line"],
   ["file", 'content_base64 = "YQo="', "18 bytes, 2 lines"],
   ["fragments", parts, "18 bytes, 2 lines"],
-])("what is added to a %s with %s is counted, and put back", async (kind, settings, size) => {
-  const steps = owned(kind, settings);
-  const circuit = await editedByHand(steps);
-  const [plan, drift] = [await circuit.plan(steps), await circuit.drift(steps)];
-  expect(renderPlan(plan, { ...plainStyle, format: "circuits" })).toContain(
-    `- (${size} on the host, not shown)`,
-  );
-  expect(renderDrift(drift, plainStyle)).toContain(`, found ${size} (not shown)\n`);
-  // This form has every attribute, and all others are made of these.
-  for (const each of [plan, await circuit.plan(steps, "destroy")])
-    expect(renderPlan(each, { ...plainStyle, format: "resources" })).not.toMatch(/hunter2|YQp0/);
-  await circuit.apply(steps, "refresh-only");
-  expect(readFileSync(circuit.path("terraform.tfstate"), "utf8")).not.toMatch(/hunter2|YQp0/);
-  await circuit.apply(steps);
-  expect(readFileSync(circuit.path("f"), "utf8").trim()).toBe("a");
-});
+])(
+  "shows only the size of a manually edited %s with %s, and reverts the edit",
+  async (kind, settings, size) => {
+    const steps = owned(kind, settings);
+    const circuit = await editedByHand(steps);
+    const [plan, drift] = [await circuit.plan(steps), await circuit.drift(steps)];
+    expect(renderPlan(plan, { ...plainStyle, format: "circuits" })).toContain(
+      `- (${size} on the host, not shown)`,
+    );
+    expect(renderDrift(drift, plainStyle)).toContain(`, found ${size} (not shown)\n`);
+    // The resources format shows every attribute, and all other formats are derived from those attributes.
+    for (const each of [plan, await circuit.plan(steps, "destroy")])
+      expect(renderPlan(each, { ...plainStyle, format: "resources" })).not.toMatch(/hunter2|YQp0/);
+    await circuit.apply(steps, "refresh-only");
+    expect(readFileSync(circuit.path("terraform.tfstate"), "utf8")).not.toMatch(/hunter2|YQp0/);
+    await circuit.apply(steps);
+    expect(readFileSync(circuit.path("f"), "utf8").trim()).toBe("a");
+  },
+);
 
-test("an edit of the configuration is shown line by line", async () => {
+test("shows a configuration edit as a line diff", async () => {
   const circuit = localCircuit();
   await circuit.apply(owned("file", text));
   expect(await circuit.shown(owned("file", 'content = "b\\n"'))).toContain(
@@ -58,22 +62,25 @@ const resource = (mode: string) =>
 test.each<[string, (mode: string) => string]>([
   ["ignore", (mode) => owned("file", text, 'drift {\nignore = ["content"]\n}', mode)],
   ["warn", (mode) => owned("file", text, 'drift {\nmode = "warn"\n}', mode)],
-  ["warn, of fragments", (mode) => owned("fragments", parts, 'drift {\nmode = "warn"\n}', mode)],
+  ["warn with fragments", (mode) => owned("fragments", parts, 'drift {\nmode = "warn"\n}', mode)],
   ["ignore_changes of a resource", resource],
-])("the words for content that is left to the host are never written: %s", async (_, steps) => {
-  const circuit = await editedByHand(steps("0600"));
-  expect(await circuit.shown(steps("0600"))).toContain("No changes.");
-  expect((await circuit.apply(steps("0700"))).outcome.failed).toEqual([]);
-  expect(readFileSync(circuit.path("f"), "utf8")).toBe(`a\n${byHand}`);
-  expect(statSync(circuit.path("f")).mode & 0o777).toBe(0o700);
-  expect(await circuit.shown(steps("0700"))).toContain("No changes.");
-  expect(readFileSync(circuit.path("terraform.tfstate"), "utf8")).not.toContain("hunter2");
-});
+])(
+  "never writes the placeholder for hidden content to a file whose drift is tolerated: %s",
+  async (_, steps) => {
+    const circuit = await editedByHand(steps("0600"));
+    expect(await circuit.shown(steps("0600"))).toContain("No changes.");
+    expect((await circuit.apply(steps("0700"))).outcome.failed).toEqual([]);
+    expect(readFileSync(circuit.path("f"), "utf8")).toBe(`a\n${byHand}`);
+    expect(statSync(circuit.path("f")).mode & 0o777).toBe(0o700);
+    expect(await circuit.shown(steps("0700"))).toContain("No changes.");
+    expect(readFileSync(circuit.path("terraform.tfstate"), "utf8")).not.toContain("hunter2");
+  },
+);
 
 test.each([
   [text, "- (16 bytes, 1 line on the host, not shown)\n      + a\n"],
   ['source = "ROOT/source"', "16 bytes, 1 line -> 2 bytes, 1 line\n"],
-])("an import has sizes, as taking over has: %s", async (settings, lines) => {
+])("an import shows only sizes, like an adoption: %s", async (settings, lines) => {
   const circuit = localCircuit();
   writeFileSync(circuit.path("f"), byHand, { mode: 0o600 });
   writeFileSync(circuit.path("source"), "a\n");

@@ -1,6 +1,4 @@
-/**
- * A plan shows what an object loses that was on its host before.
- */
+/** Tests that a plan shows which existing content is overwritten when an object is adopted. */
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { withAdoptionWarnings } from "../../../provider/adoption-warnings.ts";
@@ -21,10 +19,10 @@ function withFile(content: string | Buffer, mode = 0o644, circuit = localCircuit
 }
 
 test.each<[string, string | Buffer, number, string, readonly string[]]>([
-  ["blanks at the end of a line (ansible/ansible#14674)", "a \t\nb\n", 0o644, text, ["- a␣␉", "+ a", "  b"]],
-  ["line ends of Windows (aristanetworks/ansible-cvp#266)", "a\r\nb\n", 0o644, text, ["- a␍", "+ a", "  b"]],
+  ["trailing whitespace (ansible/ansible#14674)", "a \t\nb\n", 0o644, text, ["- a␣␉", "+ a", "  b"]],
+  ["Windows line endings (aristanetworks/ansible-cvp#266)", "a\r\nb\n", 0o644, text, ["- a␍", "+ a", "  b"]],
   [
-    "no last line end (ansible/ansible#14094)",
+    "a missing final newline (ansible/ansible#14094)",
     "a\nb",
     0o644,
     text,
@@ -33,7 +31,7 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
   ["Latin-1 (ansible/ansible#21803)", Buffer.from("é\nb\n", "latin1"), 0o644, text, ["- �", "+ a", "  b"]],
   ["a copy (ansible/ansible-modules-core#3715)", "old\n", 0o644, copy, ["- old", "+ new"]],
   [
-    "a copy that not everybody reads",
+    "a copy that is not world-readable",
     "x\ny\n",
     0o640,
     copy,
@@ -47,7 +45,7 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     ["~ mode 0644 -> 0600", "~ content (not shown): 2 bytes, 1 line -> 4 bytes, 1 line"],
   ],
   [
-    "a copy over what is no text",
+    "a copy that overwrites a binary file",
     Buffer.from([255, 0]),
     0o644,
     copy,
@@ -61,7 +59,7 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     ["~ content (sensitive): 1 line -> 1 line, 1 added, 1 removed"],
   ],
   [
-    "what only its owner reads",
+    "a file that only its owner can read",
     "x\ny\nz\n",
     0o600,
     text,
@@ -75,7 +73,7 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     ["~ content (sensitive): 1 line -> 2 lines, 1 added, 0 removed"],
   ],
   [
-    "both",
+    "sensitive content in a private file",
     "x\ny\nz\n",
     0o600,
     'content = sensitive("a\\nb\\n")',
@@ -88,13 +86,13 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     'secret_content = "new"',
     ["~ secret_content (sensitive) differs on the host"],
   ],
-])("%s", async (_, content, mode, settings, lines) => {
+])("shows the changes to an adopted file: %s", async (_, content, mode, settings, lines) => {
   expect(await withFile(content, mode).shown(file(settings))).toContain(
     `already exists and will be adopted and updated\n${lines.map((line) => `      ${line}\n`).join("")}\nPlan: 1 of 1 host will change. 1 to adopt and update.`,
   );
 });
 
-test("a copy shows its difference later as well, and none of it is stored", async () => {
+test("shows the diff of a copied file in later plans without storing its content", async () => {
   const circuit = withFile("old\n");
   await circuit.apply(file(copy));
   writeFileSync(circuit.path("there"), "by hand\n");
@@ -108,7 +106,7 @@ test("a copy shows its difference later as well, and none of it is stored", asyn
   expect(readFileSync(circuit.path("terraform.tfstate"), "utf8")).not.toMatch(/newer|by hand/);
 });
 
-test("when its `when` becomes true", async () => {
+test("shows an adoption when the step's `when` condition becomes true", async () => {
   const circuit = withFile("old\n");
   await circuit.apply(file(text, "when = false"));
   expect(await circuit.shown(file(text, "when = true"))).toContain(
@@ -116,7 +114,7 @@ test("when its `when` becomes true", async () => {
   );
 });
 
-test("when a path is edited to that of another file", async () => {
+test("shows an adoption when the path is changed to an existing file", async () => {
   const circuit = withFile("old\n");
   await circuit.apply(file(text, "", "first"));
   expect(await circuit.shown(file())).toContain(
@@ -124,14 +122,14 @@ test("when a path is edited to that of another file", async () => {
   );
 });
 
-test("when its content is not known yet", async () => {
+test("shows an adoption when the new content is not known yet", async () => {
   const steps = step("say", "command", ['run = "echo a"']) + file("content = step.say.stdout");
   expect(await withFile("old\n").shown(steps)).toContain(
     "already exists and will be adopted and updated (differences not known in advance)",
   );
 });
 
-test("in JSON, and in the counts of the apply", async () => {
+test("reports an adoption in JSON and in the apply summary", async () => {
   const circuit = withFile("old\n");
   expect(reasonData((await circuit.plan(file())).changes[0]!)).toMatchObject({
     reason: "taken_over",
@@ -147,11 +145,14 @@ test.each([
   ['source = "ROOT/source"', ["its source."]],
   ['secret_content = "new"\nmode = "0644"', ["its secret_content."]],
   ['content = "old\\n"', []],
-])("under a plain engine, in a warning: %j", async (settings, warnings) => {
-  const found = await withFile("old\n", 0o644, localCircuit(["h1"], withAdoptionWarnings)).diagnostics(
-    file(settings),
-  );
-  expect(found.map(({ detail }) => detail)).toEqual(
-    warnings.map((words) => expect.stringContaining(`overwrites ${words}`)),
-  );
-});
+])(
+  "warns about overwritten settings when the provider is used without the Conn3x CLI: %j",
+  async (settings, warnings) => {
+    const found = await withFile("old\n", 0o644, localCircuit(["h1"], withAdoptionWarnings)).diagnostics(
+      file(settings),
+    );
+    expect(found.map(({ detail }) => detail)).toEqual(
+      warnings.map((words) => expect.stringContaining(`overwrites ${words}`)),
+    );
+  },
+);

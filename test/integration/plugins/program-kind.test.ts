@@ -31,7 +31,7 @@ beforeEach(async () => {
 const settings = (more: PlainObject = {}) => ({ path, word: "one", ssh: stage().ssh, ...more });
 const create = (more?: PlainObject) => run().apply(undefined, settings(more));
 
-/** A run with a plug-in that is honest but for these answers. */
+/** Creates a driver for a well-behaved plug-in, in which the given handlers override individual methods. */
 function run(answers?: MethodHandlers) {
   const requests: Record<string, Request> = {};
   const kind = createProgramKind(
@@ -41,7 +41,7 @@ function run(answers?: MethodHandlers) {
   const { type, schema } = kind;
   const provider = createProvider({ sessions, kinds: new Map([[type, kind]]) });
   const dependencies = [{ address: "conn3x_file.a", action: "replace" }] as const;
-  /** Unlike the driver's, it may fail. */
+  /** Plans a change. Unlike the driver's `plan`, it returns errors instead of failing the test. */
   const tryPlan = (stored: StoredInstance, more: PlainObject) => {
     const config = fromPlain(normalizeSettings(schema, settings(more)), schemaType(schema));
     return provider.planResource({
@@ -63,7 +63,7 @@ const broken = (detail: string) => [
   },
 ];
 
-describe("a schema is refused", () => {
+describe("an invalid plug-in schema", () => {
   const attribute = (more: object) => ({
     attributes: [...fakeSchema.attributes, { name: "a", type: "string", optional: true, ...more }],
   });
@@ -83,16 +83,21 @@ describe("a schema is refused", () => {
     [{ id: "x" }, "does not include {path}"],
     [{ id: "{path}{tokens}" }, "does not mark as identity"],
     [{ optionalMethods: ["Apply"] }, "not an optional method"],
-  ])("%#", (change, error) => {
+  ])("is rejected: case %#", (change, error) => {
     expect(() => run({ GetSchema: () => ({ ...fakeSchema, ...change }) })).toThrow(error);
   });
 
-  test.each(["file", "template", "service_action", "lifecycle"])("for the name %s", (taken) => {
-    expect(() => createProgramKind(`conn3x-resource-${taken}`, fakeSend())).toThrow("has a conflicting name");
-  });
+  test.each(["file", "template", "service_action", "lifecycle"])(
+    "is rejected if the kind is named %s",
+    (taken) => {
+      expect(() => createProgramKind(`conn3x-resource-${taken}`, fakeSend())).toThrow(
+        "has a conflicting name",
+      );
+    },
+  );
 });
 
-test("X12: it decides with changes, real sensitive values and dependencies, and without login secrets", async () => {
+test("X12: the plug-in receives changes, sensitive values and dependencies, but no login secrets", async () => {
   const { tryPlan, requests } = run({ Changed: () => ({ action: "REPLACE" }) });
   const ssh = { ...stage().ssh, become_password: "login-secret" };
   const { decision } = await tryPlan(await create({ tokens: { "a/b": "old" } }), {
@@ -118,7 +123,7 @@ test("X12: it decides with changes, real sensitive values and dependencies, and 
   expect(JSON.stringify(requests)).not.toMatch(/login-secret|PRIVATE KEY/);
 });
 
-test("no change of a login has its secrets, nor those of a jump host", () => {
+test("removes the secrets of the login and its bastions from encoded changes", () => {
   const secrets = { password: "s", passphrase: "s", private_key: "s" };
   const ssh = { ...secrets, proxy_command: "s", bastion: [{ ...secrets, address: "jump" }] };
   const changes = [
@@ -132,7 +137,7 @@ test("no change of a login has its secrets, nor those of a jump host", () => {
   ]);
 });
 
-test("a default is applied, is no difference, and is put back after drift", async () => {
+test("applies a default, plans no change for it, and restores it after drift", async () => {
   const unset = settings({ word: null });
   const made = await create(unset);
   expect((await run().plan(await run().read(made), unset)).decision.action).toBe("none");
@@ -141,7 +146,7 @@ test("a default is applied, is no difference, and is put back after drift", asyn
   expect(readFileSync(path, "utf8")).toBe("usual");
 });
 
-test("a write-only value is not stored, and its edit, its drift and a failure to write it are noticed", {
+test("does not store a write-only value, but detects edits, drift and a failure to write it", {
   timeout: 60_000,
 }, async () => {
   const word = { name: "word", type: "string", optional: true, observed: true, writeOnly: true };
@@ -171,7 +176,7 @@ test("a write-only value is not stored, and its edit, its drift and a failure to
   expect(await actionFor("one")).toBe("update");
 });
 
-test("operations are carried out in order, and numbers stay exact", async () => {
+test("runs operations in order and preserves large numbers exactly", async () => {
   const operations = [
     { put: { path, content: Buffer.from("o"), mode: "0640", validate: "test -s %s" } },
     { run: { script: `cat >>${path}`, stdin: Buffer.from("ne"), purpose: "append" } },
@@ -188,7 +193,7 @@ test("operations are carried out in order, and numbers stay exact", async () => 
   expect(requests.Operate!.want.json).toContain("9007199254740993");
 });
 
-describe("a plug-in is not believed", () => {
+describe("validation of plug-in responses", () => {
   test.each([
     ["Changed", { action: "NONE" }, "reports no change"],
     ["Changed", {}, "action 0, but the action must be NONE"],
@@ -209,7 +214,7 @@ describe("a plug-in is not believed", () => {
       ),
       "not encoded as a JSON object",
     ],
-  ])("planning %#: %s", async (method, answer, error) => {
+  ])("rejects an invalid response during planning: case %#, %s", async (method, answer, error) => {
     const { diagnostics } = await run({ [method]: () => answer }).tryPlan(await create(), { word: "two" });
     expect(diagnostics).toMatchObject(broken(error));
   });
@@ -220,7 +225,7 @@ describe("a plug-in is not believed", () => {
     ["Observe", {}, 'is missing the observed attribute "word"'],
     ["Observe", { observedJson: '{"word":"one","ssh":{}}' }, '"ssh", which is not in the schema'],
     ["Observe", { observedJson: '{"word":"one","path":"/etc"}' }, "does not mark as observed"],
-  ])("reading: %s answers %j", async (method, answer, error) => {
+  ])("keeps the state during a read if %s returns %j", async (method, answer, error) => {
     const made = await create();
     expect(await run({ [method]: () => answer }).read(made)).toMatchObject({
       state: made.state,
@@ -229,7 +234,7 @@ describe("a plug-in is not believed", () => {
   });
 
   test.each(["exit 1", "if (", "set -e; false; true"])(
-    "a query that fails shows no absence: %s",
+    "does not treat a failed query as a missing object: %s",
     async (script) => {
       const made = await create();
       const { read, apply } = run({ Query: () => ({ script }) });
@@ -244,7 +249,7 @@ describe("a plug-in is not believed", () => {
     [{ put: { path: "a" } }, "path is relative"],
     [{ put: { path: "/a", mode: "999" } }, "octal"],
     [{ run: { script: "\0", purpose: "a" } }, "NUL"],
-  ])("with the operation %j none is carried out", async (operation, error) => {
+  ])("runs no operations if the response includes the invalid operation %j", async (operation, error) => {
     const { apply } = run({ Operate: () => ({ operations: [{ put: { path } }, operation] }) });
     expect((await apply(undefined, settings())).diagnostics).toMatchObject(broken(error));
     expect(existsSync(path)).toBe(false);
@@ -253,7 +258,7 @@ describe("a plug-in is not believed", () => {
   test.each([
     ["Operate", 'afterwards "word" is "one" instead of "two"'],
     ["Remove", "the object still exists"],
-  ])("when %s claims that nothing is to be done", async (method, problem) => {
+  ])("detects that %s wrongly returned no operations", async (method, problem) => {
     const made = await create();
     const wanted = method === "Remove" ? undefined : settings({ word: "two" });
     expect(await run({ [method]: () => ({}) }).apply(made, wanted)).toMatchObject({
@@ -262,7 +267,7 @@ describe("a plug-in is not believed", () => {
     });
   });
 
-  test("operations that it asks for during a plan are not carried out", async () => {
+  test("does not run operations that the plug-in returns during a plan", async () => {
     writeFileSync(path, "theirs");
     const { plan, requests } = run();
     await plan(undefined, settings());
@@ -276,7 +281,7 @@ test.each([
   ["Operate", true, /reports that the host is in an unsafe state/],
   ["Observe", false, /This step changed the host/],
 ])(
-  "an error in %s says how the host was left (reported as unsafe: %s)",
+  "an error in %s reports the condition of the host (reported as unsafe: %s)",
   async (method, hostUnsafe, detail) => {
     const { apply } = run({
       [method]: () => ({ error: { summary: "No", detail: "Because of hunter2.", hostUnsafe } }),
@@ -287,7 +292,7 @@ test.each([
   },
 );
 
-test("a script that fails halfway names the plug-in, and what it has made is recorded", async () => {
+test("names the plug-in if its script fails partway, and records the created object", async () => {
   const script = `printf one >${path}; exit 3`;
   const { apply } = run({ Operate: () => ({ operations: [{ run: { script, purpose: "try" } }] }) });
   const { diagnostics, state } = await apply(undefined, settings());

@@ -1,5 +1,6 @@
 /**
- * No error shows a secret: one is planted in every place where a value can stand, and whatever is said of it is searched.
+ * Tests that errors never reveal secrets. A secret is planted in every position that accepts a value, and all
+ * diagnostics are searched for it.
  */
 import picocolors from "picocolors";
 import { expect, test } from "vitest";
@@ -30,7 +31,7 @@ const shown = (problems: readonly Diagnostic[]): string =>
     .map((one) => renderDiagnostic(one, { colors, width: 200 }) + JSON.stringify(diagnosticJson(one)))
     .join("\n");
 
-test("nothing that is wrong with a secret, or beside it, shows it", () => {
+test("errors in or near a secret never show the secret", () => {
   const reported: string[] = [];
   let wrong = 0;
   for (const { name, text } of places()) {
@@ -39,11 +40,11 @@ test("nothing that is wrong with a secret, or beside it, shows it", () => {
     if (problems.includes(secret) || problems.includes(secretNumber)) reported.push(`${name}\n${problems}`);
   }
   expect(reported).toEqual([]);
-  // The places are wrong ones.
+  // Make sure that the configurations actually produce diagnostics.
   expect(wrong).toBeGreaterThan(2500);
 }, 240_000);
 
-test("what is not secret is shown", () => {
+test("shows source code that is not secret", () => {
   const text =
     'circuit "web" {\n  hosts = { h = "a" }\n  step "a" {\n    file {\n      path = ["x-path"]\n    }\n  }\n}\n';
   expect(shown(problemsOf(text))).toContain('path = ["x-path"]');
@@ -51,18 +52,18 @@ test("what is not secret is shown", () => {
   expect(shown(problemsOf(login))).toContain("password = var.nope");
 });
 
-/** Names of the settings that may be written and are sensitive, with those of blocks. */
+/** Yields the names of all configurable sensitive settings, including those in nested blocks. */
 function* sensitiveNames({ attributes, blocks }: BlockSchema): Generator<string> {
   for (const [name, { sensitive, required, optional }] of Object.entries(attributes))
     if (sensitive && (required || optional)) yield name;
   for (const block of Object.values(blocks)) yield* sensitiveNames(block);
 }
 
-test("excerpts know every sensitive setting by its name", () => {
+test("source excerpts recognize every sensitive setting by name", () => {
   const schemas = [...[...kinds.values()].map(({ schema }) => schema), provider.schema.provider];
   const names = new Set(schemas.flatMap((schema) => [...sensitiveNames(schema)]));
   expect([...names]).toEqual(expect.arrayContaining(["password", "secret_content", "secret_environment"]));
   expect([...names].filter((name) => !isSecretName(name))).toEqual([]);
-  // Files and users that are named beside them are no secrets.
+  // Related settings that hold file names or user names are not secrets.
   expect(["private_key_file", "become_user", "path", "content", "run"].filter(isSecretName)).toEqual([]);
 });

@@ -1,13 +1,11 @@
-/**
- * @module Circuits with a secret in every place where a value can stand, most of which are wrong there.
- */
+/** @module Generates circuits with a secret in every position that accepts a value. Most of them are invalid. */
 
 import type { Kind } from "../../../src/resources/framework/kind.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
-/** The value of the sensitive variable `pw`, and what literals of secret settings hold. */
+/** The value of the sensitive variable `pw`, which is also used in literals for secret settings. */
 export const secret = "S3CRET";
-/** The value of the sensitive variable `number`: no port, no mode, no count. */
+/** The value of the sensitive variable `number`. It is not a valid port, mode or count. */
 export const secretNumber = "70123";
 
 /** A configuration that holds a secret. */
@@ -16,7 +14,7 @@ export interface Place {
   readonly text: string;
 }
 
-/** Expressions with the sensitive variables that have a value, of every type. */
+/** Sensitive expressions of every type that evaluate successfully. */
 const values = [
   "var.pw",
   "var.number",
@@ -27,7 +25,7 @@ const values = [
   "sensitive(null)",
 ];
 
-/** And those that have none. */
+/** All sensitive expressions, including ones that fail to evaluate. */
 const expressions = [
   ...values,
   "tonumber(var.pw)",
@@ -42,7 +40,7 @@ const expressions = [
   "one([var.pw, var.pw])",
 ];
 
-/** What a secret setting may be given literally: the right type, the wrong ones, and what does not parse. */
+/** Literals for secret settings: values of the right type, values of wrong types, and syntax errors. */
 const literals = [
   `"${secret}"`,
   `["${secret}"]`,
@@ -54,7 +52,7 @@ const literals = [
   `"${secret}\${" `,
   `"\\q${secret}"`,
   `"${secret}" "${secret}"`,
-  // Whose quotes were forgotten.
+  // The quotes are missing here.
   secret,
   `<<EOT\n${secret}\${\nEOT`,
   `sensitive("${secret}" + 1)`,
@@ -74,9 +72,9 @@ interface Parts {
   readonly hosts?: string;
   readonly ssh?: string;
   readonly step?: string;
-  /** In the circuit, behind the step. */
+  /** Source to insert in the circuit after the step. */
   readonly more?: string;
-  /** Before the circuit. */
+  /** Source to insert before the circuit. */
   readonly top?: string;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Content becomes secret content, and the other way round: the same bytes are no change of the host, and run no handler.
+ * Tests switching between `content` and `secret_content`. If the bytes are the same, the host is not changed and no
+ * handler runs.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -15,7 +16,7 @@ beforeEach(() => {
 
 const path = (name: string): string => join(directory, name);
 
-/** @returns whether the handler ran */
+/** Applies a file step with the given settings, and returns whether its handler ran. */
 async function apply(body: string): Promise<boolean> {
   rmSync(path("ran"), { force: true });
   const text = `circuit "c" {
@@ -47,19 +48,19 @@ const content = (text: string): string => `content = "${text}"`;
 const base64 = (text: string): string => `content_base64 = "${Buffer.from(text).toString("base64")}"`;
 
 test.each<[string, string, string, boolean]>([
-  ["content as a secret", content("x"), secret("x"), false],
-  ["base64 as a secret", base64("x"), secret("x"), false],
-  ["a secret as content", secret("x"), content("x"), false],
-  ["a secret as base64", secret("x"), base64("x"), false],
-  ["other content as a secret", content("x"), secret("y"), true],
-  ["a secret as other content", secret("x"), content("y"), true],
-  ["another secret", secret("x"), secret("y"), true],
-  ["the same secret", secret("x"), secret("x"), false],
-])("%s", async (_, before, after, runs) => {
+  ["content to an identical secret", content("x"), secret("x"), false],
+  ["base64 to an identical secret", base64("x"), secret("x"), false],
+  ["a secret to identical content", secret("x"), content("x"), false],
+  ["a secret to identical base64", secret("x"), base64("x"), false],
+  ["content to a different secret", content("x"), secret("y"), true],
+  ["a secret to different content", secret("x"), content("y"), true],
+  ["a secret to a different secret", secret("x"), secret("y"), true],
+  ["a secret to the same secret", secret("x"), secret("x"), false],
+])("runs the handler only if the bytes change: %s", async (_, before, after, runs) => {
   expect(await apply(before)).toBe(true);
   expect(await apply(after)).toBe(runs);
   expect(readFileSync(path("file"), "utf8")).toBe(/y|eQ/.test(after.split("=")[1]!) ? "y" : "x");
-  // What is kept of it is that of the last apply.
+  // The state must now reflect the last apply.
   expect(await apply(after)).toBe(false);
   writeFileSync(path("file"), "by hand");
   expect(await apply(after)).toBe(true);
@@ -68,9 +69,12 @@ test.each<[string, string, string, boolean]>([
 test.each([
   ["content", content("x"), secret("x")],
   ["a secret", secret("x"), content("x")],
-])("%s that somebody changed on the host is put back", async (_, before, after) => {
-  await apply(before);
-  writeFileSync(path("file"), "by hand");
-  expect(await apply(after)).toBe(true);
-  expect(readFileSync(path("file"), "utf8")).toBe("x");
-});
+])(
+  "reverts a manual edit to %s while switching between content and secret_content",
+  async (_, before, after) => {
+    await apply(before);
+    writeFileSync(path("file"), "by hand");
+    expect(await apply(after)).toBe(true);
+    expect(readFileSync(path("file"), "utf8")).toBe("x");
+  },
+);

@@ -1,6 +1,4 @@
-/**
- * Files with values of variables, whose lines are shown only as far as they are known not to be secret.
- */
+/** Tests that diagnostics show only those parts of a variables file that are known not to be secret. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -37,7 +35,7 @@ variable "list" {
 }
 `;
 
-/** What is printed of a file with values, for people and as JSON. */
+/** Returns the diagnostics for a variables file, rendered both as text and as JSON. */
 function said(name: string, text: string): { readonly lines: string; readonly json: string } {
   const path = join(directory, name);
   writeFileSync(path, text);
@@ -57,7 +55,7 @@ function said(name: string, text: string): { readonly lines: string; readonly js
   };
 }
 
-describe("a line of a file with values", () => {
+describe("a source excerpt from a variables file", () => {
   it.each([
     ["x.auto.tfvars.json", '{"tok": "HUSH", "n": "abc"}', '1: {"tok": …, "n": "abc"}'],
     ["x.auto.tfvars.json", '{"n": "abc", "tok": "HUSH"}', '1: {"n": "abc", "tok": …}'],
@@ -65,13 +63,13 @@ describe("a line of a file with values", () => {
     ["terraform.tfvars", 'tok = "HUSH"\nn = "abc"\n', '2: n = "abc"'],
     ["terraform.tfvars", 'list = [1,\n  "abc"]\n', '2:   "abc"'],
     ["other", 'tok = "HUSH"\nn   = "abc"\n', '2: n   = "abc"'],
-  ])("in %s: %s", (name, text, line) => {
+  ])("masks sensitive values in %s: %s", (name, text, line) => {
     const { lines, json } = said(name, text);
     expect(lines).toContain(line);
     expect(lines + json).not.toContain("HUSH");
   });
 
-  // What does not parse may belong to anything.
+  // Text that cannot be parsed could belong to any variable, including a sensitive one.
   it.each([
     ["x.auto.tfvars.json", '{"tok": "HUSH", "n": }'],
     ["x.auto.tfvars.json", '{"tok": "HUSH"'],
@@ -96,7 +94,7 @@ describe("a line of a file with values", () => {
     ["terraform.tfvars", 'nothing = "HUSH"\n'],
     ["terraform.tfvars", 'block "HUSH" {\n}\n'],
     ["other", 'tok = "HUSH\n'],
-  ])("that is wrong in %s: %j", (name, text) => {
+  ])("hides values if %s is invalid: %j", (name, text) => {
     const { lines, json } = said(name, text);
     expect(lines).not.toBe("");
     expect(lines + json).not.toContain("HUSH");

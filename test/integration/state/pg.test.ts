@@ -1,4 +1,4 @@
-/** A state in PostgreSQL: the table, the locks, and what goes wrong there. */
+/** Tests the PostgreSQL state backend: its table, its locks and its errors. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -48,7 +48,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
     (await witness.query("SELECT data FROM terraform_remote_state.states WHERE name = 'default'")).rows[0]
       ?.data;
 
-  test("the table is made as OpenTofu makes it, and the row is written", async () => {
+  test("creates the same table as OpenTofu and writes the state row", async () => {
     expect(await store(backend(), "x")).toEqual([]);
     expect(listInstanceKeys((await stored())!)).toEqual(["x"]);
     const columns = await witness.query(
@@ -63,12 +63,12 @@ describe.skipIf(programs === undefined)("with a server", () => {
     expect(listInstanceKeys((await stored())!)).toEqual(["x", "y"]);
   });
 
-  test("who only looks makes nothing", async () => {
+  test("does not create the table when it only reads the state", async () => {
     expect((await peekState(backend())).file).toMatchObject({ serial: 0 });
     await expect(stored()).rejects.toThrow(/does not exist/);
   });
 
-  test("a lock keeps others out, and says in which session it is", async () => {
+  test("a lock blocks other clients, and the error identifies the session that holds it", async () => {
     await store(backend(), "x");
     const first = backend();
     const { lock } = await first.lock(lockOptions);
@@ -89,7 +89,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
     }
   });
 
-  test("OpenTofu's own locks are respected: on the row, and on the table while there is none", async () => {
+  test("respects OpenTofu's locks on the state row, and on the table if the row does not exist yet", async () => {
     await store(backend());
     const creation = computeCreationLockId("terraform_remote_state", "states");
     await witness.query("SELECT pg_advisory_lock($1)", [creation]);
@@ -101,13 +101,13 @@ describe.skipIf(programs === undefined)("with a server", () => {
     expect((await at.lock(lockOptions)).problem?.summary).toBe("Error acquiring the state lock");
     await witness.query("SELECT pg_advisory_unlock_all()");
     await at.close();
-    // Nothing of ours stayed locked.
+    // Conn3x must have released all of its locks.
     expect(
       (await witness.query("SELECT count(*)::int AS n FROM pg_locks WHERE locktype = 'advisory'")).rows,
     ).toEqual([{ n: 0 }]);
   });
 
-  test("when the connection is lost nothing is written without the lock; what was done is kept and stored later", async () => {
+  test("does not write after losing the connection and the lock, and stores the changes in the next run", async () => {
     await store(backend(), "x");
     const at = backend();
     const { lock } = await at.lock(lockOptions);
@@ -127,7 +127,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
     expect(readdirSync(".conn3x")).toEqual([]);
   });
 
-  test("other names, in a schema that is there", async () => {
+  test("supports custom table and index names in an existing schema", async () => {
     await witness.query('CREATE SCHEMA "odd ""one"');
     const names = { schema_name: 'odd "one', table_name: "t", index_name: "i", skip_schema_creation: true };
     expect(await store(backend(names), "x")).toEqual([]);
@@ -135,7 +135,7 @@ describe.skipIf(programs === undefined)("with a server", () => {
     await witness.query('DROP SCHEMA "odd ""one" CASCADE');
   });
 
-  test("what is skipped is not made", async () => {
+  test("does not create the table if skip_table_creation is set", async () => {
     const at = backend({ skip_table_creation: true, skip_index_creation: true });
     expect((await at.lock(lockOptions)).problem?.detail).toMatch(
       /PostgreSQL reported "relation .* does not exist"/,
@@ -149,18 +149,18 @@ describe.skipIf(programs === undefined)("with a server", () => {
       () => server.connection.replace("pass%20word", "wrong"),
       /password authentication failed/,
     ],
+    ["a server without TLS", () => server.connection.replace("?sslmode=disable", ""), /sslmode=disable/],
     [
-      "TLS that the server has not",
-      () => server.connection.replace("?sslmode=disable", ""),
-      /sslmode=disable/,
-    ],
-    [
-      "no such database",
+      "a missing database",
       () => server.connection.replace("/state?", "/none?"),
       /database "none" does not exist/,
     ],
-    ["nobody there", () => "host=127.0.0.1 port=1 sslmode=disable", /the server refused the connection/],
-  ])("%s", async (_, connection, expected) => {
+    [
+      "a refused connection",
+      () => "host=127.0.0.1 port=1 sslmode=disable",
+      /the server refused the connection/,
+    ],
+  ])("reports %s without showing the password", async (_, connection, expected) => {
     const { problem } = await peekState(backend({ conn_str: connection() }));
     expect(problem?.detail).toMatch(expected);
     expect(problem?.detail).not.toMatch(/word\/1|wrong/);
