@@ -185,7 +185,7 @@ export interface ApplyRequest {
    */
   readonly onBegin?: (plannedPrivate: Uint8Array) => void;
   /**
-   * Whether the caller has already run the preflight check (P5). If not, the provider runs it for each instance until
+   * Whether the caller has already run the preflight check (rule P5). If not, the provider runs it for each instance until
    * the first write to the host. Defaults to false.
    */
   readonly checked?: boolean;
@@ -286,7 +286,7 @@ export interface Provider {
    */
   recordUnplanned?(request: PlanRequest, planned: Value): void;
   /**
-   * Repeats the plan's read of the host to check whether the object of a planned create exists now (P5). An object that
+   * Repeats the plan's read of the host to check whether the object of a planned create exists now (rule P5). An object that
    * cannot be read counts as missing.
    */
   findExistingObject(request: ExistingObjectRequest): Promise<ExistingObject>;

@@ -21,7 +21,7 @@ export interface RunOptions extends SelectionNames {
   /** The state backend, or the path of a local state file. */
   readonly statePath: StateLocation;
   readonly mode: Plan["mode"];
-  /** Whether to read the hosts before planning. If false, planning reads nothing from hosts (C12). */
+  /** Whether to read the hosts before planning. If false, planning reads nothing from hosts (rule C12). */
   readonly refresh: boolean;
   /** The addresses of instances to replace even if they are up to date (`-replace`). */
   readonly replace?: readonly string[];

@@ -120,7 +120,7 @@ export type InstanceFilter = (resource: string, key: InstanceKey, expansion?: Ex
 const sampleSize = { inAll: 100, ofEach: 2 };
 
 /**
- * Validates a sample of the selected instances before any host is contacted (U4).
+ * Validates a sample of the selected instances before any host is contacted (rule U4).
  *
  * @param found receives the diagnostics if at least one of them is an error
  * @returns the objects that planning does not need to evaluate and validate again, keyed by instance address

@@ -1,4 +1,4 @@
-/** @module Detects whether an object has changed on its host between the plan and the apply (P5). */
+/** @module Detects whether an object has changed on its host between the plan and the apply (rule P5). */
 
 import { valuesEqual } from "../values/equal.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
@@ -20,7 +20,7 @@ export interface PlanSnapshots {
 
 /**
  * Returns the names of the attributes that have changed since the plan, unless they all have their desired values
- * already. Externally managed settings may change at any time (D5), and an object that is to be deleted may already be
+ * already. Externally managed settings may change at any time (rule D5), and an object that is to be deleted may already be
  * missing.
  *
  * @returns undefined if the apply can proceed, or an empty list if the object is unexpectedly missing

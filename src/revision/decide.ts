@@ -35,7 +35,7 @@ export interface PlannableKind {
 }
 
 /**
- * The argument of a kind's `changed` hook (X2). The objects contain every attribute, with null for unset ones. An
+ * The argument of a kind's `changed` hook (rule X2). The objects contain every attribute, with null for unset ones. An
  * unknown input is replaced by its stored value, and the resulting action is then at least an update.
  */
 export interface ChangeHookInput extends ChangeContext {
@@ -46,13 +46,13 @@ export interface ChangeHookInput extends ChangeContext {
 }
 
 /**
- * The possible causes of a change to an instance. A kind receives them during planning and again during the apply (X5).
+ * The possible causes of a change to an instance. A kind receives them during planning and again during the apply (rule X5).
  */
 export interface ChangeContext {
   /** The edits to the configuration since the last apply. */
   readonly changes: readonly SettingChange[];
   /**
-   * The referenced instances that the plan updates or replaces, sorted by address (X4). Only the embedded engine
+   * The referenced instances that the plan updates or replaces, sorted by address (rule X4). Only the embedded engine
    * provides them.
    */
   readonly dependencies: readonly DependencyChange[];
@@ -312,7 +312,7 @@ function chooseAction(
       `The "changed" hook of ${kind.type} returned ${JSON.stringify(action)}, but it must return "none", "update" or "replace".`,
     );
   }
-  // An unknown input may turn out to require a change, regardless of the hook's result (X2).
+  // An unknown input may turn out to require a change, regardless of the hook's result (rule X2).
   const unknownInput = comparison.edits.some(({ after }) => after !== undefined && !isWhollyKnown(after));
   return action === "none" && unknownInput ? "update" : action;
 }

@@ -22,7 +22,7 @@ export interface DependencyChange {
   readonly action: "update" | "replace";
 }
 
-/** The action that a kind's `changed` hook chooses for an existing object (X1). */
+/** The action that a kind's `changed` hook chooses for an existing object (rule X1). */
 export type ChangeAction = "none" | "update" | "replace";
 
 export type Action = "none" | "create" | "update" | "replace" | "delete";

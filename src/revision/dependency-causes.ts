@@ -1,4 +1,4 @@
-/** @module Adds to a decision the addresses of the dependencies that cause it (X4). All engines share this logic. */
+/** @module Adds to a decision the addresses of the dependencies that cause it (rule X4). All engines share this logic. */
 import { compareText } from "../values/set-order.ts";
 import type { Decision, Reason } from "./decision.ts";
 

@@ -1,4 +1,4 @@
-/** Property tests for the drift rules (D1 to D6), with arbitrary drift, edits and `drift` blocks. */
+/** Property tests for the drift rules (rules D1 to D6), with arbitrary drift, edits and `drift` blocks. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../resources/index.ts";

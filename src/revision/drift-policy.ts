@@ -1,5 +1,5 @@
 /**
- * @module Determines whether Conn3x reverts drift in a setting or treats the setting as externally managed (D1–D6).
+ * @module Determines whether Conn3x reverts drift in a setting or treats the setting as externally managed (rules D1–D6).
  *
  * For an externally managed setting, the observed value replaces the configured value before anything is compared or
  * written. If the setting were only skipped in the comparison, an update to another setting would write its configured
@@ -173,7 +173,7 @@ function findUneditedDrift(
   );
 }
 
-/** Returns an error for each name in `drift.ignore` that cannot be ignored (D4). */
+/** Returns an error for each name in `drift.ignore` that cannot be ignored (rule D4). */
 export function validateIgnoreList(schema: BlockSchema, drift: Value | undefined): readonly Diagnostic[] {
   const plain = drift === undefined ? null : toPlain(drift);
   const ignore = isPlainObject(plain) ? plain.ignore : null;

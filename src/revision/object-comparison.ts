@@ -195,7 +195,7 @@ function findIndirectEdits(
 }
 
 /**
- * Checks whether an edit at the given path affects the host according to the schema (C3), regardless of the host's
+ * Checks whether an edit at the given path affects the host according to the schema (rule C3), regardless of the host's
  * current state.
  */
 function editTouchesHost(schema: BlockSchema, path: Path): boolean {

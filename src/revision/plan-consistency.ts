@@ -1,5 +1,5 @@
 /**
- * @module Checks that the final plan, which is computed during the apply, is consistent with the original plan (A2).
+ * @module Checks that the final plan, which is computed during the apply, is consistent with the original plan (rule A2).
  * Values that were already known must not change.
  */
 import { valuesEqual } from "../values/equal.ts";

@@ -1,4 +1,4 @@
-/** Tests the operations that a kind's `plan` hook may perform (P1 to P3), and the errors for invalid operations. */
+/** Tests the operations that a kind's `plan` hook may perform (rules P1 to P3), and the errors for invalid operations. */
 import { describe, expect, test } from "vitest";
 import { at } from "../values/path.ts";
 import { fromPlain, type PlainObject } from "../values/plain.ts";

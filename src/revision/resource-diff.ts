@@ -1,4 +1,4 @@
-/** @module The API through which a kind's `plan` hook reads and adjusts the planned object (P1–P3). */
+/** @module The API through which a kind's `plan` hook reads and adjusts the planned object (rules P1–P3). */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../values/equal.ts";

@@ -1,5 +1,5 @@
 /**
- * Property tests for the rules that keep or renew a revision (C2 to C4, C9, C11, C13). The expected results are
+ * Property tests for the rules that keep or renew a revision (rules C2 to C4, C9, C11, C13). The expected results are
  * computed independently from plain objects.
  */
 import fc from "fast-check";
@@ -108,7 +108,7 @@ const runDecide = (config: PlainObject, prior: PlainObject, last: PlainObject, k
   return { action: decision.action, isKept: !isUnknown(revision), decision };
 };
 
-/** Serialises the settings that affect the host (C3), so that they can be compared. */
+/** Serialises the settings that affect the host (rule C3), so that they can be compared. */
 const effect = (
   { content, triggers, ssh }: Pick<TestConfig, "content" | "triggers" | "ssh">,
   mode: unknown,

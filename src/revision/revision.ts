@@ -1,4 +1,4 @@
-/** @module Generates revisions and determines whether a change requires a new one (C1–C5). */
+/** @module Generates revisions and determines whether a change requires a new one (rules C1–C5). */
 import { customAlphabet } from "nanoid";
 import { valuesEqual } from "../values/equal.ts";
 import { absentBlock, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
@@ -13,7 +13,7 @@ import { getFields, type ObjectFields } from "./proposed-object.ts";
 export const generateRevision: () => string = customAlphabet("0123456789abcdef", 16);
 
 /**
- * Checks whether two objects differ in any attribute that affects the host, including computed attributes (C2–C4).
+ * Checks whether two objects differ in any attribute that affects the host, including computed attributes (rules C2–C4).
  * Settings with `hostEffect: false` are ignored. An absent block is treated as a block whose settings are all unset.
  */
 export function touchesHost(schema: BlockSchema, before: ObjectFields, after: ObjectFields): boolean {

@@ -1,5 +1,5 @@
 /**
- * @module Converts changed settings to the plain data that a kind receives (X3). The kind can read sensitive values,
+ * @module Converts changed settings to the plain data that a kind receives (rule X3). The kind can read sensitive values,
  * but they are hidden when a change is printed, logged or serialised.
  */
 import { inspect } from "node:util";

@@ -1,4 +1,4 @@
-/** @module Finds the paths at which two values differ (X3). */
+/** @module Finds the paths at which two values differ (rule X3). */
 import { valuesEqual } from "../values/equal.ts";
 import type { Path } from "../values/path.ts";
 import { typeEquals } from "../values/type.ts";

@@ -18,7 +18,7 @@ const defined = [...read("docs/dev/rules.md").matchAll(/^\| ([A-Z]\d+) \|/gm)].m
 function citationsIn(text: string): readonly string[] {
   const code = String.raw`[CXDPUARE]\d{1,2}`;
   const codes = `${code}(?:(?:–|, | to | and )${code})*`;
-  const group = new RegExp(`(?<=\\()${codes}(?=\\))|(?<=["\`])${codes}(?=: )`, "g");
+  const group = new RegExp(`(?<=\\((?:rules? )?)${codes}(?=\\))|(?<=["\`])${codes}(?=: )`, "g");
   return [...text.matchAll(group)].flatMap(([found]) => found.split(/–|, | to | and /));
 }
 

@@ -142,7 +142,7 @@ export function renderPendingHandlerAdvice(
 }
 
 /**
- * Returns a notice that handlers which did not run remain pending (C9), or an empty string if there are no such
+ * Returns a notice that handlers which did not run remain pending (rule C9), or an empty string if there are no such
  * handlers.
  */
 function renderPendingHandlerNotice(

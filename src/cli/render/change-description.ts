@@ -110,7 +110,7 @@ function describeRemoval({ decision }: PlannedChange): string {
 }
 
 /**
- * Describes the planned change to a handler. A handler runs when its instance is created or replaced (C9), or if the
+ * Describes the planned change to a handler. A handler runs when its instance is created or replaced (rule C9), or if the
  * decision sets `runs`.
  */
 function describeHandler({ decision }: PlannedChange, names: ReasonNames): string {

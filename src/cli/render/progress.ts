@@ -133,7 +133,7 @@ function describeCompletion(event: Extract<Event, { kind: "apply_complete" }>, e
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";
 }
 
-/** Checks whether an event deletes a handler's instance, which has no effect on the host (C9). */
+/** Checks whether an event deletes a handler's instance, which has no effect on the host (rule C9). */
 const isHandlerDeletion = ({
   subject,
   action,

@@ -1,5 +1,5 @@
 /**
- * @module Lists the steps of a replacement in execution order (U2): deleting the old object, creating the new object,
+ * @module Lists the steps of a replacement in execution order (rule U2): deleting the old object, creating the new object,
  * and changing the instances that depend on it.
  */
 import type { PlannedChange } from "../../engine/index.ts";

@@ -124,7 +124,7 @@ function renderChangeToUnknown(before: Value, position: DiffPosition, style: Dif
   return [{ ...first!, mark: "~" }, ...rest];
 }
 
-/** Returns the diff lines for two lists. Elements are compared by position, as they are during planning (X3). */
+/** Returns the diff lines for two lists. Elements are compared by position, as they are during planning (rule X3). */
 function listLines(
   before: readonly Value[],
   after: readonly Value[],

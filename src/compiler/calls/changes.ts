@@ -1,6 +1,6 @@
 /**
  * @module Implements `notify` for module calls. The handler is triggered by a flat list of the revisions of all steps
- * in the module on one host (C7). The list contains no names, so renaming a host, step or module does not trigger the
+ * in the module on one host (rule C7). The list contains no names, so renaming a host, step or module does not trigger the
  * handler.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";

@@ -168,7 +168,7 @@ function withLoginShapes(circuit: CircuitDeclaration, values: NamedValues): Circ
 }
 
 /**
- * Lowers the members of a circuit. Each depends on the previous member (C8), and the first inherits the circuit's
+ * Lowers the members of a circuit. Each depends on the previous member (rule C8), and the first inherits the circuit's
  * dependencies.
  */
 function lowerMembers(

@@ -1,5 +1,5 @@
 /**
- * @module The order in which the steps, modules and handlers of a circuit run (C6, C8).
+ * @module The order in which the steps, modules and handlers of a circuit run (rules C6, C8).
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";

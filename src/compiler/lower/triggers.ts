@@ -1,5 +1,5 @@
 /**
- * @module Builds a handler's `triggers` from the revisions of the notifying steps on the same host (C7), and its `when`
+ * @module Builds a handler's `triggers` from the revisions of the notifying steps on the same host (rule C7), and its `when`
  * condition from whether any of those steps applies there.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";

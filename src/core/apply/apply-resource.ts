@@ -45,7 +45,7 @@ const stoppedDiagnostic = errorDiagnostic(
 );
 
 /**
- * Applies an action, the resource that a handler compiles to (C9).
+ * Applies an action, the resource that a handler compiles to (rule C9).
  * A create runs the action. An update only records the new object, unless it removes the last trigger. A delete only
  * removes the instance from the state. A failed run is not recorded, so the handler stays pending.
  */

@@ -30,7 +30,7 @@ export const deletedResponse = (request: ApplyRequest): ApplyResponse => ({
 });
 
 /**
- * Returns the planned object with a new revision if its revision is unknown. A known revision is preserved (C5).
+ * Returns the planned object with a new revision if its revision is unknown. A known revision is preserved (rule C5).
  * @param mint generates a new revision
  */
 export function assignRevision(object: Value, mint: () => string): Value {

@@ -1,5 +1,5 @@
 /**
- * @module The preflight check (P5). Before the first write to a host, it verifies that the objects to be changed still
+ * @module The preflight check (rule P5). Before the first write to a host, it verifies that the objects to be changed still
  * match the plan. If they do not, the run makes no changes to that host. After the first write, a difference may be
  * caused by an earlier step, so the apply converges from the current state instead.
  *

@@ -1,6 +1,6 @@
 /**
  * @module Tracks the hosts that this run has written to, and the hosts on which a failed preflight check forbids writes
- * (P5).
+ * (rule P5).
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 

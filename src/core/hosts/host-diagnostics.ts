@@ -49,7 +49,7 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
 }
 
 /**
- * Converts a failure to read a host into a warning that the stored state is used until the host responds again (C12).
+ * Converts a failure to read a host into a warning that the stored state is used until the host responds again (rule C12).
  * The text is the same for stored and planned objects, so that each host produces only one warning.
  */
 export const hostWarning = (error: HostError): Diagnostic =>

@@ -1,6 +1,6 @@
 /**
  * @module Reads the host during planning, so that the plan shows existing objects and the problems that would make the
- * apply fail (P4).
+ * apply fail (rule P4).
  *
  * An unreachable host never causes the plan to fail. Neither does a missing prerequisite on a host that has other
  * planned changes, because an earlier step may provide it. The apply checks again.

@@ -27,7 +27,7 @@ export interface PlannedChanges {
   /**
    * Returns the computed attributes that the first plan of an instance predicted, or `now` if this is its first plan.
    * OpenTofu plans again during the apply, after earlier steps have changed the host, and rejects values that differ
-   * from the first plan (A2).
+   * from the first plan (rule A2).
    */
   predicted(host: string, instance: string, now: PlainObject): PlainObject;
 }

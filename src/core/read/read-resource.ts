@@ -33,7 +33,7 @@ import { withIntactFlags } from "../stored/write-only.ts";
 import { type AnyStepKind, belongsToInstance, exactNames } from "./step-facts.ts";
 
 /**
- * Refreshes one instance from its host. An action has no object on the host, so a refresh never changes it (C10).
+ * Refreshes one instance from its host. An action has no object on the host, so a refresh never changes it (rule C10).
  * @param why `again` for the preflight check, which verifies that the host still matches the plan
  */
 export async function readResource(

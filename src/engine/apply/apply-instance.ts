@@ -258,7 +258,7 @@ function getInheritedPrivate(
   return isSame ? { takesOver: existing!.private } : {};
 }
 
-/** Returns an error if the provider reported success with a null or partly unknown state (R2, R3). */
+/** Returns an error if the provider reported success with a null or partly unknown state (rules R2, R3). */
 function checkProviderResult(
   { subject }: PlannedInstance,
   { state, diagnostics }: ApplyResponse,
@@ -293,7 +293,7 @@ export function resolveCurrentSelf(
 }
 
 /**
- * Stores the old object as deposed while its replacement is created (U2), in OpenTofu's format. If the run is interrupted,
+ * Stores the old object as deposed while its replacement is created (rule U2), in OpenTofu's format. If the run is interrupted,
  * the next run deletes the deposed object.
  *
  * @returns a key of 8 hexadecimal digits that is unique within the resource

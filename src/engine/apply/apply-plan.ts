@@ -1,5 +1,5 @@
 /**
- * @module Applies a plan (X7). Deletions run first, in reverse dependency order. Creates and updates follow in
+ * @module Applies a plan (rule X7). Deletions run first, in reverse dependency order. Creates and updates follow in
  * dependency order, and deposed objects are deleted last. Each result is saved to the state immediately.
  */
 
@@ -165,7 +165,7 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
 }
 
 /**
- * Runs the preflight check for a host batch, and blocks all changes to hosts that have changed since the plan (P5).
+ * Runs the preflight check for a host batch, and blocks all changes to hosts that have changed since the plan (rule P5).
  * Each batch of a rollout is checked immediately before it starts.
  */
 async function blockChangedHosts(context: ApplyContext, batch: string): Promise<void> {

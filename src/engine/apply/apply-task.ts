@@ -50,7 +50,7 @@ export const listEarlyDeletions = ({
   ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst !== true),
 ];
 
-/** Returns the instances with a deposed object, which is deleted only after all dependents have been applied (U2). */
+/** Returns the instances with a deposed object, which is deleted only after all dependents have been applied (rule U2). */
 export const listDeposedDeletions = ({
   deletes,
   others,

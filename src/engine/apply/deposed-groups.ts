@@ -1,5 +1,5 @@
 /**
- * @module Schedules the deletion of deposed objects (U2). A deposed object is deleted after its replacement and all
+ * @module Schedules the deletion of deposed objects (rule U2). A deposed object is deleted after its replacement and all
  * dependents have been applied, and after the dependents' own deposed objects have been deleted. Host batches do not
  * wait for the deletion, because a dependent may be in a later batch.
  */

@@ -1,4 +1,4 @@
-/** @module Plans an instance again during the apply, once all values that it refers to are known (A1 to A3). */
+/** @module Plans an instance again during the apply, once all values that it refers to are known (rules A1 to A3). */
 
 import type { PlanResponse, Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -154,7 +154,7 @@ function checkPlanConsistency(
     : [inconsistentPlanError(displayName(subject), formatPath(found))];
 }
 
-/** Returns the originally planned changes that the new plan omits because the value turned out to be unchanged (X5). */
+/** Returns the originally planned changes that the new plan omits because the value turned out to be unchanged (rule X5). */
 function findOmittedEdits(
   edits: readonly PropertyChange[],
   { planned, decision }: PlanResponse,

@@ -1,5 +1,5 @@
 /**
- * @module The preflight check (P5), which reads each host again before the first change to it. A host that has changed
+ * @module The preflight check (rule P5), which reads each host again before the first change to it. A host that has changed
  * since planning is not modified, because the plan no longer describes the effect of the apply.
  */
 

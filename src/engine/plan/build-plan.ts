@@ -1,5 +1,5 @@
 /**
- * @module Creates the complete plan before any host is changed (X6). It refreshes the state, plans the resources in
+ * @module Creates the complete plan before any host is changed (rule X6). It refreshes the state, plans the resources in
  * dependency order and assembles the result.
  */
 

@@ -1,4 +1,4 @@
-/** @module Determines which changes to other instances cause an instance's planned change (X4). */
+/** @module Determines which changes to other instances cause an instance's planned change (rule X4). */
 
 import type { DependencyChange } from "../../revision/decision.ts";
 import { isChanging, withCauses } from "../../revision/dependency-causes.ts";

@@ -1,4 +1,4 @@
-/** Tests that planning completes before any host is changed (X6), and that deletions run before creates (X7). */
+/** Tests that planning completes before any host is changed (rule X6), and that deletions run before creates (rule X7). */
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Provider } from "../../core/provider.ts";

@@ -1,5 +1,5 @@
 /**
- * Tests the dependency changes that the real provider passes to a kind (X4, X5). When a dependency is replaced, one
+ * Tests the dependency changes that the real provider passes to a kind (rules X4, X5). When a dependency is replaced, one
  * test kind plans an update and the other a replacement.
  */
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,5 +1,5 @@
 /**
- * Property tests for when steps and handlers run (C1, C5 to C13), with random circuits, configuration edits, drift and
+ * Property tests for when steps and handlers run (rules C1, C5 to C13), with random circuits, configuration edits, drift and
  * unreachable hosts. They run the compiler, engine and provider against in-memory hosts, and compute the expected
  * results independently from the edits.
  */

@@ -1,5 +1,5 @@
 /**
- * Tests that the next apply runs a pending handler after any interruption (C9, C10), that a failure affects only its
+ * Tests that the next apply runs a pending handler after any interruption (rules C9, C10), that a failure affects only its
  * own host, and that each step finishes on all hosts before the next step starts.
  */
 import { rmSync } from "node:fs";

@@ -143,7 +143,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         done.push(`${address} ${command}`);
         return "";
       default:
-        // Actions have no object on a host (C10), but planning a reload reads the status of the service.
+        // Actions have no object on a host (rule C10), but planning a reload reads the status of the service.
         if (command.includes("systemctl show")) return simulateSystemctlShow(command);
         if (command === factsScript.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
         if (!command.includes("/etc/machine-id")) throw new Error(`Unexpected command: ${command}`);

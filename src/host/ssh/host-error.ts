@@ -58,7 +58,7 @@ export class HostError extends Error {
     this.failureCause = options?.failureCause;
   }
 
-  /** Whether the error affects the whole host, in which case the host's stored state is left unchanged (C12). */
+  /** Whether the error affects the whole host, in which case the host's stored state is left unchanged (rule C12). */
   get hostDown(): boolean {
     return [
       "unreachable",

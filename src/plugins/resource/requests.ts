@@ -1,5 +1,5 @@
 /**
- * @module Converts the arguments of a kind's hooks to plug-in request messages. Login secrets are never included (X12).
+ * @module Converts the arguments of a kind's hooks to plug-in request messages. Login secrets are never included (rule X12).
  */
 import { secretSettings } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";

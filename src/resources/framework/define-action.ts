@@ -29,7 +29,7 @@ export interface RunRequest<S> extends IsSetAccessor<S> {
 
 /**
  * The definition of an action kind, which runs operations when its triggers change and has no object to read on the
- * host (C9, C10).
+ * host (rules C9, C10).
  */
 export interface ActionDefinition<S> extends CommonDefinition<S> {
   /** The settings that the computed `id` is built from, and the function that formats it. */

@@ -374,7 +374,7 @@ export interface ServiceStart extends Pick<ServiceRestart, "what"> {
   readonly isComplete: boolean;
 }
 
-/** A kind that runs operations when an instance is created, and has no object to read on the host (C9, C10). */
+/** A kind that runs operations when an instance is created, and has no object to read on the host (rules C9, C10). */
 export interface ActionKind extends KindBase {
   readonly role: "action";
   /**

@@ -1,4 +1,4 @@
-/** @module Decides when to rerun a step whose result cannot be compared with the host (C13). */
+/** @module Decides when to rerun a step whose result cannot be compared with the host (rule C13). */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "../../values/plain.ts";

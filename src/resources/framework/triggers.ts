@@ -1,4 +1,4 @@
-/** @module Implements `triggers`, the values that make a step or action run again when they change (C7, C9, C13). */
+/** @module Implements `triggers`, the values that make a step or action run again when they change (rules C7, C9, C13). */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { splitHostKey } from "../../values/address.ts";
@@ -24,7 +24,7 @@ export const stepTriggers = stringMap({
 
 /**
  * The `plan.modify` hook for actions. An action runs when it is created, so a change of its triggers forces replacement
- * (C9). If its last notifying step was removed, a replacement would be skipped, so the existing instance runs one final
+ * (rule C9). If its last notifying step was removed, a replacement would be skipped, so the existing instance runs one final
  * time in an update instead.
  */
 export function runAgainOnTriggers<S extends { readonly triggers: typeof actionTriggers }>(

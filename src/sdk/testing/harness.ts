@@ -98,7 +98,7 @@ export function createDriver(provider: DriverProvider, type: string): Driver {
 
   /**
    * Creates the initial plan. For a replacement, OpenTofu Core also plans the new object and passes along the private
-   * data (E11).
+   * data (rule E11).
    */
   const planFirst = async (stored: StoredInstance | undefined, config: Value) => {
     await provider.begin?.();

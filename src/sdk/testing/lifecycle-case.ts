@@ -44,7 +44,7 @@ export interface LifecycleCase {
   readonly vanish?: (root: string) => string;
   /** Whether the object stays on the host by default when its step is removed, even though Conn3x created it. */
   readonly staysWhenRemoved?: boolean;
-  /** Whether a refresh skips reading the host, as it does for actions (C10). */
+  /** Whether a refresh skips reading the host, as it does for actions (rule C10). */
   readonly isNeverRead?: boolean;
   /** Whether the kind can be applied even if the host is unreachable. */
   readonly needsNoHost?: boolean;

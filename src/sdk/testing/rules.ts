@@ -41,7 +41,7 @@ export function checkPlan(
   checkBlock(schema, config, prior, planned);
 }
 
-/** Returns the action that OpenTofu Core derives from the prior and planned values (E11). */
+/** Returns the action that OpenTofu Core derives from the prior and planned values (rule E11). */
 export function deriveAction(prior: Value, planned: Value, requiresReplace: readonly Path[]): Action {
   if (isNull(planned)) return isNull(prior) ? "none" : "delete";
   if (isNull(prior)) return "create";
@@ -131,7 +131,7 @@ export function checkStoredState(schema: ResourceSchema, state: Value): void {
     );
 }
 
-/** Asserts recursively that known values are unchanged. Values that were unknown may become any value (A3). */
+/** Asserts recursively that known values are unchanged. Values that were unknown may become any value (rule A3). */
 function checkKnownValuesUnchanged(
   before: Value,
   after: Value,

@@ -1,5 +1,5 @@
 /**
- * @module Interprets the declarations in a schema: settings that may be externally managed (D4), write-only settings, and derived paths.
+ * @module Interprets the declarations in a schema: settings that may be externally managed (rule D4), write-only settings, and derived paths.
  */
 
 import { memoize } from "../memoize.ts";

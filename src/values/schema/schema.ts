@@ -75,7 +75,7 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly reveals?: readonly string[];
   /**
-   * Whether the setting affects the host. If false, changing the setting does not change the revision (C3). The default
+   * Whether the setting affects the host. If false, changing the setting does not change the revision (rule C3). The default
    * is true.
    */
   readonly hostEffect?: boolean;

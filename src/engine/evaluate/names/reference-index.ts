@@ -1,6 +1,6 @@
 /**
  * @module Determines which resources an expression refers to, either directly or through local values, module variables
- * and module outputs (X4).
+ * and module outputs (rule X4).
  */
 
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";

@@ -48,7 +48,7 @@ export function findResourceReferences(
 }
 
 /**
- * The parts of a handler's body. The compiler generates `triggers` and `when` from `notify` (C7), and the user writes
+ * The parts of a handler's body. The compiler generates `triggers` and `when` from `notify` (rule C7), and the user writes
  * the rest.
  */
 type HandlerPart = "triggers" | "when" | "written";

@@ -1,5 +1,5 @@
 /**
- * @module Attributes a change to the changes of other instances that caused it (X4). The candidates are the instances
+ * @module Attributes a change to the changes of other instances that caused it (rule X4). The candidates are the instances
  * that its configuration refers to.
  */
 

@@ -76,7 +76,7 @@ export interface RefreshOptions {
   readonly provider: Provider;
   /** The stored resources to refresh, indexed by address. */
   readonly resources: ReadonlyMap<string, StateResource>;
-  /** Checks whether an instance should be read from its host. All other instances keep their stored objects (C12). */
+  /** Checks whether an instance should be read from its host. All other instances keep their stored objects (rule C12). */
   readonly reads: (resource: string, subject: InstanceSubject) => boolean;
   readonly logins: LoginLookup;
   /** The instances that this run imports, which are not in any saved state yet. */
@@ -243,7 +243,7 @@ async function readInstance(
 
 /**
  * Attributes a diagnostic to the host instead of the instance, unless it concerns an attribute. An unreachable host is
- * then reported only once (C12).
+ * then reported only once (rule C12).
  */
 function attributeToHost(diagnostic: Diagnostic, subject: InstanceSubject): Diagnostic {
   const { host, ...instance } = instanceLocation(subject);

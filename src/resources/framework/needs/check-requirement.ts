@@ -1,6 +1,6 @@
 /**
  * @module Checks an object's requirements during planning, so that a missing user or a full disk is reported before any
- * change is made (P4).
+ * change is made (rule P4).
  */
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quoted.ts";

@@ -1,4 +1,4 @@
-/** @module Defines `conn3x_command_action`, the resource that implements a handler with a `command` block (C6–C10). */
+/** @module Defines `conn3x_command_action`, the resource that implements a handler with a `command` block (rules C6–C10). */
 
 import { actionTriggers, defineAction, runAgainOnTriggers } from "../../framework/index.ts";
 import { checkCommand } from "../command/check.ts";

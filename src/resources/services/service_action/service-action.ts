@@ -1,5 +1,5 @@
 /**
- * @module Defines `conn3x_service_action`, the resource that implements a handler with a `service` block (C6–C10).
+ * @module Defines `conn3x_service_action`, the resource that implements a handler with a `service` block (rules C6–C10).
  *
  * It avoids these bugs of similar tools:
  * - A notification is lost when a later step fails (geerlingguy/ansible-role-postgresql#173).
