@@ -1,6 +1,4 @@
-/**
- * Handlers of commands that say themselves what a change is.
- */
+/** Tests handlers that are notified by a command with `changed_when`. */
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -41,32 +39,32 @@ const handlerEvents = () =>
     event.kind === "apply_complete" && event.subject.address.includes("_action.") ? [event.action] : [],
   );
 
-describe("a handler that was planned to run", () => {
+describe("a handler that is planned to run", () => {
   beforeEach(async () => {
     await embedded.apply(circuit());
     expect([lines("runs"), lines("handled")]).toEqual([1, 1]);
   });
 
-  test("does not when the command says that nothing changed", async () => {
+  test("is skipped if the command reports no change", async () => {
     const { plan, failed, replaced, updated } = await embedded.apply(circuit({ trigger: "b" }));
     expect(plan.changes.map(({ decision: { action } }) => action)).toEqual(["update", "replace"]);
-    // The handler's line says "Updated", and so it is counted.
+    // The skipped handler is displayed as "Updated", so it is counted as an update.
     expect([failed, updated, replaced]).toEqual([[], 2, 0]);
     expect([lines("runs"), lines("handled")]).toEqual([2, 1]);
     expect(handlerEvents()).toEqual(["delete", "update"]);
     await isSettled(circuit({ trigger: "b" }));
-    // And what changes later runs it as ever.
+    // A later change still triggers the handler.
     await embedded.apply(circuit({ trigger: "c", said: "changed" }));
     expect([lines("runs"), lines("handled")]).toEqual([3, 2]);
   });
 
-  test("does when it says that something did", async () => {
+  test("runs if the command reports a change", async () => {
     await embedded.apply(circuit({ trigger: "b", said: "changed" }));
     expect([lines("runs"), lines("handled")]).toEqual([2, 2]);
     expect(handlerEvents()).toEqual(["delete", "create"]);
   });
 
-  test("does when another step changed as well", async () => {
+  test("runs if another step that notifies it has changed", async () => {
     const more = (content: string) => `step "conf" {
       file {
         path    = "${embedded.host.root}/conf"
@@ -80,13 +78,13 @@ describe("a handler that was planned to run", () => {
     expect(lines("handled")).toBe(before + 1);
   });
 
-  test("takes over its new settings although it is not run", async () => {
+  test("stores its new settings even if it is skipped", async () => {
     await embedded.apply(circuit({ trigger: "b", handled: "elsewhere" }));
     expect([lines("handled"), lines("elsewhere")]).toEqual([1, 0]);
     await isSettled(circuit({ trigger: "b", handled: "elsewhere" }));
   });
 
-  test("does in the next run when the command failed in this one", async () => {
+  test("runs in the next apply if the command failed", async () => {
     const failing = circuit({ trigger: "b", said: "changed; exit 3" });
     expect((await embedded.apply(failing)).failed).toHaveLength(1);
     expect(lines("handled")).toBe(1);

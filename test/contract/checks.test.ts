@@ -1,6 +1,6 @@
 /**
- * U4: every kind refuses values that types let through, in `validate` and before any host is contacted, and says which
- * setting it is. What is not known yet passes.
+ * U4: every kind rejects values that have the right type but are invalid. Validation names the setting and does not
+ * contact any host. Unknown values are accepted.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -18,17 +18,17 @@ import { getPath } from "../../src/values/walk.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { contracts } from "./kinds.ts";
 
-/** Asking any host fails the test. */
+/** A provider that fails the test if it tries to connect to a host. */
 const provider = createProvider({
   sessions: {
     session: () => {
-      throw new Error("a host was asked for");
+      throw new Error("Validation must not open a session.");
     },
     close: async () => undefined,
   },
 });
 
-/** Of every login, a jump host's included. */
+/** Settings that are invalid for both a host and a bastion, each with the name that the error reports. */
 const wrongEverywhere: readonly [PlainObject, string][] = [
   [{ user: "$(id)" }, "user"],
   [{ host_key_algorithms: "ssh-ed25519,,x" }, "host_key_algorithms"],
@@ -39,7 +39,7 @@ const wrongEverywhere: readonly [PlainObject, string][] = [
   [{ required_rsa_size: 100 }, "required_rsa_size"],
 ];
 
-/** Of every kind. */
+/** Invalid `ssh` blocks that every kind must reject, each with the path that the error reports. */
 const wrongLogins: readonly [PlainObject, string][] = [
   ...wrongEverywhere.map(([login, name]): [PlainObject, string] => [login, `ssh.${name}`]),
   ...wrongEverywhere.map(([login, name]): [PlainObject, string] => [
@@ -63,7 +63,7 @@ const wrongLogins: readonly [PlainObject, string][] = [
   [{ bastion: [{ address: "b", host_key_checking: "x" }] }, "ssh.bastion[0].host_key_checking"],
 ];
 
-/** A whole object: what is not given is null. */
+/** Returns the object with all of its omitted settings set to null. */
 function complete(schema: BlockSchema, given: PlainObject): PlainObject {
   const attributes = Object.keys(schema.attributes).map((name) => [name, given[name] ?? null]);
   const blocks = Object.entries(schema.blocks).map(([name, block]): [string, Plain] => {
@@ -89,7 +89,7 @@ function problems(type: string, settings: PlainObject) {
     .map(({ attribute }) => formatPath(attribute ?? []));
 }
 
-/** All texts in a value: keys, too. */
+/** Returns all strings in a value, including object keys. */
 function textsOf(value: Plain): readonly string[] {
   if (typeof value === "string") return [value];
   if (Array.isArray(value)) return value.flatMap((element: Plain) => textsOf(element));
@@ -98,7 +98,7 @@ function textsOf(value: Plain): readonly string[] {
     : [];
 }
 
-/** Paths of all settings that have a check of their own, without positions. */
+/** Returns the paths of all settings that have a `check` function, without list indexes. */
 const checked = (schema: BlockSchema, at = ""): readonly string[] => [
   ...Object.entries(schema.attributes).flatMap(([name, { check }]) =>
     check === undefined ? [] : [`${at}${name}`],
@@ -112,14 +112,14 @@ describe.each([...kinds.keys()])("%s", (type) => {
     ...wrongLogins.map(([ssh, path]): [PlainObject, string] => [{ ssh: { address: "h", ...ssh } }, path]),
   ];
 
-  test("takes what is right", () => {
+  test("accepts valid settings", () => {
     expect(problems(type, {})).toEqual([]);
     expect(problems(type, { ssh: { address: "h", port: 22 } })).toEqual([]);
   });
 
-  test.each(rows)("U4: refuses %j", (settings, path) => expect(problems(type, settings)).toContain(path));
+  test.each(rows)("U4: rejects %j", (settings, path) => expect(problems(type, settings)).toContain(path));
 
-  test.each(rows)("tells nothing of %j to who cannot know what is sensitive", (settings) => {
+  test.each(rows)("omits the values of %j from the redacted error message", (settings) => {
     const { schema } = kinds.get(type)!;
     const config = fromPlain(
       complete(schema, { ...contracts.get(type)!.valid, ...settings }),
@@ -134,12 +134,12 @@ describe.each([...kinds.keys()])("%s", (type) => {
     }
   });
 
-  test("has a wrong value here for every setting that is checked", () => {
+  test("has an invalid test value for every validated setting", () => {
     const named = new Set(rows.map(([, path]) => path.replace(/\[\d+\]/g, "")));
     expect(checked(kinds.get(type)!.schema).filter((path) => !named.has(path))).toEqual([]);
   });
 
-  test("takes what is not known yet", () => {
+  test("accepts unknown values", () => {
     const { schema } = kinds.get(type)!;
     const names = Object.keys(schema.attributes).filter((name) => !schema.attributes[name]!.computed);
     for (const name of names) {
@@ -157,7 +157,7 @@ describe.each([...kinds.keys()])("%s", (type) => {
   });
 });
 
-describe("the program", () => {
+describe("the CLI", () => {
   let program: Program;
   let server: Server;
   let directory: string;
@@ -184,19 +184,22 @@ describe("the program", () => {
     line: 'line {\n      path = "/a"\n      regexp = "a"\n    }',
   };
 
-  test.each(Object.entries(steps))("U4: refuses a wrong %s without a connection", async (name, step) => {
-    const { port } = server.address() as { readonly port: number };
-    // The one before would be read, and the host be asked for it.
-    const fine = 'step "fine" {\n    file {\n      path = "/fine"\n      content = "x"\n    }\n  }';
-    writeFileSync(
-      join(directory, "main.circuit.hcl"),
-      `circuit "web" {\n  hosts = { web1 = { address = "127.0.0.1", port = ${port} } }\n  ${fine}\n  step "wrong" {\n    ${step}\n  }\n}\n`,
-    );
-    for (const args of [["validate"], ["plan"], ["apply", "-auto-approve"]]) {
-      const { status, stderr, stdout } = await program.run(args, { cwd: directory });
-      expect([args[0], status, connections]).toEqual([args[0], 1, 0]);
-      expect(stdout + stderr).toContain(name);
-      expect(stderr).toContain('step "wrong"');
-    }
-  });
+  test.each(Object.entries(steps))(
+    "U4: rejects an invalid %s without connecting to the host",
+    async (name, step) => {
+      const { port } = server.address() as { readonly port: number };
+      // Planning this valid step would connect to the host, so validation must fail first.
+      const fine = 'step "fine" {\n    file {\n      path = "/fine"\n      content = "x"\n    }\n  }';
+      writeFileSync(
+        join(directory, "main.circuit.hcl"),
+        `circuit "web" {\n  hosts = { web1 = { address = "127.0.0.1", port = ${port} } }\n  ${fine}\n  step "wrong" {\n    ${step}\n  }\n}\n`,
+      );
+      for (const args of [["validate"], ["plan"], ["apply", "-auto-approve"]]) {
+        const { status, stderr, stdout } = await program.run(args, { cwd: directory });
+        expect([args[0], status, connections]).toEqual([args[0], 1, 0]);
+        expect(stdout + stderr).toContain(name);
+        expect(stderr).toContain('step "wrong"');
+      }
+    },
+  );
 });

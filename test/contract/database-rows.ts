@@ -1,6 +1,4 @@
-/**
- * @module Scripts and rows that the contracts of the kinds for databases share.
- */
+/** @module Scripts and test cases that the contracts of the database kinds share. */
 import { quote } from "../../src/host/shell/script.ts";
 import type { PlainObject } from "../../src/values/plain.ts";
 
@@ -9,10 +7,13 @@ export const psql = (sql: string, database = "postgres"): string =>
 
 export const mysql = (sql: string): string => `mysql -NBe ${quote(sql)}`;
 
-/** Succeeds when the command prints exactly that. */
+/** Returns a script that succeeds if the command prints exactly `output`. */
 export const prints = (command: string, output: string): string => `[ "$(${command})" = ${quote(output)} ]`;
 
-/** @param names further settings that must not be empty */
+/**
+ * Returns the invalid settings that all database kinds reject.
+ * @param names additional settings that must not be empty
+ */
 export const invalidInDatabases = (
   ...names: readonly string[]
 ): readonly (readonly [PlainObject, string])[] => [
@@ -21,7 +22,7 @@ export const invalidInDatabases = (
   [{ drift: { mode: "x" } }, "drift.mode"],
 ];
 
-/** Somebody else makes the object `unwanted`, which was to be absent. */
+/** Returns the ownership case for `state`: the object `unwanted` is declared absent and then created externally. */
 export const ownedState = (create: string, exists: string) => ({
   setting: "state",
   lab: true,

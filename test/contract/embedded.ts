@@ -1,6 +1,6 @@
 /**
- * @module Circuits, the real kinds and the embedded engine on a host of this process: what the engine and the core do
- * together.
+ * @module Runs circuits with the real kinds and the embedded engine against an in-process demo host, to test the engine
+ * and the provider core together.
  */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,33 +21,39 @@ import { kinds } from "../../src/resources/index.ts";
 
 export interface Embedded {
   readonly host: DemoHost;
-  /** Of the configuration and the state. */
+  /** The directory that contains the configuration and the state. */
   readonly directory: string;
-  /** After a killed run another one, with what that run left. */
+  /** The path of the state file. After a killed run, it points to a copy of the files that the run left behind. */
   readonly statePath: string;
-  /** Of the last plan or apply. */
+  /** The events of the last plan or apply. */
   readonly events: Event[];
-  /** @param circuit body of a circuit named `web` with the host `h1`: steps and handlers */
+  /**
+   * Plans a circuit named `web` with the host `h1`.
+   * @param circuit the steps and handlers of the circuit
+   */
   plan(circuit: string, more?: Configured): Promise<Plan>;
   apply(circuit: string, more?: Configured): Promise<ApplyOutcome & { readonly plan: Plan }>;
-  /** Kills an apply where the host has done what a matching address is about, and nobody heard of it. */
+  /**
+   * Simulates a killed apply. The first instance that matches `address` changes the host, but the engine never receives
+   * the result.
+   */
   killAfter(circuit: string, address: RegExp): Promise<void>;
   remove(): Promise<void>;
 }
 
 export interface Configured {
-  /** Text before the circuit: variables, outputs. */
+  /** HCL to insert before the circuit, such as variables and outputs. */
   readonly before?: string;
-  /** Further settings of the circuit's `ssh` block. */
+  /** Additional settings for the circuit's `ssh` block. */
   readonly ssh?: string;
   readonly mode?: Plan["mode"];
   /** The part of the circuit that the run selects. Default: all of it. */
   readonly selection?: SelectionNames;
   /** Called between plan and apply. */
   readonly between?: () => void;
-  /** Ends the run in order, as ^C does. */
+  /** Interrupts the run gracefully, like Ctrl-C. */
   readonly signal?: AbortSignal;
-  /** File with the key, below the directory. */
+  /** The private key file, relative to the configuration directory. */
   readonly key?: string;
 }
 
@@ -112,7 +118,7 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
         return { ...(await run.apply()), plan };
       }),
     async killAfter(circuit, address) {
-      // One by one, so that it can stand still after any instance.
+      // Step batches are disabled, so that the run can be suspended after any instance.
       const { series: _, ...provider } = createProvider({ sessions: createSessionPool() });
       await new Promise<void>((resolve, reject) => {
         const standing: Provider = {
@@ -127,9 +133,9 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
         };
         start(circuit, {}, standing)
           .then((run) => run.apply())
-          .then(() => reject(new Error("nothing was applied that matches")), reject);
+          .then(() => reject(new Error("The apply finished without reaching a matching instance.")), reject);
       });
-      // What stands still may wake up: from here on it has a folder of its own.
+      // The suspended run could still write to its state directory, so later runs use a copy.
       const left = mkdtempSync(join(directory, "state-"));
       cpSync(dirname(statePath), left, { recursive: true });
       statePath = join(left, basename(statePath));
@@ -169,7 +175,7 @@ ${circuit}
 }
 `;
 
-/** What was said in a run, and about what failed. */
+/** Returns the summaries and details of all diagnostic events as one string. */
 export const saidIn = (events: readonly Event[]): string =>
   events
     .flatMap((event) =>

@@ -1,6 +1,4 @@
-/**
- * @module The contract of a kind whose object is a part of a file, from what is special to it.
- */
+/** @module Builds the contracts of kinds that manage a part of a file. */
 import type { PlainObject } from "../../src/values/plain.ts";
 import type { KindContract } from "./kind-contract.ts";
 
@@ -20,12 +18,12 @@ export const invalidOwners: KindContract["invalid"] = [
 
 interface Part {
   readonly kind: string;
-  /** The settings that identify it beside `path`, each with two values. */
+  /** The settings other than `path` that identify the part. `otherIdentity` has a second value for each of them. */
   readonly identity: PlainObject;
   readonly otherIdentity: PlainObject;
-  /** The settings that can hold a word; the first is used where one is enough. */
+  /** Returns the alternative settings that store `word` in the part. Tests that need only one setting use the first. */
   readonly holding: (word: string) => PlainObject;
-  /** A whole file with the part holding `first`. */
+  /** The content of a complete file in which the part contains the word `first`. */
   readonly text: string;
   readonly invalid: KindContract["invalid"];
 }

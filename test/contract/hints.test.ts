@@ -1,6 +1,6 @@
 /**
- * Help before an apply is the same in every kind: a user or group that a setting names is looked for on the host, and a path
- * that begins with `~` gets what is meant.
+ * Tests that all kinds give the same hints before an apply. Users and groups in settings are looked up on the host, and
+ * the error for a path that starts with `~` suggests an absolute path.
  */
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../src/resources/index.ts";
@@ -15,10 +15,10 @@ const settings = steps.flatMap((kind) =>
     .map(([name, attribute]) => ({ kind, name, attribute, title: `${kind.name}.${name}` })),
 );
 
-describe("is looked for among the host's accounts", () => {
+describe("looks up the user or group on the host", () => {
   const lists = /^(users|groups|members)$/;
   const accounts = /^((create_|key_)?(owner|group)|user|crontab|run_as|domain)$/;
-  /** Their accounts are a database's, or an image's. */
+  /** The accounts of these kinds belong to a database or a container image, not to the host. */
   const others = /^(postgresql_|mysql_|container$)/;
 
   test.each(
@@ -37,7 +37,7 @@ describe("is looked for among the host's accounts", () => {
   });
 });
 
-describe("says what ~ means", () => {
+describe("suggests an absolute path instead of ~", () => {
   const paths = /^(.*_path|path|cwd|home|creates|target|directory|host_source|unix_socket|.*_file)$/;
 
   test.each(settings.filter(({ name }) => paths.test(name)))("$title", ({ attribute }) => {

@@ -1,6 +1,4 @@
-/**
- * Taking over what is on a host: nothing is replaced by it, and no handler runs because of it alone.
- */
+/** Tests the import of existing objects. An import must not cause a replacement or trigger a handler. */
 
 import { spawnSync } from "node:child_process";
 import { mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
@@ -42,7 +40,7 @@ afterAll(async () => {
 const idOf = (identity: string) => `ssh://${host.user}@${host.address}:${host.port}${identity}`;
 
 describe("import", () => {
-  test("from a circuit's host: by the login that an engine knows, or by the provider's entry for it", async () => {
+  test("connects to a circuit's host with the login from the engine or from circuit_logins", async () => {
     const path = join(host.root, "a b:c/file");
     const login = fromPlain({ ...ssh, bastion: [] }, schemaType(sshBlock));
     for (const [id, known] of [
@@ -70,7 +68,7 @@ describe("import", () => {
       () => ({ path: join(host.root, "a b:c/link"), target: "file" }),
     ],
     ["service", () => "/web", () => ({ name: "web", running: false })],
-  ])("a %s, and nothing is to be done", async (kind, identity, settings) => {
+  ])("plans no changes for an imported %s", async (kind, identity, settings) => {
     const type = `conn3x_${kind}`;
     const { imported, diagnostics } = await provider.importResource(type, idOf(identity()));
     expect(diagnostics).toEqual([]);
@@ -84,18 +82,18 @@ describe("import", () => {
     const driver = createDriver(provider, type);
     const read = await driver.read(instance!);
     expect((await driver.plan(read, { ...settings(), ssh })).decision).toMatchObject({ action: "none" });
-    // What was there before is kept when it is not wanted any more.
+    // An imported object is kept when its resource is destroyed.
     await driver.apply(read, undefined);
     expect(spawnSync("ls", [join(host.root, "a b:c/file")]).status).toBe(0);
   });
 
   test.each<[string, Buffer, PlainObject]>([
     ["text", Buffer.from("a\0b\n"), { content: "a\0b\n" }],
-    ["what is no UTF-8", Buffer.from([0xff, 0, 0x78]), { content_base64: "/wB4" }],
-    // e and a combining acute accent: engines make one character of them.
-    ["text that engines would change", Buffer.from("e\u0301"), { content_base64: "ZcyB" }],
-    ["what is too large to be shown", Buffer.alloc(1024 * 1024 + 1, "x"), {}],
-  ])("%s comes in the form from which the same is written", async (_, bytes, form) => {
+    ["invalid UTF-8", Buffer.from([0xff, 0, 0x78]), { content_base64: "/wB4" }],
+    // An "e" and a combining acute accent, which engines normalize to one character.
+    ["text that engines would normalize", Buffer.from("e\u0301"), { content_base64: "ZcyB" }],
+    ["content that is too large to display", Buffer.alloc(1024 * 1024 + 1, "x"), {}],
+  ])("imports %s so that the next apply does not rewrite the file", async (_, bytes, form) => {
     const path = join(host.root, "form");
     writeFileSync(path, bytes);
     const { imported, diagnostics } = await provider.importResource("conn3x_file", idOf(path));
@@ -112,7 +110,7 @@ describe("import", () => {
     expect(statSync(path).ino).toBe(ino);
   });
 
-  test("X1: what differs was edited by nobody, until it is applied", async () => {
+  test("X1: attributes differences to the import until the first apply", async () => {
     const path = join(host.root, "imported");
     writeFileSync(path, "found\n");
     const { imported } = await provider.importResource("conn3x_file", idOf(path));
@@ -139,7 +137,7 @@ describe("import", () => {
     ["file", () => "ssh://$(id)@127.0.0.1:1/etc/motd", "Invalid import ID"],
     ["file", () => "ssh://a;id/etc/motd", "Invalid import ID"],
     ["file", () => "ssh://127.0.0.1:1/etc/motd", "Host is unreachable"],
-  ])("%s: %s", async (kind, id, summary) => {
+  ])("rejects an import of %s: %s", async (kind, id, summary) => {
     const { imported, diagnostics } = await provider.importResource(`conn3x_${kind}`, id());
     expect(imported).toEqual([]);
     expect(diagnostics).toMatchObject([{ severity: "error", summary }]);
@@ -148,13 +146,13 @@ describe("import", () => {
   test.each([
     ["file", "/no/such/file", "PATH."],
     ["service", "/a b", "NAME."],
-    // As a state shows their ids.
+    // These are the IDs that the state shows, which differ from the import IDs.
     ["authorized_key", "/~alice/.ssh/authorized_keys:0123abcd", "USER/KEY"],
     ["known_host", "/etc/ssh/ssh_known_hosts:git.example.com", "NAME or USER/NAME."],
     ["ssh_config_option", "/etc/ssh/ssh_config:*:compression", "HOST/KEYWORD or"],
     ["mysql_grant", "/shop@localhost on orders.*", "USER@HOST/DATABASE/TABLE"],
     ["postgresql_grant", "/shop on database orders", "ROLE/DATABASE/ON"],
-  ])("%s: the error for %s gives the right form", async (kind, identity, form) => {
+  ])("%s: the error for %s shows the expected ID format", async (kind, identity, form) => {
     for (const id of [idOf(identity), identity]) {
       const { diagnostics } = await provider.importResource(`conn3x_${kind}`, id);
       expect(diagnostics[0]?.detail).toContain(

@@ -1,6 +1,4 @@
-/**
- * @module Invalid settings that the contracts of the kinds which download share.
- */
+/** @module Invalid download settings, shared by the contracts of all kinds that download files. */
 import type { KindContract } from "./kind-contract.ts";
 
 export const invalidTransfers: KindContract["invalid"] = [

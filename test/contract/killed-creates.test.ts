@@ -1,6 +1,6 @@
 /**
- * A create that was cut off after the host had changed: what it made is removed when it is not wanted any more, and what
- * was there before is not.
+ * Tests a create that is killed after it has changed the host. Removing the step later deletes the object if the killed
+ * run created it, and keeps it if it already existed.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ const bodies = {
   link: () => `link {\n path = "${at("made")}"\n target = "/"\n }`,
 };
 
-test.each(Object.entries(bodies))("a %s that it made goes", async (_, body) => {
+test.each(Object.entries(bodies))("deletes a %s that the killed run created", async (_, body) => {
   const text = step("made", body());
   await embedded.killAfter(text, /web__made/);
   expect(existsSync(at("made"))).toBe(true);
@@ -33,7 +33,7 @@ test.each(Object.entries(bodies))("a %s that it made goes", async (_, body) => {
   expect([deleted, kept, existsSync(at("made"))]).toEqual([1, 0, false]);
 });
 
-test.each(["directory", "file"] as const)("a %s that was there before stays", async (kind) => {
+test.each(["directory", "file"] as const)("keeps a %s that existed before the killed run", async (kind) => {
   if (kind === "directory") mkdirSync(at("made"));
   else writeFileSync(at("made"), "theirs");
   await embedded.killAfter(step("made", bodies[kind]()), /web__made/);
@@ -41,7 +41,7 @@ test.each(["directory", "file"] as const)("a %s that was there before stays", as
   expect([deleted, kept, existsSync(at("made"))]).toEqual([0, 1, true]);
 });
 
-test("the file that it made for a line goes, also when the next run has finished the work", async () => {
+test("deletes the file that the killed run created for a line, even if the next run completed the step", async () => {
   const text = step("made", bodies.line());
   await embedded.killAfter(text, /web__made/);
   await embedded.apply(text);
@@ -49,7 +49,7 @@ test("the file that it made for a line goes, also when the next run has finished
   expect(existsSync(at("made"))).toBe(false);
 });
 
-test.each(["file", "line"] as const)("%s: a file that an earlier step brought stays", async (kind) => {
+test.each(["file", "line"] as const)("%s: keeps a file that an earlier step created", async (kind) => {
   const earlier = step("earlier", `command { run = ": >'${at("made")}'" }`);
   await embedded.killAfter(earlier + step("made", bodies[kind]()), /web__made/);
   await embedded.apply("");

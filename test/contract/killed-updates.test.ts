@@ -1,5 +1,6 @@
 /**
- * An update that was cut off after the host had changed: what depends on the change hears of it in the next run.
+ * Tests an update that is killed after it has changed the host. The next run must trigger the steps that depend on the
+ * change.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +35,7 @@ const isSettled = async (text: string) => {
   expect(existsSync(journalPath(embedded.statePath))).toBe(false);
 };
 
-test("drift was put back: the command runs once", async () => {
+test("runs a dependent command once after a killed run has reverted drift", async () => {
   await embedded.apply(circuit());
   expect(runs()).toBe(1);
   writeFileSync(conf(), "by hand");
@@ -51,7 +52,7 @@ test("drift was put back: the command runs once", async () => {
   await isSettled(circuit());
 });
 
-test("an edit, which is taken back before the next run", async () => {
+test("runs a dependent command even if the killed edit is undone before the next run", async () => {
   await embedded.apply(circuit());
   await embedded.killAfter(circuit("newer"), /web__conf/);
   expect(readFileSync(conf(), "utf8")).toBe("newer");
@@ -61,7 +62,7 @@ test("an edit, which is taken back before the next run", async () => {
   await isSettled(circuit());
 });
 
-test("twice", async () => {
+test("runs a dependent command once after two killed runs", async () => {
   await embedded.apply(circuit());
   writeFileSync(conf(), "by hand");
   await embedded.killAfter(circuit(), /web__conf/);
@@ -73,17 +74,17 @@ test("twice", async () => {
   await isSettled(circuit());
 });
 
-test("a refresh in between settles nothing", async () => {
+test("keeps the dependent command pending across a refresh-only run", async () => {
   await embedded.apply(circuit());
   writeFileSync(conf(), "by hand");
   await embedded.killAfter(circuit(), /web__conf/);
-  // Drift in another setting makes the refresh store the object.
+  // The refresh stores the object again, which must not clear the pending change.
   await embedded.apply(circuit(), { mode: "refresh-only" });
   await embedded.apply(circuit());
   expect(runs()).toBe(2);
 });
 
-test("what ended with it is open no longer", async () => {
+test("clears the journal when the interrupted step is removed", async () => {
   await embedded.apply(circuit());
   writeFileSync(conf(), "by hand");
   await embedded.killAfter(circuit(), /web__conf/);
@@ -93,7 +94,7 @@ test("what ended with it is open no longer", async () => {
   await isSettled(circuit());
 });
 
-describe("an edit that gives the object another id", () => {
+describe("an object whose ID was changed by a killed update", () => {
   const line = (text: string) => `step "port" {\nline {\npath = "${conf()}"\nline = "${text}"\n}\n}`;
   beforeEach(async () => {
     writeFileSync(conf(), "theirs\n");
@@ -103,10 +104,10 @@ describe("an edit that gives the object another id", () => {
   });
 
   test.each<[string, () => unknown]>([
-    ["at once", () => undefined],
+    ["immediately", () => undefined],
     ["after an apply", () => embedded.apply(line("81"))],
     ["after a refresh", () => embedded.apply(line("81"), { mode: "refresh-only" })],
-    ["where the edit never arrived", () => writeFileSync(conf(), "theirs\n80\n")],
+    ["if the edit never reached the host", () => writeFileSync(conf(), "theirs\n80\n")],
   ])("is destroyed %s", async (_, between) => {
     await between();
     const { plan, failed } = await embedded.apply(line("81"), { mode: "destroy" });

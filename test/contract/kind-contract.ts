@@ -1,6 +1,4 @@
-/**
- * @module What the contract suite has to know of a kind. Each file in `kinds/` exports one `contract`.
- */
+/** @module The test data that the contract suite needs for a kind. Each file in `kinds/` exports one `contract`. */
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { PlainObject } from "../../src/values/plain.ts";
 
@@ -8,52 +6,68 @@ export interface KindContract {
   readonly type: string;
   /** Settings that `validate` accepts. */
   readonly valid: PlainObject;
-  /** Edits of those that it refuses, each with the setting that the error names: one at least for each checked setting. */
+  /**
+   * Overrides of `valid` that must be rejected, each with the setting that the error names. Every validated setting
+   * needs at least one.
+   */
   readonly invalid: readonly (readonly [PlainObject, string])[];
-  /** Objects that need no root and stay below the test's directory. They also go through the wire and real engines. */
+  /**
+   * Lifecycle cases that do not need root and stay inside the test directory. They also run over the plugin protocol
+   * and with real engines.
+   */
   readonly life?: readonly Omit<LifecycleCase, "type">[];
-  /** Objects that need a lab host. */
+  /** Lifecycle cases that need a lab host. */
   readonly labLife?: readonly Omit<LifecycleCase, "type">[];
-  /** One for each setting that `drift.ignore` accepts. */
+  /** One ownership case for each setting that `drift.ignore` accepts. */
   readonly owned?: readonly Omit<OwnedCase, "type">[];
-  /** What names the first object in an import id, where that is not its `id`. */
+  /** The part of the import ID that identifies the object of the first case, if it differs from the object's `id`. */
   readonly importedAs?: string;
-  /** Why the first apply after an import writes the object again. Unset: it leaves the host as it is. */
+  /**
+   * The reason why the first apply after an import rewrites the object. If unset, that apply must not change the host.
+   */
   readonly rewrittenAfterImport?: string;
-  /** Why a step kind has no `imported`. Unset: it can be imported. */
+  /** The reason why a step kind does not support import. If unset, the kind must define `imported`. */
   readonly notImported?: string;
-  /** Why a step kind has no `on_remove`, and leaves the host as it is when its step goes. Unset: it has one. */
+  /**
+   * The reason why a step kind has no `on_remove` and leaves the host unchanged when its step is removed. If unset, the
+   * kind must support removal.
+   */
   readonly notRemoved?: string;
-  /** For each part that none of the objects has: why it does not apply. */
+  /** For each lifecycle check that no case of the kind includes, the reason why it does not apply. */
   readonly leftOut?: Readonly<Partial<Record<LifePart, string>>>;
   /**
-   * The file, relative to `test/e2e`, that runs the rows on a lab host by calling `labContractSuite`: kinds whose tools take
-   * long to install share a host with their other tests. Default: `contract.test.ts`.
+   * The test file, relative to `test/e2e`, that runs the cases on a lab host by calling `labContractSuite`. This lets
+   * kinds whose tools are slow to install share a host with their other tests. Default: `contract.test.ts`.
    */
   readonly labTest?: string;
 }
 
 export type LifePart = "proof" | "drift" | "vanish" | "edited" | "another";
 
-/** A setting that is left to somebody else. Scripts are POSIX sh, run on the host without the product. */
+/** A test case for an externally managed setting. Its scripts are POSIX sh and run on the host without Conn3x. */
 export interface OwnedCase {
   readonly type: string;
   readonly setting: string;
   readonly prepare?: (root: string) => string;
-  /** Settings of an object that sets it, below `root` where it has a path. */
+  /** Returns the settings of an object that includes `setting`. Any paths are below `root`. */
   readonly settings: (root: string) => PlainObject;
-  /** What somebody does to it on the host. */
+  /** Returns a script that changes the setting on the host, outside of Conn3x. */
   readonly byHand: (root: string) => string;
-  /** Succeeds while it is as they left it. */
+  /** Returns a script that succeeds if the external change is still in place. */
   readonly theirs: (root: string) => string;
-  /** An edit of other settings. */
+  /** An edit of other settings, which must not revert the external change. */
   readonly beside: PlainObject;
-  /** Succeeds when that edit has been made; unset: it changes nothing on the host. */
+  /**
+   * Returns a script that succeeds if the edit of the other settings was applied. Unset if that edit does not change
+   * the host.
+   */
   readonly done?: (root: string) => string;
-  /** Whether `warn` is not tried: for kinds with slow tools, where another row goes the same way. */
+  /**
+   * Whether to skip the test of the `warn` mode. Use it for kinds with slow tools if another case covers the same code.
+   */
   readonly ignoreOnly?: boolean;
-  /** Whether it takes a lab host. */
+  /** Whether the case needs a lab host. */
   readonly lab?: boolean;
-  /** Whether only root can do it. */
+  /** Whether the case needs root. */
   readonly needsRoot?: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * The tables leave out no kind: a part of the suite that none of a kind's rows has is named in its contract, with the reason why it
- * does not apply.
+ * Checks that the contract suite covers every kind. If a kind's cases omit a lifecycle check, its contract must give
+ * the reason.
  */
 
 import { readFileSync } from "node:fs";
@@ -19,25 +19,25 @@ const parts: readonly LifePart[] = ["proof", "drift", "vanish", "edited", "anoth
 describe.each([...kinds.keys()])("%s", (type) => {
   const own = rows.filter((row) => row.type === type);
 
-  test("has a row", () => expect(own).not.toEqual([]));
+  test("has a lifecycle case", () => expect(own).not.toEqual([]));
 
-  test("has a file that runs its rows on a lab host", () => {
+  test("has a test file that runs its cases on a lab host", () => {
     const { labTest = "contract.test.ts" } = contracts.get(type)!;
     expect(readFileSync(join(import.meta.dirname, "../e2e", labTest), "utf8")).toContain("labContractSuite(");
   });
 
-  test.each(parts)("has %s in one, or a reason why not", (part) => {
+  test.each(parts)("has a case with %s, or a reason for omitting it", (part) => {
     const reason = contracts.get(type)?.leftOut?.[part];
     expect(own.some((row) => row[part] !== undefined)).toBe(reason === undefined);
   });
 
-  test("what has an identity becomes another object", () => {
+  test("has a case that changes an identity setting, if the kind has any", () => {
     const { attributes } = kinds.get(type)!.schema;
     const identities = Object.keys(attributes).filter((name) => attributes[name]!.identity);
     const changed = own
       .filter(({ another }) => another !== undefined)
       .flatMap((row) => [row.anotherBy ?? row.known, ...Object.keys(row.otherIdentities ?? {})]);
-    // The core treats all parts of an identity alike: one of them stands for the others.
+    // The core treats all identity settings alike, so testing one of them is enough.
     if (identities.length > 0) expect(identities.filter((name) => changed.includes(name))).not.toEqual([]);
   });
 });
@@ -45,11 +45,11 @@ describe.each([...kinds.keys()])("%s", (type) => {
 describe.each([...kinds.values()].filter((kind) => kind.role === "step"))("the step $type", (kind) => {
   const contract = contracts.get(kind.type);
 
-  test("has `imported`, or its contract says why not in `notImported`", () => {
+  test("supports import, or has a reason in `notImported`", () => {
     expect(kind.imported === undefined).toBe(contract?.notImported !== undefined);
   });
 
-  test("has an object to remove, or its contract says why not in `notRemoved`", () => {
+  test("supports removal, or has a reason in `notRemoved`", () => {
     const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
     const kept = getKeepReason(kind, unset, { ...noPrivateData, existedBefore: false });
     expect(kept === "no_object").toBe(contract?.notRemoved !== undefined);

@@ -1,5 +1,6 @@
 /**
- * @module The contracts of all kinds, and their rows as tables. A new kind gets a file in `kinds/`, and with it the whole suite.
+ * @module Loads the contracts of all kinds and collects their test cases. Adding a file to `kinds/` runs the whole
+ * suite for a new kind.
  */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +12,7 @@ const modules: readonly { readonly contract: KindContract }[] = await Promise.al
   readdirSync(folder).map((name) => import(join(folder, name))),
 );
 
-/** By resource type. */
+/** The contracts of all kinds, keyed by resource type. */
 export const contracts: ReadonlyMap<string, KindContract> = new Map(
   modules.map(({ contract }) => [contract.type, contract]),
 );

@@ -1,5 +1,5 @@
 /**
- * The contract suite on a host of this process: needs no root and no network but loopback.
+ * Runs the contract suite against an in-process demo host. It does not need root and only uses the loopback interface.
  */
 
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";

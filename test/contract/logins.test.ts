@@ -1,6 +1,4 @@
-/**
- * Keys are renewed: what was made with an old one can still be removed.
- */
+/** Tests that an object can still be deleted after the SSH key that created it has been rotated. */
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -18,7 +16,7 @@ const file = (step: string, name = step) =>
 const renewed = { key: "renewed" };
 const renewKey = () => renameSync(join(embedded.directory, "key"), join(embedded.directory, "renewed"));
 
-test("by a replacement in the same change", async () => {
+test("replaces an object in the same apply that rotates the key", async () => {
   await embedded.apply(file("one"));
   renewKey();
   const { failed, replaced } = await embedded.apply(file("one", "other"), renewed);
@@ -27,7 +25,7 @@ test("by a replacement in the same change", async () => {
   expect([existsSync(path("one")), existsSync(path("other"))]).toEqual([false, true]);
 });
 
-test("with a step that is removed in the same change, as its neighbours are logged in to", async () => {
+test("deletes a removed step with the new key of the remaining steps on its host", async () => {
   await embedded.apply(file("one") + file("two"));
   renewKey();
   const { failed, deleted, plan } = await embedded.apply(file("two"), renewed);

@@ -1,4 +1,6 @@
-/** A machine rebuilt at its address: nothing that was made on the one before counts as being there. */
+/**
+ * Tests a host that is rebuilt at the same address. Objects that were created on the previous machine count as missing.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
@@ -35,7 +37,7 @@ interface Instance {
   private?: string;
 }
 
-/** Changes what is kept with each instance. */
+/** Rewrites the private data of every instance in the state file. */
 function rewritePrivate(change: (data: Record<string, unknown>) => Record<string, unknown>): void {
   const file = JSON.parse(readFileSync(embedded.statePath, "utf8")) as {
     resources: { instances: Instance[] }[];
@@ -60,7 +62,7 @@ const same = [
   ["note", "none"],
 ];
 
-test("its files are made again, its commands run again and its handlers run, with that as the reason", async () => {
+test("recreates files and reruns commands and handlers, and reports the rebuild as the reason", async () => {
   await embedded.apply(circuit());
   rewritePrivate((data) => ({ ...data, machine: "0".repeat(32) }));
   const { plan, failed } = await embedded.apply(circuit());
@@ -80,7 +82,7 @@ test("its files are made again, its commands run again and its handlers run, wit
   expect(await actions()).toEqual(same);
 });
 
-test("where it was not known what machine it was, it is known from then on and nothing is done", async () => {
+test("records a missing machine ID without changing the host", async () => {
   await embedded.apply(circuit());
   rewritePrivate(({ machine: _, ...data }) => data);
   expect(await actions()).toEqual(same);
@@ -92,7 +94,7 @@ test("where it was not known what machine it was, it is known from then on and n
   expect(runs("runs")).toBe(1);
 });
 
-test("what is not configured any more is forgotten, and nothing is deleted on the new machine", async () => {
+test("forgets removed steps without deleting anything on the new machine", async () => {
   await embedded.apply(circuit());
   rewritePrivate((data) => ({ ...data, machine: "0".repeat(32) }));
   await embedded.apply("", { mode: "destroy" });

@@ -1,17 +1,19 @@
-/**
- * @module Rows of `owned` for several settings of one object on a lab host.
- */
+/** @module Builds the ownership cases for several settings of one object on a lab host. */
 import type { PlainObject } from "../../src/values/plain.ts";
 import type { OwnedCase } from "./kind-contract.ts";
 
 interface Shared {
   readonly settings: PlainObject;
   readonly prepare?: string;
-  /** Default: an edit that also keeps the object for the next row. */
+  /** The edit of other settings. The default edit also keeps the object for the next case. */
   readonly beside?: PlainObject;
 }
 
-/** @param scripts by setting: see {@link OwnedCase} */
+/**
+ * Returns one ownership case for each entry of `scripts`.
+ * @param scripts for each setting, a script that changes it externally and a script that verifies the change (see
+ *   {@link OwnedCase})
+ */
 export const ownedOnLab = (
   { settings, prepare = "true", beside = { on_remove: "keep" } }: Shared,
   scripts: Readonly<Record<string, readonly [byHand: string, theirs: string]>>,

@@ -1,6 +1,6 @@
 /**
- * Settings that are left to somebody else, on a host of this process. Where nobody but root may give files away, root's
- * part is for real hosts.
+ * Tests externally managed settings against an in-process demo host. Cases that change a file's owner or group are
+ * skipped unless the tests run as root.
  */
 import { expect, test } from "vitest";
 import { providerSchema } from "../../src/core/create-provider.ts";
@@ -11,7 +11,7 @@ import { ownershipSuite } from "./ownership-suite.ts";
 
 const stage = useDemoHost({ units: ["web.service"], clear: ["run/units/web.service"] });
 
-test("every setting that can be left to somebody else has a row", () => {
+test("has a case for every setting that drift.ignore accepts", () => {
   const able = [...providerSchema.resources]
     .filter(([, { blocks }]) => blocks.drift !== undefined)
     .flatMap(([type, schema]) => ignorableSettings(schema).map((setting) => `${type}.${setting}`));

@@ -1,6 +1,6 @@
 /**
- * @module Every setting that can be left to somebody else: their value stands, an edit beside it is made, and then there
- * is nothing to do.
+ * @module Tests externally managed settings. The external value must survive an edit of other settings, and the next
+ * plan must be empty.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
@@ -12,7 +12,10 @@ import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import type { OwnedCase } from "./kind-contract.ts";
 
-/** @param stage gives the host; called in tests only */
+/**
+ * Defines the ownership tests for the given cases.
+ * @param stage returns the host, and is only called inside tests
+ */
 export function ownershipSuite(stage: () => ContractHost, cases: readonly OwnedCase[]): void {
   let provider: Provider;
   beforeAll(() => {

@@ -1,5 +1,5 @@
 /**
- * Who owns a setting, and instances that are left out: on a host of this process, by what its files show.
+ * Tests the `drift` block, `when`, adoption and interrupted changes by inspecting the files of an in-process demo host.
  */
 
 import {
@@ -72,7 +72,7 @@ const modeOf = () => (statSync(path).mode & 0o7777).toString(8);
 describe("drift { ignore }", () => {
   const drift = { ignore: ["mode"] };
 
-  test("D2: is seeded on create, then neither compared nor written", async () => {
+  test("D2: sets an ignored setting on create and does not enforce it afterwards", async () => {
     const made = await driver.apply(undefined, settings({ drift }));
     expect(modeOf()).toBe("640");
     chmodSync(path, 0o600);
@@ -82,7 +82,7 @@ describe("drift { ignore }", () => {
     expect(planned.decision.drift.map((change) => formatPath(change.path))).toEqual(["mode"]);
   });
 
-  test("D3: updating a sibling does not revert its owner's value", async () => {
+  test("D3: keeps the external value when another setting is updated", async () => {
     const made = await driver.apply(undefined, settings({ drift }));
     chmodSync(path, 0o600);
     const changed = await driver.apply(await driver.read(made), settings({ drift, content: "newer\n" }));
@@ -96,7 +96,7 @@ describe("drift { ignore }", () => {
     ).toBe("none");
   });
 
-  test("D5: what its owner wrote after the plan stands, and the planned value is returned", async () => {
+  test("D5: keeps an external change made after the plan, and returns the planned value", async () => {
     const made = await driver.apply(undefined, settings({ drift }));
     const edited = settings({ drift, content: "newer\n" });
     const planned = await driver.plan(await driver.read(made), edited);
@@ -134,35 +134,32 @@ describe("drift { ignore }", () => {
       (value) => writeFileSync(path, `key = ${value}\n`),
       () => readFileSync(path, "utf8").slice("key = ".length, -1),
     ],
-  ])(
-    "D5: %s, whose kind needs %s as it is: what stands is from apply's own look, not from the plan's",
-    async (...row) => {
-      const [name, setting, given, beside, write, read] = row;
-      const kind = createDriver(provider, name);
-      const { ssh } = settings();
-      const config = { path, ...given, drift: { ignore: [setting] }, ssh: ssh! };
-      const edited = { ...config, ...beside };
-      const made = await kind.apply(undefined, config);
-      expect(made.diagnostics).toEqual([]);
-      write("seen by the plan");
-      const stored = await kind.read(made);
-      const planned = await kind.plan(stored, edited);
-      expect(planned.decision.action).toBe("update");
-      write("written after the plan");
-      const applied = await provider.applyResource({
-        type: name,
-        prior: stored.state,
-        config: fromPlain(edited, schemaType(provider.schema.resources.get(name)!)),
-        planned: planned.planned,
-        plannedPrivate: planned.private,
-      });
-      expect(applied.diagnostics).toEqual([]);
-      expect(read()).toBe("written after the plan");
-      expect(field(applied.state, setting)).toEqual(field(planned.planned, setting));
-    },
-  );
+  ])("D5: %s preserves the %s that it reads during the apply, not the one from the plan", async (...row) => {
+    const [name, setting, given, beside, write, read] = row;
+    const kind = createDriver(provider, name);
+    const { ssh } = settings();
+    const config = { path, ...given, drift: { ignore: [setting] }, ssh: ssh! };
+    const edited = { ...config, ...beside };
+    const made = await kind.apply(undefined, config);
+    expect(made.diagnostics).toEqual([]);
+    write("seen by the plan");
+    const stored = await kind.read(made);
+    const planned = await kind.plan(stored, edited);
+    expect(planned.decision.action).toBe("update");
+    write("written after the plan");
+    const applied = await provider.applyResource({
+      type: name,
+      prior: stored.state,
+      config: fromPlain(edited, schemaType(provider.schema.resources.get(name)!)),
+      planned: planned.planned,
+      plannedPrivate: planned.private,
+    });
+    expect(applied.diagnostics).toEqual([]);
+    expect(read()).toBe("written after the plan");
+    expect(field(applied.state, setting)).toEqual(field(planned.planned, setting));
+  });
 
-  test("content can be somebody else's, and with it the hash", async () => {
+  test("ignores the hash when the content is ignored", async () => {
     const theirs = { ignore: ["content"] };
     const made = await driver.apply(undefined, settings({ drift: theirs }));
     writeFileSync(path, Buffer.from([0xff, 0xfe, 0]));
@@ -172,7 +169,7 @@ describe("drift { ignore }", () => {
     expect(modeOf()).toBe("600");
   });
 
-  test("what is ignored and not set is nobody's: a file with a source is written", async () => {
+  test("still writes a file from source if the ignored content setting is unset", async () => {
     const source = join(keys, "source");
     writeFileSync(source, "ours\n");
     const given = settings({ content: null, source, drift: { ignore: ["content"] } });
@@ -190,7 +187,7 @@ describe("drift { ignore }", () => {
     ["sha256", /is a read-only attribute/],
     ["on_remove", /not read from the host/],
     ["mdoe", /Did you mean "mode"/],
-  ])("D4: %s is rejected with the reason", (name, reason) => {
+  ])("D4: explains why %s cannot be ignored", (name, reason) => {
     const type = schemaType(provider.schema.resources.get("conn3x_file")!);
     const found = provider.validateResourceConfig(
       "conn3x_file",
@@ -204,7 +201,7 @@ describe("drift { ignore }", () => {
 describe("drift { mode }", () => {
   const warn = settings;
 
-  test("D1: warn reports and leaves, again and again, also after something else was applied", async () => {
+  test("D1: warn keeps reporting drift without reverting it, even after another setting is applied", async () => {
     const watched = (more: PlainObject = {}) => warn({ drift: { mode: "warn" }, ...more });
     const type = schemaType(provider.schema.resources.get("conn3x_file")!);
     const made = await driver.apply(undefined, watched());
@@ -254,7 +251,7 @@ describe("drift { mode }", () => {
     });
   };
 
-  test("warn leaves content that is too large to be shown", async () => {
+  test("warn does not revert content that is too large to display", async () => {
     const watched = settings({ drift: { mode: "warn" } });
     const made = await driver.apply(undefined, watched);
     writeFileSync(path, large);
@@ -263,7 +260,7 @@ describe("drift { mode }", () => {
     expect(planned.diagnostics).toMatchObject([{ severity: "warning" }]);
   });
 
-  test("ignored content that is too large to be shown converges, and a sibling is written beside it", async () => {
+  test("updates another setting and converges if the ignored content is too large to display", async () => {
     const ignoring = settings({ drift: { ignore: ["content"] } });
     const made = await driver.apply(undefined, ignoring);
     writeFileSync(path, large);
@@ -277,7 +274,7 @@ describe("drift { mode }", () => {
     ).toBe("none");
   });
 
-  test("warn leaves the content of a file from the controller until that file is edited", async () => {
+  test("warn does not revert the content until the source file is edited", async () => {
     const source = join(keys, "source");
     writeFileSync(source, "ours\n");
     const watched = settings({ content: null, source, drift: { mode: "warn" } });
@@ -292,7 +289,7 @@ describe("drift { mode }", () => {
     expect(edited.decision.action).toBe("update");
   });
 
-  test("D1: disabled does not look", async () => {
+  test("D1: disabled does not read the host", async () => {
     const blind = settings({ drift: { mode: "disabled" } });
     const made = await driver.apply(undefined, blind);
     chmodSync(path, 0o600);
@@ -303,7 +300,7 @@ describe("drift { mode }", () => {
 });
 
 describe("when", () => {
-  test("a step that is left out does nothing, stays quiet, and is made when it is wanted", async () => {
+  test("leaves the host and the revision unchanged while false, and creates the object once true", async () => {
     const made = await driver.apply(undefined, settings({ when: false }));
     expect(existsSync(path)).toBe(false);
     expect(toPlain(made.state)).toMatchObject({ skipped: true, sha256: null, owner: null, id: path });
@@ -322,7 +319,7 @@ describe("when", () => {
     expect((await driver.plan(await driver.read(wanted), settings())).decision.action).toBe("update");
   });
 
-  test("turning it off removes what was made, and keeps what was there before", async () => {
+  test("deletes a created object and keeps an adopted one when it becomes false", async () => {
     const made = await driver.apply(undefined, settings());
     const off = await driver.apply(made, settings({ when: false }));
     expect(off.diagnostics).toEqual([]);
@@ -336,7 +333,7 @@ describe("when", () => {
     expect(existsSync(path)).toBe(true);
   });
 
-  test("one that is not known yet leaves open all that would be found out", async () => {
+  test("makes the computed attributes unknown while it is unknown", async () => {
     const planned = await driver.plan(undefined, settings({ when: new Unknown() }));
     const fields = planned.planned.data as ReadonlyMap<string, Value>;
     for (const name of ["skipped", "sha256", "owner", "revision"])
@@ -346,7 +343,7 @@ describe("when", () => {
 });
 
 describe("a create", () => {
-  test("says what is on the host already, and keeps that when it is removed", async () => {
+  test("reports whether an existing object is different or up to date", async () => {
     expect((await driver.plan(undefined, settings())).decision).toMatchObject({ action: "create" });
     expect((await driver.plan(undefined, settings())).decision).not.toHaveProperty("found");
     writeFileSync(path, "theirs\n", { mode: 0o640 });
@@ -357,7 +354,7 @@ describe("a create", () => {
     expect(planned.decision.found).toBe("as_wanted");
   });
 
-  test("one that was cut off is ours, although what it made is there now", async () => {
+  test("owns the object that an interrupted create left on the host", async () => {
     const cutOff = await driver.plan(undefined, settings());
     writeFileSync(path, "ours\n");
     const type = schemaType(provider.schema.resources.get("conn3x_file")!);
@@ -381,7 +378,7 @@ describe("a create", () => {
     expect(existsSync(path)).toBe(false);
   });
 
-  test("a replacement that lands on somebody else's object does not take it for ours", async () => {
+  test("adopts an existing object at the new path of a replacement", async () => {
     const other = `${path}.theirs`;
     writeFileSync(other, "theirs\n");
     const made = await driver.apply(undefined, settings());
@@ -392,7 +389,7 @@ describe("a create", () => {
     expect(existsSync(other)).toBe(true);
   });
 
-  test("tells already in the plan that the key of a host has changed", async () => {
+  test("warns during the plan that the host key has changed", async () => {
     const ssh = settings().ssh as PlainObject;
     const hostKey = `SHA256:${"A".repeat(43)}`;
     const type = schemaType(provider.schema.resources.get("conn3x_file")!);
@@ -407,7 +404,7 @@ describe("a create", () => {
   });
 });
 
-describe("an update that was cut off", () => {
+describe("an interrupted update", () => {
   const planAgain = async (stored: { state: Value; private: Uint8Array }, unsettled: boolean) => {
     const type = schemaType(provider.schema.resources.get("conn3x_file")!);
     return provider.planResource({
@@ -419,7 +416,7 @@ describe("an update that was cut off", () => {
     });
   };
 
-  test("renews the revision although the host looks as wanted, once", async () => {
+  test("renews the revision even though the host is up to date", async () => {
     const made = await driver.apply(undefined, settings());
     expect((await planAgain(made, false)).decision.action).toBe("none");
     const again = await planAgain(made, true);
@@ -427,7 +424,7 @@ describe("an update that was cut off", () => {
     expect(isUnknown((again.planned.data as ReadonlyMap<string, Value>).get("revision")!)).toBe(true);
   });
 
-  test("as one that failed half-way does: drift was put back, and then the connection was lost", async () => {
+  test("renews the revision once if the connection was lost after reverting drift", async () => {
     const made = await driver.apply(undefined, settings());
     chmodSync(path, 0o600);
     const drifted = await driver.read(made);
@@ -452,7 +449,7 @@ describe("an update that was cut off", () => {
   });
 });
 
-/** Sessions whose connection is lost right after a script that matches was carried out. */
+/** Returns a session pool that loses its connection immediately after running a script that matches `pattern`. */
 function losingAfter(pattern: RegExp): SessionPool {
   const pool = createSessionPool();
   let lost = false;
@@ -481,18 +478,18 @@ describe("addresses", () => {
     ["10.0.0.1:2222", /port = 2222 and address = "10.0.0.1"/],
     ["10.0.0.1\n", /whitespace or control characters/],
     ["-oProxyCommand=x", /must not start with "-"/],
-  ])("%j is refused without a host", (address, reason) => {
+  ])("rejects %j without contacting a host", (address, reason) => {
     const found = provider.validateResourceConfig("conn3x_file", fromPlain(withAddress(address), type()));
     expect(found).toMatchObject([{ severity: "error", detail: expect.stringMatching(reason) }]);
   });
 
-  test.each(["10.0.0.1", "host.example", "2001:db8::1", "web1"])("%j is fine", (address) => {
+  test.each(["10.0.0.1", "host.example", "2001:db8::1", "web1"])("accepts %j", (address) => {
     expect(provider.validateResourceConfig("conn3x_file", fromPlain(withAddress(address), type()))).toEqual(
       [],
     );
   });
 
-  test("none at all fails the plan", async () => {
+  test("fails the plan if the address is missing", async () => {
     const response = await provider.planResource({
       type: "conn3x_file",
       prior: fromPlain(null, type()),

@@ -1,6 +1,4 @@
-/**
- * What a sensitive setting does to what is shown: nothing that a host says about it comes out, whatever says it.
- */
+/** Tests that output from a host is hidden if the step has a sensitive setting. */
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readState } from "../../src/engine/state/read-state.ts";
@@ -26,42 +24,42 @@ const step = (body: string) => `step "one" {\n${body}\n}`;
 
 test.each([
   [
-    "a command that fails",
+    "a failed command",
     step('command { run = "echo ${var.pw} >&2; exit 3" }'),
     "the command failed with exit status 3",
   ],
   [
-    "its script",
+    "a failed script",
     step('command { script = "echo ${var.pw}; exit 3" }'),
     "the command failed with exit status 3",
   ],
   [
-    "a validation of what is sensitive",
+    "a failed validation of sensitive content",
     step('file {\n path = "FILE"\n content = var.pw\n validate = "cat %s >&2; false"\n}'),
     "failed validation",
   ],
   [
-    "a validation with something sensitive in it",
+    "a failed validation command that contains a secret",
     step('file {\n path = "FILE"\n content = "x"\n validate = "echo ${var.pw} %s >&2; false"\n}'),
     "failed validation",
   ],
   [
-    "a wait for a command",
+    "a wait_for command that times out",
     step('wait_for {\n command = "echo ${var.pw} >&2; false"\n timeout = 1\n interval = 1\n}'),
     "timed out after 1 s",
   ],
-])("%s tells nothing", async (_, circuit, said) => {
+])("does not reveal the secret in %s", async (_, circuit, said) => {
   const outcome = await embedded.apply(circuit.replace("FILE", `${embedded.host.root}/file`), { before });
   expect(outcome.failed).toHaveLength(1);
   expect(saidIn(embedded.events)).toContain(said);
-  // The text of the configuration has it, and is not shown but where it is said.
+  // The `file` fields hold the configuration source, which contains the secret as a default value.
   const reported = JSON.stringify([embedded.events, outcome.diagnostics], (key, value) =>
     key === "file" ? undefined : value,
   );
   expect(reported).not.toContain("t0ps3cret");
 });
 
-test("X11: what a handler's command prints is not shown either", async () => {
+test("X11: hides the output of a handler command that contains a secret", async () => {
   const circuit = `step "one" {
     file {
       path    = "${embedded.host.root}/file"
@@ -78,7 +76,7 @@ test("X11: what a handler's command prints is not shown either", async () => {
   expect(saidIn(embedded.events)).not.toContain("t0ps3cret");
 });
 
-test("X11: what a command printed that has something sensitive in it is sensitive", async () => {
+test("X11: marks the output of a command that contains a secret as sensitive", async () => {
   const circuit = step('command { run = "echo ${var.pw}; echo ${var.pw} >&2" }');
   const outputs = `output "shown" {
     value     = conn3x_command.web__one["h1"].stdout
@@ -98,7 +96,7 @@ test("X11: what a command printed that has something sensitive in it is sensitiv
   expect(isMarked(getPath(object, at("exit_code"))!, "sensitive")).toBe(false);
 });
 
-test("without anything sensitive it is shown", async () => {
+test("shows the output of a command that has no sensitive settings", async () => {
   await embedded.apply(step('command { run = "echo in the open >&2; exit 3" }'), { before });
   expect(saidIn(embedded.events)).toContain("in the open");
 });

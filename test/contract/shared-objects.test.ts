@@ -116,7 +116,7 @@ test.each<[string, () => string, () => string]>([
   const { failed } = await embedded.apply(after(), { between: () => rmSync(at("d"), { recursive: true }) });
   expect(failed).toMatchObject([{ reason: "Missing object to adopt" }]);
   expect(existsSync(at("d"))).toBe(false);
-  // The error's advice.
+  // Applying again, as the error advises, creates the directory.
   await apply(after());
   expect(existsSync(at("d"))).toBe(true);
 });

@@ -1,11 +1,9 @@
-/**
- * @module Rows and reasons that the contracts of several kinds share.
- */
+/** @module Test cases and exemption reasons that the contracts of several kinds share. */
 import type { PlainObject } from "../../src/values/plain.ts";
 import type { OwnedCase } from "./kind-contract.ts";
 
-export const noIdentity = "what it does has no identity: whatever is edited, it is the same instance";
-export const runsOnce = "it runs something and leaves nothing that a read could find different";
+export const noIdentity = "the kind has no identity settings, so every edit updates the same instance";
+export const runsOnce = "the kind only runs an action and has no state on the host that could drift";
 
 export const invalidCommands: readonly [PlainObject, string][] = [
   [{ run: "" }, "run"],
@@ -23,7 +21,7 @@ export const invalidCommands: readonly [PlainObject, string][] = [
   [{ run: null, script: "x", interpreter: ["sh"], stdin: "y" }, "stdin"],
 ];
 
-/** Mode, owner and group of what is at a path. */
+/** Returns the ownership cases for the mode, owner and group of the path `name` below the test directory. */
 export function ownedMetadata(
   settings: (root: string) => PlainObject,
   name: string,

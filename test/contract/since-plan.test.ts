@@ -1,7 +1,7 @@
 /**
- * P5: a host that changed between plan and apply. Before the first write on it nothing is done there; after that, apply
- * converges. The same in the embedded engine, which looks at all of a host's instances at once, and in the provider
- * alone, as OpenTofu calls it.
+ * P5: tests a host that changes between plan and apply. A change that is detected before the first write stops the
+ * host. After the first write, the apply converges instead. The rule holds both in the embedded engine, which checks
+ * all instances of a host at once, and in the provider as OpenTofu calls it.
  */
 import {
   chmodSync,
@@ -53,7 +53,7 @@ describe("in the provider", () => {
     rmSync(keys, { recursive: true, force: true });
   });
 
-  /** The provider's memory is that of its process. */
+  /** Creates a provider with no memory of earlier calls, like a new provider process. */
   function newProcess(): Provider {
     const one = createProvider({ sessions: createSessionPool() });
     providers.push(one);
@@ -73,7 +73,9 @@ describe("in the provider", () => {
   });
   const create = (name: string, more: PlainObject): Promise<StoredInstance> =>
     createDriver(provider, "conn3x_file").apply(undefined, settings(name, more));
-  /** Applies in a process of its own what another one planned, after something happened in between. */
+  /**
+   * Plans a change, calls `between`, and applies the plan with another provider. Returns the diagnostics as strings.
+   */
   async function applyLater(
     stored: StoredInstance | undefined,
     wanted: PlainObject | undefined,
@@ -96,7 +98,7 @@ describe("in the provider", () => {
   }
   const content = (name: string) => readFileSync(join(root, name), "utf8");
 
-  test("P5: what is neither as planned nor as wanted stops the host, and nothing is written there", async () => {
+  test("P5: stops the host without writing if an object matches neither the plan nor the desired state", async () => {
     const a = await create("a", { content: "one" });
     const by = newProcess();
     const said = await applyLater(
@@ -109,20 +111,20 @@ describe("in the provider", () => {
       expect.stringContaining(`${changedSince}: ${join(root, "a")} has changed (content, sha256)`),
     ]);
     expect(content("a")).toBe("by hand");
-    // Neither is anything else of this run.
+    // No other object is written to the host in this run.
     const { diagnostics } = await createDriver(by, "conn3x_file").apply(
       undefined,
       settings("b", { content: "new" }),
     );
     expect(diagnostics.map(({ summary }) => summary)).toEqual([changedSince]);
     expect(existsSync(join(root, "b"))).toBe(false);
-    // Another plan, which reads, starts over.
+    // A new plan reads the host again and unblocks it.
     const read = await createDriver(by, "conn3x_file").read(a);
     await createDriver(by, "conn3x_file").apply(read, settings("a", { content: "two" }));
     expect(content("a")).toBe("two");
   });
 
-  test("P5: an instance that is still looking is stopped by what another one finds", async () => {
+  test("P5: stops an instance that is still reading when another instance detects a change", async () => {
     const a = await create("a", { content: "one" });
     const pool = createSessionPool();
     let go = () => {};
@@ -158,7 +160,7 @@ describe("in the provider", () => {
     expect(existsSync(join(root, "b"))).toBe(false);
   });
 
-  test("P5: what is gone stops it, and what is to be deleted and changed", async () => {
+  test("P5: stops the host if an object to update is missing or an object to delete has changed", async () => {
     const a = await create("a", { content: "one" });
     expect(await applyLater(a, settings("a", { content: "two" }), () => unlinkSync(join(root, "a")))).toEqual(
       [expect.stringContaining("no longer exists")],
@@ -172,14 +174,14 @@ describe("in the provider", () => {
     expect(await applyLater(b, undefined, () => unlinkSync(join(root, "b")))).toEqual([]);
   });
 
-  test("P5: what is as wanted already does not", async () => {
+  test("P5: continues if the object is already in the desired state", async () => {
     const a = await create("a", { content: "one" });
     expect(
       await applyLater(a, settings("a", { content: "two" }), () => writeFileSync(join(root, "a"), "two")),
     ).toEqual([]);
   });
 
-  test("P5: after the first write on the host, apply converges from what it finds", async () => {
+  test("P5: converges from the current state after the first write to the host", async () => {
     const a = await create("a", { content: "one" });
     const by = newProcess();
     const write = () => writeFileSync(join(root, "a"), "by hand");
@@ -188,20 +190,20 @@ describe("in the provider", () => {
     expect(content("a")).toBe("two");
   });
 
-  test("P5: what is to be made is made over what came meanwhile: a plan leaves other engines nothing to compare it with", async () => {
+  test("P5: overwrites an object that appeared after the plan, because external engines store nothing to compare it with", async () => {
     const wanted = settings("new", { content: "ours" });
     expect(await applyLater(undefined, wanted, () => writeFileSync(join(root, "new"), "theirs"))).toEqual([]);
     expect(content("new")).toBe("ours");
   });
 
-  test("P5: an engine that has looked is believed", async () => {
+  test("P5: skips the check if the engine has already performed it", async () => {
     const a = await create("a", { content: "one" });
     const write = () => writeFileSync(join(root, "a"), "by hand");
     expect(await applyLater(a, settings("a", { content: "two" }), write, { checked: true })).toEqual([]);
     expect(content("a")).toBe("two");
   });
 
-  test("D5: what somebody else owns may move meanwhile, and stays as they left it", async () => {
+  test("D5: keeps a change to an ignored setting that was made after the plan", async () => {
     const owned = (text: string) =>
       settings("a", { content: text, mode: "0600", drift: { mode: null, ignore: ["mode"] } });
     const a = await createDriver(provider, "conn3x_file").apply(undefined, owned("one"));
@@ -209,16 +211,16 @@ describe("in the provider", () => {
     expect([content("a"), statSync(join(root, "a")).mode & 0o777]).toEqual(["two", 0o640]);
   });
 
-  test("what one object has written another one does not delete", async () => {
+  test("does not delete an object that another instance has written", async () => {
     const a = await create("a", { content: "one" });
     const by = newProcess();
-    // As create_before_destroy does it: the new one is made, then the old one deleted.
+    // This is the order of create_before_destroy: the new instance is created before the old one is deleted.
     const made = await createDriver(by, "conn3x_file").apply(undefined, settings("a", { content: "two" }));
     expect(await applyLater(a, undefined, () => undefined, { by })).toEqual([
       expect.stringContaining(`Object was not deleted: ${join(root, "a")} on 127.0.0.1`),
     ]);
     expect(content("a")).toBe("two");
-    // It deletes what it has written itself.
+    // The instance that wrote the object can still delete it.
     expect(
       await applyLater(made, settings("a", { content: "two", on_remove: "delete" }), () => undefined, { by }),
     ).toEqual([]);
@@ -256,7 +258,7 @@ describe("in the embedded engine", () => {
   }
 ${more}`;
 
-  test("P5: one instance that changed stops its host before another one is written", async () => {
+  test("P5: stops the host before any write if one instance has changed", async () => {
     await embedded.apply(circuit("one"));
     const { failed, notDone } = await embedded.apply(circuit("two"), {
       between: () => writeFileSync(path("b"), "by hand"),
@@ -266,20 +268,20 @@ ${more}`;
     expect([readFileSync(path("a"), "utf8"), readFileSync(path("b"), "utf8")]).toEqual(["one", "by hand"]);
   });
 
-  test("P5: so does something in the place of what is to be made that the plan did not show", async () => {
+  test("P5: stops the host if an object to create appeared after the plan", async () => {
     const { failed } = await embedded.apply(circuit("one"), {
       between: () => writeFileSync(path("b"), "by hand"),
     });
     expect(failed).toMatchObject([{ address: 'conn3x_file.web__b["h1"]', reason: changedSince }]);
     expect(existsSync(path("a"))).toBe(false);
-    // Now the plan shows it.
+    // The next plan reports the existing file.
     const { plan, failed: none } = await embedded.apply(circuit("one"));
     expect(plan.changes[1]!.decision.found).toBe("different");
     expect(none).toEqual([]);
     expect(readFileSync(path("b"), "utf8")).toBe("one");
   });
 
-  test("P5: so does what came into a directory that is to be purged, and the plan did not show", async () => {
+  test("P5: stops the host if a file appeared in a purged directory after the plan", async () => {
     const purging = `
   step "d" {
     directory {
@@ -298,7 +300,7 @@ ${more}`;
     expect(readdirSync(path("d"))).toEqual([]);
   });
 
-  test("P5: something that is already as wanted does not, nor does what an earlier step of the run makes", async () => {
+  test("P5: continues if an object is already up to date or was created by an earlier step", async () => {
     const early = `
   step "c" {
     command {

@@ -1,10 +1,8 @@
-/**
- * A run that is asked to end, while something is only waited for.
- */
+/** Tests a run that is interrupted during a `wait_for` step. */
 import { expect, test } from "vitest";
 import { openEmbedded } from "./embedded.ts";
 
-test("ends at once, and says what it waited for", async () => {
+test("stops immediately and reports the step that was waiting", async () => {
   const embedded = await openEmbedded();
   const stop = new AbortController();
   // The interval is longer than the test's timeout, so the run must not wait for the next attempt.

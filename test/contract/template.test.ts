@@ -1,4 +1,4 @@
-/** The step `template`, from its source to the bytes on a host. */
+/** Tests the `template` step from the template source to the file on the host. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -23,7 +23,7 @@ test.each([
   ["a ${on}\n\n", "a true\n\n"],
   ["a %{ if on }yes%{ endif }\nb\n", "a yes\nb\n"],
   ["%{ if !on }a%{ endif ~}\n", ""],
-])("line ends are as written in %j", async (text, written) => {
+])("preserves the line endings of %j", async (text, written) => {
   await embedded.apply(step(text));
   expect(readFileSync(target(), "utf8")).toBe(written);
 });
@@ -31,7 +31,7 @@ test.each([
 test.each([
   ["${port}", '"port"'],
   ["${var.port}", '"var"'],
-])("%s, which is not in vars, stops the plan", async (text, name) => {
+])("fails the plan for %s, which is not defined in vars", async (text, name) => {
   const before = 'variable "port" { default = 80 }';
   await expect(embedded.plan(step(text), { before })).rejects.toThrow(name);
 });

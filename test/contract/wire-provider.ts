@@ -1,5 +1,6 @@
 /**
- * @module The bundled provider's process, called through the wire as core calls it, in the form of the core's own calls.
+ * @module Adapts the bundled provider process to the contract suite's provider interface, calling it over the plugin
+ * protocol as OpenTofu does.
  */
 import { fromBinary } from "@bufbuild/protobuf";
 import { expect } from "vitest";
@@ -31,7 +32,10 @@ import { nullValue, type Value } from "../../src/values/value.ts";
 const typeOf = (name: string) => schemaType(providerSchema.resources.get(name)!);
 const toWire = (value: Value, type: string) => toWireValue(value, typeOf(type));
 
-/** @param program the bundled provider */
+/**
+ * Starts and configures a provider process.
+ * @param program the path of the bundled provider
+ */
 export async function openWireProvider(program: string): Promise<ContractProvider> {
   const { client, exited } = await startProvider(program);
   const settings = schemaType(providerSchema.provider);

@@ -1,6 +1,4 @@
-/**
- * The contract suite through the wire: the same calls as in process, to the bundled provider's own process.
- */
+/** Runs the contract suite against the bundled provider process over the plugin protocol. */
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
@@ -9,7 +7,7 @@ import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
 import { lifeCases } from "./kinds.ts";
 import { openWireProvider } from "./wire-provider.ts";
 
-// Each kind has a process of its own.
+// Each kind starts its own provider process, which takes time.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
 let bundled: Awaited<ReturnType<typeof bundleProvider>>;

@@ -1,6 +1,6 @@
 /**
- * What is write-only, with a file's `secret_content`: nothing that a provider answers has it or what it could be guessed
- * from, and edits, drift and ownership work all the same.
+ * Tests write-only settings, using the `secret_content` of a file. No provider response may contain the secret or data
+ * from which it could be guessed. Edits, drift detection and the `drift` block must still work.
  */
 import { createHash } from "node:crypto";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -31,11 +31,11 @@ const file = async (settings: PlainObject = {}) => {
 };
 const object = (value: Value): PlainObject => {
   const plain = toPlain(value);
-  if (!isPlainObject(plain)) throw new Error("no object");
+  if (!isPlainObject(plain)) throw new Error("Expected an object.");
   return plain;
 };
 const sha256 = createHash("sha256").update(secret).digest();
-/** The secret, and its hash, in every form that could be read out of something stored. */
+/** The encodings of the secret and its hash that must not appear in stored data. */
 const traces = [
   secret,
   Buffer.from(secret).toString("base64"),
@@ -48,7 +48,7 @@ function expectNoTrace(what: string, { state, private: bytes }: StoredInstance):
   for (const trace of traces) expect(text.includes(trace), `${what} holds ${trace}`).toBe(false);
 }
 
-test("no plan and no stored object has it, nor what it could be guessed from", async () => {
+test("keeps the secret and its hash out of plans and state", async () => {
   const { path, settings } = await file();
   const planned = await driver().plan(undefined, settings);
   expectNoTrace("plan", { state: planned.planned, private: planned.private });
@@ -62,14 +62,14 @@ test("no plan and no stored object has it, nor what it could be guessed from", a
   expect(object(drifted.state)).toMatchObject({ sha256: null, content: null, secret_intact: false });
 });
 
-test("what a host answers about it is not fetched, and a validation of it tells nothing", async () => {
+test("does not reveal the secret in the output of a failed validation", async () => {
   const { settings } = await file({ validate: "cat %s >&2; false" });
   const { diagnostics } = await driver().apply(undefined, settings);
   expect(diagnostics).toMatchObject([{ detail: expect.stringContaining("failed validation") }]);
   for (const trace of traces) expect(JSON.stringify(diagnostics)).not.toContain(trace);
 });
 
-test("with warn, what somebody changed stays while a setting beside it is written", async () => {
+test("keeps externally changed content in warn mode when another setting is updated", async () => {
   const { path, settings } = await file({ drift: { mode: "warn" }, mode: "0600" });
   const made = await driver().apply(undefined, settings);
   await shell(`echo theirs >'${path}'`);
@@ -84,12 +84,12 @@ test("with warn, what somebody changed stays while a setting beside it is writte
   expect(changed.diagnostics).toEqual([]);
   await shell(`[ "$(cat '${path}')" = theirs ] && [ -n "$(find '${path}' -perm 640)" ]`);
   expect((await driver().plan(await driver().read(changed), beside)).decision.action).toBe("none");
-  // An edit is the configuration's own word.
+  // Editing the secret in the configuration overrides the external change.
   await driver().apply(changed, { ...beside, secret_content: "another" });
   await shell(`[ "$(cat '${path}')" = another ]`);
 });
 
-test("with warn, an edit of what nobody changed is written", async () => {
+test("writes an edited secret in warn mode if the file has not drifted", async () => {
   const { path, settings } = await file({ drift: { mode: "warn" } });
   const made = await driver().apply(undefined, settings);
   const changed = await driver().apply(await driver().read(made), { ...settings, secret_content: "another" });
@@ -97,7 +97,7 @@ test("with warn, an edit of what nobody changed is written", async () => {
   await shell(`[ "$(cat '${path}')" = another ]`);
 });
 
-test("a value that differs when the plan is made again contradicts nothing (A2)", async () => {
+test("produces a consistent plan if the secret differs when the plan is repeated (A2)", async () => {
   const { settings } = await file();
   const made = await driver().apply(undefined, settings);
   const edits = [
@@ -112,13 +112,13 @@ test("a value that differs when the plan is made again contradicts nothing (A2)"
       expect(findContradiction(withoutMode(first.planned), withoutMode(second.planned))).toBe(undefined);
 });
 
-/** What differs between the plans besides the secret. */
+/** Removes `mode` and `revision`, which may differ between the plans for reasons other than the secret. */
 const withoutMode = ({ type, data }: Value): Value => {
-  if (!(data instanceof Map)) throw new Error("no object");
+  if (!(data instanceof Map)) throw new Error("Expected an object.");
   return { type, data: new Map([...data].filter(([name]) => name !== "mode" && name !== "revision")) };
 };
 
-test("a value that is not known yet is planned, and may turn out to be the same", async () => {
+test("plans an update for an unknown secret, and no change once it turns out to be the same", async () => {
   const { settings } = await file();
   const made = await driver().apply(undefined, settings);
   const schema = provider.schema.resources.get(type)!;
@@ -137,7 +137,7 @@ test("a value that is not known yet is planned, and may turn out to be the same"
   expect((await driver().plan(made, settings)).decision.action).toBe("none");
 });
 
-test("a file goes from content to a secret and back, and its old hash with it", async () => {
+test("removes and restores the stored hash when switching between content and secret_content", async () => {
   const { path, settings } = await file();
   const open = { ...settings, secret_content: null, content: secret };
   const made = await driver().apply(undefined, open);
@@ -154,7 +154,7 @@ test("a file goes from content to a secret and back, and its old hash with it", 
   await shell(`[ "$(cat '${path}')" = '${secret}' ]`);
 });
 
-test("an instance that is left out has no trace of it, and is removed with its content", async () => {
+test("deletes the file and stores no trace of the secret when the step is skipped", async () => {
   const { path, settings } = await file();
   const made = await driver().apply(undefined, settings);
   const skipped = await driver().apply(made, { ...settings, when: false });
@@ -162,7 +162,7 @@ test("an instance that is left out has no trace of it, and is removed with its c
   await shell(`! [ -e '${path}' ]`);
 });
 
-test("what was written through a link is removed, unless somebody changed it since", async () => {
+test("deletes a file that was written through a link, unless it has changed since", async () => {
   const { path, settings } = await file();
   for (const [change, isLeft] of [
     ["true", false],
@@ -176,7 +176,7 @@ test("what was written through a link is removed, unless somebody changed it sin
   }
 });
 
-test("a file that only its owner may read is imported without its content, and then there is nothing to do", async () => {
+test("imports a file with mode 0600 without its content, and then plans no changes", async () => {
   const { path, settings } = await file();
   const { address, port, user } = stage().ssh;
   await shell(`printf %s '${secret}' >'${path}' && chmod 600 '${path}'`);

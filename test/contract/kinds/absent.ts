@@ -5,8 +5,8 @@ const fill = (root: string) => `mkdir -p '${root}/old/sub' && : >'${root}/old/su
 
 export const contract: KindContract = {
   type: "conn3x_absent",
-  notImported: "it has no object",
-  notRemoved: "it has no object",
+  notImported: "the step does not manage an object",
+  notRemoved: "the step does not manage an object",
   valid: { path: "/srv/old" },
   invalid: [
     [{ path: "relative" }, "path"],
@@ -27,7 +27,7 @@ export const contract: KindContract = {
     },
   ],
   leftOut: {
-    proof: "no edit and no removal brings anything back; e2e/system/absent.test.ts looks at the host",
-    vanish: "it makes nothing",
+    proof: "editing or removing the step never restores the path; e2e/system/absent.test.ts checks the host",
+    vanish: "the step creates nothing",
   },
 };

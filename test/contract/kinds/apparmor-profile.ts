@@ -15,7 +15,8 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
-  rewrittenAfterImport: "every update loads the policy: the kernel does not say which text it has",
+  rewrittenAfterImport:
+    "every update reloads the policy, because the kernel does not report the source of a loaded profile",
   labLife: [
     {
       settings: () => settings,

@@ -44,7 +44,7 @@ export const contract: KindContract = {
     },
     {
       ...life,
-      title: "by its name",
+      title: "identified by its name",
       anotherBy: "name",
       another: (root) => ({ ...app(root), name: "other", strip: 0 }),
     },

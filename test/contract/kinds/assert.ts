@@ -3,8 +3,8 @@ import { noIdentity } from "../shared-rows.ts";
 
 export const contract: KindContract = {
   type: "conn3x_assert",
-  notImported: "it only checks",
-  notRemoved: "it only checks",
+  notImported: "the step only checks a condition",
+  notRemoved: "the step only checks a condition",
   valid: { condition: true },
   invalid: [[{ condition: null }, "condition"]],
   life: [
@@ -17,9 +17,9 @@ export const contract: KindContract = {
     },
   ],
   leftOut: {
-    proof: "it changes nothing on the host",
-    drift: "it reads nothing",
-    vanish: "it makes nothing",
+    proof: "the step does not change the host",
+    drift: "the step does not read the host",
+    vanish: "the step creates nothing",
     another: noIdentity,
   },
 };

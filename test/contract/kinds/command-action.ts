@@ -18,8 +18,8 @@ export const contract: KindContract = {
     },
   ],
   leftOut: {
-    proof: "an edit runs nothing, so that nothing can tell before from after",
+    proof: "an edit does not run the command, so the host is the same before and after it",
     drift: runsOnce,
-    vanish: "it has nothing on the host (C10)",
+    vanish: "a handler has no object on the host (C10)",
   },
 };

@@ -3,8 +3,8 @@ import { invalidCommands, noIdentity, runsOnce } from "../shared-rows.ts";
 
 export const contract: KindContract = {
   type: "conn3x_command",
-  notImported: "a run is no object",
-  notRemoved: "a run is no object",
+  notImported: "a command does not manage an object",
+  notRemoved: "a command does not manage an object",
   valid: { run: "true" },
   invalid: [
     ...invalidCommands,
@@ -20,7 +20,7 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
     {
-      title: "that makes something",
+      title: "that creates a directory",
       settings: (root) => ({ run: `mkdir '${root}/db'`, unless: `[ -d '${root}/db' ]` }),
       known: "run",
       edited: (root) => ({ run: `rm -rf '${root}/db'` }),

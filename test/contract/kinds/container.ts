@@ -1,11 +1,14 @@
 import type { Plain } from "../../../src/values/plain.ts";
 import type { KindContract } from "../kind-contract.ts";
 
-/** Stopped ones: what starting adds is in the lab test, for both engines. */
+/** Returns the settings of a stopped container. The lab test covers running containers with both engines. */
 const container = (name: string) => ({ name, engine: "docker", image: "localhost/web:1", running: false });
 const shows = (name: string, text: string) => `docker container inspect ${name} | grep -q '${text}'`;
 
-/** Somebody creates it anew; so does the edit beside that, which has to carry their value over. */
+/**
+ * Returns a case in which the container is recreated externally. The edit of another setting recreates it again and
+ * must preserve the external value.
+ */
 const owned = (setting: string, value: Plain, byHand: string, text: string) => ({
   setting,
   lab: true,

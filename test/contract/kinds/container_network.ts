@@ -6,7 +6,7 @@ const shows = (name: string, text: string) => `podman network inspect ${name} | 
 const anew = (name: string, flags: string) =>
   `podman network rm ${name} && podman network create ${flags} ${name}`;
 
-/** The first of `settings` is theirs. */
+/** Returns a case in which the first entry of `settings` is externally managed. */
 const owned = (settings: PlainObject, flags: string, text: string) => ({
   setting: Object.keys(settings)[0]!,
   lab: true,

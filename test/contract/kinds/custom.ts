@@ -40,7 +40,7 @@ export const contract: KindContract = {
       vanish: (root) => `rm '${root}/state'`,
     },
   ],
-  // The worked cases of the documentation run there instead.
+  // The lab test runs the examples from the documentation instead.
   labLife: [],
   owned: [
     {

@@ -3,8 +3,8 @@ import { noIdentity } from "../shared-rows.ts";
 
 export const contract: KindContract = {
   type: "conn3x_custom_facts",
-  notImported: "it only reads",
-  notRemoved: "it only reads",
+  notImported: "the step only reads facts",
+  notRemoved: "the step only reads facts",
   labTest: "kinds/custom.test.ts",
   valid: { read: "echo 1" },
   invalid: [
@@ -23,9 +23,9 @@ export const contract: KindContract = {
   ],
   labLife: [],
   leftOut: {
-    proof: "it changes nothing on the host",
-    drift: "what the host has is always right: there is nothing to put back",
-    vanish: "a script that fails leaves the stored facts",
+    proof: "the step does not change the host",
+    drift: "facts have no desired state, so there is no drift to revert",
+    vanish: "the stored facts are kept if the script fails",
     another: noIdentity,
   },
 };

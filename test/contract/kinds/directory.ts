@@ -33,7 +33,7 @@ export const contract: KindContract = {
       vanish: (root) => `rmdir '${root}/parent/dir'`,
     },
     {
-      title: "with everything in it",
+      title: "with recurse",
       prepare: (root) =>
         `mkdir -p '${root}/all/sub'; touch '${root}/all/sub/f'; chmod 600 '${root}/all/sub/f'`,
       settings: (root) => ({ path: `${root}/all`, mode: "0750", recurse: true }),
@@ -45,7 +45,7 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
     {
-      title: "without what nobody put there",
+      title: "with purge",
       prepare: (root) => `mkdir -p '${root}/conf.d'; touch '${root}/conf.d/ours' '${root}/conf.d/kept'`,
       settings: (root) => ({
         path: `${root}/conf.d`,

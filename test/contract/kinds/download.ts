@@ -19,7 +19,7 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
-  rewrittenAfterImport: "without a checksum nothing shows that the file is from the URL",
+  rewrittenAfterImport: "without a checksum, there is no evidence that the file came from the URL",
   labLife: [
     {
       settings: file,

@@ -3,16 +3,16 @@ import { noIdentity } from "../shared-rows.ts";
 
 export const contract: KindContract = {
   type: "conn3x_facts",
-  notImported: "it only reads",
-  notRemoved: "it only reads",
+  notImported: "the step only reads facts",
+  notRemoved: "the step only reads facts",
   valid: {},
   invalid: [[{ drift: { mode: "x" } }, "drift.mode"]],
   life: [{ settings: () => ({}), staysWhenRemoved: true }],
   leftOut: {
-    proof: "it changes nothing on the host",
-    drift: "what the host has is always right: there is nothing to put back",
+    proof: "the step does not change the host",
+    drift: "facts have no desired state, so there is no drift to revert",
     vanish: "a host always has facts",
-    edited: "there is nothing to configure but who owns drift and the login",
+    edited: "the only settings are the drift block and the login",
     another: noIdentity,
   },
 };

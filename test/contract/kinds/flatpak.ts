@@ -6,7 +6,7 @@ const uninstall = () => `flatpak uninstall -y --noninteractive ${name}`;
 const isInstalled = `[ -d /var/lib/flatpak/runtime/${name} ]`;
 const row = { settings: one, beside: { timeout: 900 }, lab: true };
 
-/** Of version 1, which the lab test sets once it has built that: a commit depends on the architecture. */
+/** The commit of version 1. It depends on the architecture, so the lab test sets it after building that version. */
 export const built = { olderCommit: "" };
 
 export const contract: KindContract = {
@@ -51,5 +51,5 @@ export const contract: KindContract = {
       theirs: () => `grep -qx 2 /var/lib/flatpak/runtime/${name}/*/*/active/files/version`,
     },
   ],
-  leftOut: { vanish: "one that is not installed is there, with another state: that is drift" },
+  leftOut: { vanish: "an uninstalled flatpak is reported as drift in state, not as a missing object" },
 };

@@ -30,7 +30,7 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
-  rewrittenAfterImport: "only a fetch shows which commit a tag stands for",
+  rewrittenAfterImport: "resolving a tag to its commit requires a fetch",
   labLife: [
     {
       settings: code,

@@ -25,7 +25,7 @@ export const contract: KindContract = {
       edited: () => ({ ...settings, soft: { core: "0" } }),
       another: () => ({ name: "60-plain", domain: "@plain", hard: { core: "0" } }),
       drift: { script: () => `sed -i s/777/778/ ${file}`, paths: ["rendered"] },
-      // Through PAM, as a login does.
+      // runuser applies the limits through PAM, like a login.
       proof: () => `[ "$(runuser -u plain -- bash -c 'echo $(ulimit -Sn) $(ulimit -Hn)')" = '777 999' ]`,
       vanish: () => `rm ${file}`,
     },

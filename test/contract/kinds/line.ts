@@ -34,7 +34,7 @@ export const contract: KindContract = {
       vanish: (root) => `: >'${root}/conf'`,
     },
     {
-      title: "that is not to be there",
+      title: "that must be absent",
       prepare: (root) => `printf 'a\\nPermitRootLogin yes\\nb' >'${root}/sshd'`,
       settings: (root) => ({ path: `${root}/sshd`, regexp: "^PermitRootLogin", state: "absent" }),
       known: "path",

@@ -25,7 +25,7 @@ export const contract: KindContract = {
       vanish: (root) => `rm '${root}/links/current'`,
     },
     {
-      title: "that is hard",
+      title: "as a hard link",
       prepare: (root) => `mkdir '${root}/h'; echo one >'${root}/h/one'; echo two >'${root}/h/two'`,
       settings: (root) => ({ path: `${root}/h/link`, target: `${root}/h/one`, kind: "hard" }),
       known: "path",

@@ -1,7 +1,7 @@
 import type { KindContract } from "../kind-contract.ts";
 import { ownedOnLab } from "../owned-on-lab.ts";
 
-/** The test defines locales that are quick to generate. */
+/** The lab test defines custom locales that are quick to generate. */
 const settings = { name: "xx_XX.ISO-8859-1", default: true };
 
 export const contract: KindContract = {

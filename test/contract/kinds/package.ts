@@ -78,5 +78,5 @@ export const contract: KindContract = {
       lab: true,
     },
   ],
-  leftOut: { vanish: "one that is not installed is there, with another state: that is drift" },
+  leftOut: { vanish: "an uninstalled package is reported as drift in state, not as a missing object" },
 };

@@ -6,7 +6,7 @@ const settings = (root: string) => ({ path: `${root}/a`, mode: "0640" });
 
 export const contract: KindContract = {
   type: "conn3x_permissions",
-  notRemoved: "the path is somebody else's",
+  notRemoved: "the step does not own the path",
   labTest: "kinds/permissions.test.ts",
   valid: settings(""),
   invalid: [
@@ -37,5 +37,7 @@ export const contract: KindContract = {
     ...row,
     prepare,
   })),
-  leftOut: { vanish: "it cannot bring a file back; e2e/kinds/permissions.test.ts has missing paths" },
+  leftOut: {
+    vanish: "the step cannot restore a deleted file; e2e/kinds/permissions.test.ts covers missing paths",
+  },
 };

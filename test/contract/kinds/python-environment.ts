@@ -1,6 +1,9 @@
 import type { KindContract } from "../kind-contract.ts";
 
-/** Putting pip into an environment takes seconds, and the suite makes many. */
+/**
+ * Returns the settings of an environment without pip. Installing pip takes seconds, and the suite creates many
+ * environments.
+ */
 const venv = (root: string) => ({ path: `${root}/venv`, python: "python-without-pip" });
 
 export const contract: KindContract = {
@@ -21,7 +24,8 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
-  rewrittenAfterImport: "only the installer can say whether what is there meets the settings",
+  rewrittenAfterImport:
+    "only the installer can determine whether the installed packages satisfy the settings",
   labLife: [
     {
       prepare: () =>

@@ -3,8 +3,8 @@ import { noIdentity } from "../shared-rows.ts";
 
 export const contract: KindContract = {
   type: "conn3x_reboot",
-  notImported: "a reboot is no object",
-  notRemoved: "a reboot is no object",
+  notImported: "a reboot does not manage an object",
+  notRemoved: "a reboot does not manage an object",
   valid: {},
   invalid: [[{ timeout: 0 }, "timeout"]],
   labLife: [
@@ -17,9 +17,9 @@ export const contract: KindContract = {
     },
   ],
   leftOut: {
-    proof: "an edit of its triggers does the same once more",
-    drift: "somebody else's reboot is none",
-    vanish: "a boot cannot go",
+    proof: "editing the triggers only reboots the host again",
+    drift: "an external reboot is not drift",
+    vanish: "a reboot cannot be deleted",
     another: noIdentity,
   },
 };

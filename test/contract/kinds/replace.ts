@@ -26,5 +26,5 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
   ],
-  leftOut: { vanish: "it edits what is there, and cannot bring back a file that is gone" },
+  leftOut: { vanish: "the step only edits an existing file and cannot restore a deleted one" },
 };

@@ -34,8 +34,8 @@ export const contract: KindContract = {
     },
   ],
   leftOut: {
-    proof: "a restart leaves what is the same before and after",
+    proof: "the service is in the same state before and after a restart",
     drift: runsOnce,
-    vanish: "it has nothing on the host (C10)",
+    vanish: "a handler has no object on the host (C10)",
   },
 };

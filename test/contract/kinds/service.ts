@@ -64,5 +64,5 @@ export const contract: KindContract = {
       done: (root) => `[ ! -e '${units(root)}/active' ]`,
     },
   ],
-  leftOut: { vanish: "a service that is gone cannot be made: it is an error" },
+  leftOut: { vanish: "the step cannot create a unit, so a missing unit is an error" },
 };

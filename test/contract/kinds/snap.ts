@@ -46,5 +46,5 @@ export const contract: KindContract = {
     row("hold", "snap refresh --hold hello", "snap list | grep -q held"),
     row("options", "snap set hello port=81", "snap get -d hello | grep -q 81"),
   ],
-  leftOut: { vanish: "one that is not installed is there, with another state: that is drift" },
+  leftOut: { vanish: "an uninstalled snap is reported as drift in state, not as a missing object" },
 };

@@ -4,7 +4,7 @@ import type { KindContract } from "../kind-contract.ts";
 const field = (file: string, n: number, text: string) =>
   `[ "$(getent ${file} owned | cut -d: -f${n})" = '${text}' ]`;
 
-/** The first of `settings` is the one that is left to somebody else. */
+/** Returns a case in which the first entry of `settings` is externally managed. */
 const owned = (settings: PlainObject, byHand: string, theirs: string) => ({
   setting: Object.keys(settings)[0]!,
   lab: true,

@@ -3,8 +3,8 @@ import { noIdentity } from "../shared-rows.ts";
 
 export const contract: KindContract = {
   type: "conn3x_wait_for",
-  notImported: "it only waits",
-  notRemoved: "it only waits",
+  notImported: "the step only waits for a condition",
+  notRemoved: "the step only waits for a condition",
   valid: { port: 80 },
   invalid: [
     [{ port: 0 }, "port"],
@@ -33,9 +33,9 @@ export const contract: KindContract = {
     },
   ],
   leftOut: {
-    proof: "it changes nothing on the host",
-    drift: "it reads nothing that is stored",
-    vanish: "it makes nothing",
+    proof: "the step does not change the host",
+    drift: "the step does not store any facts",
+    vanish: "the step creates nothing",
     another: noIdentity,
   },
 };

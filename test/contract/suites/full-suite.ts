@@ -1,6 +1,4 @@
-/**
- * @module All that a row of a shipped kind goes through: its life, an import, and runs that are killed.
- */
+/** @module Runs all tests for a contract case of a built-in kind: the lifecycle, an import and killed runs. */
 import { afterAll, test } from "vitest";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -11,7 +9,10 @@ import { checkImport } from "./imported.ts";
 import { checkKills } from "./killed.ts";
 import { subjectOf } from "./subject.ts";
 
-/** @param tags of the tests with imports and kills */
+/**
+ * Defines the lifecycle, import and kill tests for the given cases.
+ * @param tags the Vitest tags of the import and kill tests
+ */
 export function fullSuite(
   stage: () => ContractHost,
   cases: readonly LifecycleCase[],
@@ -26,10 +27,8 @@ export function fullSuite(
       test("is imported without being replaced, and kept when it is removed", { tags }, () =>
         checkImport(subject()),
       );
-    test(
-      "a run that is killed after any write is finished or undone by the next",
-      { tags, timeout: 300_000 },
-      () => checkKills(subject()),
+    test("completes or undoes a run that was killed after any write", { tags, timeout: 300_000 }, () =>
+      checkKills(subject()),
     );
   });
 }

@@ -1,6 +1,4 @@
-/**
- * @module An object that is on its host as wanted is imported, and then applied with its configuration.
- */
+/** @module Imports an object that is already in the desired state, and then applies its configuration. */
 import { expect } from "vitest";
 import { createDriver, toContractProvider } from "../../../src/sdk/testing/harness.ts";
 import { at } from "../../../src/values/path.ts";
@@ -22,7 +20,7 @@ export async function checkImport({
   const { imported, diagnostics } = await provider.importResource(row.type, id, getPath(state, at("ssh")));
   expect(diagnostics).toEqual([]);
 
-  // This one also takes the object through the state's JSON.
+  // This driver also round-trips the object through the JSON of the state file.
   const driver = createDriver(toContractProvider(provider), row.type);
   const applied = await succeeded(driver.apply(await driver.read(imported[0]!), settings));
   expect(applied.decision.action).toMatch(/^(none|update)$/);

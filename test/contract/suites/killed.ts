@@ -1,6 +1,7 @@
 /**
- * @module A create, an update and a removal, each killed after its first write, its second, and so on. The next run has only
- * what the embedded engine's journal keeps (`killed-creates.test.ts` and `e2e/killed-kinds.test.ts` have the journal itself).
+ * @module Kills a create, an update and a delete after the first write, then after the second, and so on. The next run
+ * only receives the data that the embedded engine's journal would keep. `killed-creates.test.ts` and
+ * `e2e/killed-kinds.test.ts` test the journal itself.
  */
 import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";
@@ -14,9 +15,10 @@ import { type Subject, succeeded } from "./subject.ts";
 export async function checkKills(subject: Subject): Promise<void> {
   const { row, root, stage, settings, edited } = subject;
   await stage.shell(row.vanish?.(root) ?? "true");
-  // What a life without kills leaves, such as parent directories, may be left with them too.
+  // Record the leftovers of an uninterrupted lifecycle, such as parent directories. Killed runs may leave the same
+  // ones.
   if (!row.staysWhenRemoved) {
-    // So that the file around an entry is made for it.
+    // Delete the file, so that the step has to create it along with its entry.
     if (settings.create === true) await stage.shell(`rm -f '${settings.path}'`);
     const made = await next(subject, undefined, settings);
     await next(subject, edited ? await next(subject, made, edited) : made, undefined);
@@ -27,12 +29,18 @@ export async function checkKills(subject: Subject): Promise<void> {
   if (row.proof) await next(subject, undefined, settings);
 }
 
-/** Names of files and mounts; beyond the row's directory only on lab hosts, and without the backups that tools keep. */
+/**
+ * Returns a script that lists the files in the test directory. On lab hosts it also lists mounts and system files,
+ * except for backups made by system tools.
+ */
 const inventory = ({ root }: Subject): string =>
   `{ find '${root}'
   [ ! -d /srv/lab-apt ] || { find /etc /home /usr/local ! -name '*-' ! -path '/etc/lvm/*'; cut -d' ' -f2 /proc/mounts | grep -v ^/run/; }; } | sort`;
 
-/** @returns the most writes that one of the killed runs attempted */
+/**
+ * Runs the lifecycle, killing each phase after `limit` writes.
+ * @returns the highest number of writes that a killed run attempted
+ */
 async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
   const { row, root, stage, settings, edited } = subject;
   let most = 0;
@@ -45,7 +53,7 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
     return begun;
   };
   const expectClean = async (after: string) => {
-    // As the host's timer does, after the next run, with a change of sshd or a firewall that nobody has confirmed.
+    // Roll back any unconfirmed change to sshd or the firewall, as the host's timer would eventually do.
     await stage.shell(rollBackAbandonedChange.text);
     expect(
       await stage.shell(`${inventory(subject)} | diff '${root}.clean' -`),
@@ -54,7 +62,7 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
   };
 
   if (row.staysWhenRemoved) {
-    // An earlier edit may have removed what the proof looks for.
+    // An earlier edit may have removed the object that the proof checks.
     for (const script of [row.prepare, row.vanish ?? row.drift?.script])
       if (script) await stage.shell(script(root));
   } else {
@@ -69,7 +77,8 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
 
   if (edited) {
     const updating = await kill(stored, edited);
-    // Where the edit hides the object from the stored settings (a rule's port), the journal stands in for them.
+    // After some edits, such as a new port in a firewall rule, the stored settings no longer find the object. The
+    // journal entry is used instead.
     const { state } = await subject.run().driver.read(stored);
     stored = await next(subject, isNull(state) ? { ...updating, state } : stored, edited);
   }
@@ -81,7 +90,7 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
   return most;
 }
 
-/** An apply whose answer nobody gets. */
+/** Runs an apply that is cut off after `limit` writes, and discards its result. */
 async function killed(
   { row, run }: Subject,
   limit: number,
@@ -103,7 +112,7 @@ async function killed(
   return { begun: begun!, writes: writes() };
 }
 
-/** A whole run: refresh, plan and apply, after which nothing is left to do. */
+/** Runs a complete refresh, plan and apply, and expects the next plan to be empty. */
 async function next(
   { run, expectSettled }: Subject,
   stored: StoredInstance | undefined,

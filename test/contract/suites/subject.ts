@@ -1,5 +1,6 @@
 /**
- * @module The object of a contract's row on its host, and runs on it whose writes are counted and limited.
+ * @module The fixture for one contract case. It creates providers whose writes to the host are counted and can be
+ * limited.
  */
 import { expect } from "vitest";
 import { createProvider } from "../../../src/core/create-provider.ts";
@@ -12,7 +13,10 @@ import type { PlainObject } from "../../../src/values/plain.ts";
 export type Subject = ReturnType<typeof subjectOf>;
 
 export function subjectOf(stage: ContractHost, sessions: SessionPool, row: LifecycleCase, root: string) {
-  /** @param limit how many writes reach the host */
+  /**
+   * Creates the provider for a new run.
+   * @param limit the number of writes that may reach the host
+   */
   const run = (limit = Infinity) => {
     let writes = 0;
     const provider = createProvider({ sessions: guardWrites(sessions, () => ++writes <= limit) });
@@ -43,7 +47,7 @@ export async function succeeded(applying: Promise<AppliedInstance>): Promise<App
   return applied;
 }
 
-/** The same connections, on which each request that may change the host is only sent if `allows` says so. */
+/** Wraps a session pool so that a request that may change the host is only sent if `allows` returns true. */
 function guardWrites(pool: SessionPool, allows: () => boolean): SessionPool {
   const guard = <T>(send: () => Promise<T>): Promise<T> =>
     allows() ? send() : Promise.reject(new HostError("closed", "host", "the run was killed", ""));

@@ -1,6 +1,4 @@
-/**
- * Agents that are none: a login goes on without them, in time.
- */
+/** Tests misbehaving SSH agents. The login must continue without the agent and must not hang. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
@@ -33,15 +31,15 @@ const flood = (socket: Socket, start: Buffer): void => {
 };
 
 const agents: Readonly<Record<string, (socket: Socket) => void>> = {
-  "says nothing": () => {},
-  "ends at once": (socket) => socket.end(),
-  "answers without end": (socket) => flood(socket, Buffer.from("ffffffff0c", "hex")),
-  "lists keys without end": (socket) => flood(socket, Buffer.from("fffffff00cffffffff", "hex")),
-  "answers something else": (socket) => socket.write(Buffer.from("0000000501deadbeef", "hex")),
-  "answers nonsense": (socket) => socket.write(Buffer.from("0000000a0cffffffff00000000ff", "hex")),
+  "never responds": () => {},
+  "closes the connection immediately": (socket) => socket.end(),
+  "sends an endless response": (socket) => flood(socket, Buffer.from("ffffffff0c", "hex")),
+  "sends an endless list of keys": (socket) => flood(socket, Buffer.from("fffffff00cffffffff", "hex")),
+  "sends the wrong message type": (socket) => socket.write(Buffer.from("0000000501deadbeef", "hex")),
+  "sends a malformed response": (socket) => socket.write(Buffer.from("0000000a0cffffffff00000000ff", "hex")),
 };
 
-test.concurrent.each(Object.keys(agents))("one that %s", async (name) => {
+test.concurrent.each(Object.keys(agents))("ignores an agent that %s", async (name) => {
   const path = join(directory, `${Object.keys(agents).indexOf(name)}`);
   const server = createServer((socket) => {
     socket.on("error", () => {});
@@ -57,7 +55,7 @@ test.concurrent.each(Object.keys(agents))("one that %s", async (name) => {
       .session(resolveLogin({ ...login, agent: true, sshConfigFile: config, ...more }))
       .ask(script`echo in`)
       .catch((error: unknown) => error);
-  // With a key of its own a login does without the agent; without one it is refused.
+  // The login succeeds if it has its own key, and is refused otherwise.
   expect(await ask({ privateKey })).toMatchObject({ status: 0 });
   expect(await ask({})).toBeInstanceOf(HostError);
   await pool.close();

@@ -1,11 +1,9 @@
-/**
- * @module Data after the end of a stream, which Node's streams take for an error of whoever reads them.
- */
+/** @module Servers that send data after EOF. Node's streams report this as an error in the reading process. */
 import { type Attacker, asFarAsShell } from "./hostile-server.ts";
 import { data, endOfFile, extendedData } from "./packets.ts";
 
 export const errorsAfterEnd: Attacker = {
-  does: "ends a channel and goes on with its standard error",
+  does: "sends stderr data after EOF",
   command(victim, channel, command) {
     asFarAsShell(channel, command, () => {
       victim.send(endOfFile(channel.id));
@@ -15,7 +13,7 @@ export const errorsAfterEnd: Attacker = {
 };
 
 export const outputAfterEnd: Attacker = {
-  does: "ends a channel and goes on with its output",
+  does: "sends stdout data after EOF",
   command(victim, channel, command) {
     asFarAsShell(channel, command, () => {
       victim.send(endOfFile(channel.id));
@@ -25,7 +23,7 @@ export const outputAfterEnd: Attacker = {
 };
 
 export const errorsAfterEndAtOnce: Attacker = {
-  does: "ends a channel before it has agreed to the command, and goes on with its standard error",
+  does: "sends EOF and stderr data before accepting the command",
   requested(victim, id) {
     victim.send(endOfFile(id));
     victim.send(extendedData(id, "more"));

@@ -1,15 +1,13 @@
-/**
- * @module One byte from time to time: never silent, never done.
- */
+/** @module Servers that send a trickle of data, so that they are never idle but never finish. */
 import type { Socket } from "node:net";
 import { type Attacker, asFarAsShell, type Channel, type Victim } from "./hostile-server.ts";
 import { data, message, packet, text, u32 } from "./packets.ts";
 
-/** Milliseconds between two bytes. */
+/** The delay between two writes, in milliseconds. */
 const pause = 200;
 
 export const dripsGreeting: Attacker = {
-  does: "greets by one byte after another",
+  does: "sends its greeting one byte at a time",
   connected(socket: Socket) {
     const timer = setInterval(() => socket.write("x"), pause);
     socket.on("close", () => clearInterval(timer));
@@ -17,24 +15,24 @@ export const dripsGreeting: Attacker = {
 };
 
 export const dripsBanners: Attacker = {
-  does: "sends a banner from time to time and lets nobody in",
+  does: "sends occasional banners and never completes the login",
   authenticating: (victim) => drip(victim, packet(message.banner, text("wait"), text(""))),
 };
 
 export const dripsBeforeShell: Attacker = {
-  does: "prints one byte after another and starts no shell",
+  does: "prints one byte at a time instead of starting a shell",
   command: (victim, { id }) => drip(victim, data(id, "x")),
 };
 
 export const dripsAnswer: Attacker = {
-  does: "answers by one byte after another",
+  does: "responds one byte at a time",
   command: (victim, channel, command) =>
     asFarAsShell(channel, command, () => drip(victim, data(channel.id, "x"))),
 };
 
 export const dripsAfterExit: Attacker = {
-  does: "ends a command and prints one byte after another",
-  // A status without marks counts: a command may have killed its shell.
+  does: "keeps printing single bytes after the command has exited",
+  // An exit status without end markers is a valid result, because a command may have killed its shell.
   mayAnswer: true,
   command: (victim, channel, command) =>
     asFarAsShell(channel, command, () => {

@@ -1,25 +1,23 @@
-/**
- * @module Answers without end.
- */
+/** @module Servers that send endless command output. */
 import { type Attacker, asFarAsShell, type Channel, sendWithoutEnd, type Victim } from "./hostile-server.ts";
 import { data, extendedData } from "./packets.ts";
 
 const block = Buffer.alloc(32_000, "x");
 
 export const endlessOutput: Attacker = {
-  does: "answers without end",
+  does: "floods stdout",
   command: (victim, channel, command) =>
     asFarAsShell(channel, command, () => flood(victim, data(channel.id, block))),
 };
 
 export const endlessErrors: Attacker = {
-  does: "answers without end on standard error",
+  does: "floods stderr",
   command: (victim, channel, command) =>
     asFarAsShell(channel, command, () => flood(victim, extendedData(channel.id, block))),
 };
 
 export const endlessMark: Attacker = {
-  does: "answers with a mark that has no end",
+  does: "sends an endless output marker",
   command: (victim, channel, command) =>
     asFarAsShell(channel, command, (token) => {
       victim.send(data(channel.id, `${token}-b`));
@@ -28,9 +26,9 @@ export const endlessMark: Attacker = {
 };
 
 export const endlessBeforeShell: Attacker = {
-  does: "prints without end and starts no shell",
+  does: "floods stdout instead of starting a shell",
   command: (victim, channel: Channel) => flood(victim, data(channel.id, block)),
 };
 
-/** Takes no notice of the window that it has. */
+/** Sends a packet repeatedly, ignoring the channel's flow control window. */
 const flood = (victim: Victim, packet: Buffer): void => void sendWithoutEnd(victim, () => packet);

@@ -1,5 +1,6 @@
 /**
- * `wait_for` asks a URL from this machine: whatever its server sends, the status is all that is read.
+ * Tests the HTTP request that `wait_for` sends from the controller. Only the status may be read, regardless of how much
+ * data the server sends.
  */
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -22,7 +23,7 @@ const asked = async (url: string): Promise<{ status: number; said: string; grew:
   return { status: answer.status, said: answer.stderr.toString(), grew };
 };
 
-test("a body without end", async () => {
+test("stops reading an endless body", async () => {
   let sent = 0;
   const block = Buffer.alloc(64 * 1024, "x");
   const server = createServer((_, response) => {
@@ -41,15 +42,15 @@ test("a body without end", async () => {
   expect([status, grew < 100]).toEqual([0, true]);
   const then = sent;
   await new Promise((later) => setTimeout(later, 300));
-  // Nobody takes any more of it.
+  // The client must have stopped reading.
   expect(sent - then).toBeLessThan(16 * 2 ** 20);
 });
 
 test.each([
-  ["headers without end", "HTTP/1.1 200 OK\r\n", "x: y\r\n"],
-  ["a status line without end", "HTTP/1.1 200 ", "x"],
-  ["nothing of HTTP", "SSH-2.0-x\r\n", "x"],
-])("%s", async (_, start, more) => {
+  ["endless headers", "HTTP/1.1 200 OK\r\n", "x: y\r\n"],
+  ["an endless status line", "HTTP/1.1 200 ", "x"],
+  ["a response that is not HTTP", "SSH-2.0-x\r\n", "x"],
+])("fails with a short message on %s", async (_, start, more) => {
   const server = createTcp((socket) => {
     socket.on("error", () => {});
     socket.write(start);
@@ -67,7 +68,7 @@ test.each([
   expect(said).toMatch(/^\w.{3,120}$/);
 });
 
-test("a URL that cannot be asked is not quoted", async () => {
+test("omits the URL from the error if the request fails", async () => {
   const { status, said } = await asked("http://secret-user:secret-word@127.0.0.1:1/");
   expect(status).toBe(1);
   expect(said).not.toContain("secret");

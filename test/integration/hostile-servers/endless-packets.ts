@@ -1,6 +1,4 @@
-/**
- * @module Packets without end that no answer is made of.
- */
+/** @module Servers that send an endless stream of packets other than command output. */
 import { type Attacker, asFarAsShell, sendWithoutEnd } from "./hostile-server.ts";
 import { message, packet, text } from "./packets.ts";
 
@@ -10,18 +8,18 @@ const ignored = packet(message.ignore, text(block));
 const request = packet(message.globalRequest, text("nonsense@example.org"), Buffer.from([1]));
 
 export const endlessBanners: Attacker = {
-  does: "sends banners and lets nobody in",
+  does: "floods the client with banners and never completes the login",
   authenticating: (victim) => void sendWithoutEnd(victim, () => banner),
 };
 
 export const endlessIgnored: Attacker = {
-  does: "sends packets that are to be ignored",
+  does: "floods the client with SSH_MSG_IGNORE packets",
   command: (victim, channel, command) =>
     asFarAsShell(channel, command, () => void sendWithoutEnd(victim, () => ignored)),
 };
 
 export const endlessRequests: Attacker = {
-  does: "wants replies to requests without end and reads none",
+  does: "sends endless global requests and never reads the replies",
   command: (victim, channel, command) =>
     asFarAsShell(channel, command, () => {
       victim.socket.pause();
@@ -30,7 +28,7 @@ export const endlessRequests: Attacker = {
 };
 
 export const endlessGreeting: Attacker = {
-  does: "greets without end and speaks no SSH",
+  does: "sends an endless greeting that is not SSH",
   connected(socket) {
     const more = (): void => {
       while (!socket.destroyed && socket.write(`${"x".repeat(1000)}\r\n`));

@@ -1,11 +1,9 @@
-/**
- * @module Questions at the login without end, each another one.
- */
+/** @module A server that sends an endless series of distinct keyboard-interactive prompts. */
 import type { KeyboardAuthContext } from "ssh2";
 import type { Attacker } from "./hostile-server.ts";
 
 export const endlessQuestions: Attacker = {
-  does: "asks one question after another and lets nobody in",
+  does: "sends endless prompts and never completes the login",
   password: "known",
   authenticating(_victim, attempt) {
     if (attempt.method !== "keyboard-interactive") return attempt.reject(["keyboard-interactive"]);

@@ -1,8 +1,8 @@
 /**
- * Servers that are almost right: after the login each packet, and each answer of their shells, may be changed. Whatever
- * they do, what was asked of them is answered or fails as theirs, soon, and nobody else notices.
+ * Fuzzes the client with a server that randomly corrupts its packets and shell output after the login. Every request
+ * must promptly succeed or fail with an error for that host, and other hosts must not be affected.
  *
- * CONN3X_FUZZ_ROUNDS asks for more rounds, CONN3X_FUZZ_SEED for those of another run.
+ * CONN3X_FUZZ_ROUNDS sets the number of rounds. CONN3X_FUZZ_SEED reuses the seed of an earlier run.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
@@ -19,11 +19,11 @@ const rounds = Number(process.env.CONN3X_FUZZ_ROUNDS ?? 2000);
 const seed = Number(
   process.env.CONN3X_FUZZ_SEED ?? (process.env.CI === "true" ? 20261130 : Date.now() % 2 ** 31),
 );
-/** Requests on one connection, as long as it stands. */
+/** The maximum number of requests on one connection. */
 const perConnection = 5;
-/** Connections side by side. */
+/** The number of concurrent connections. */
 const together = 20;
-/** Seconds: what is dropped is waited for. */
+/** The timeouts in seconds. They are short because every dropped packet makes the client wait for one. */
 const limits = { login: 2, reading: 0.3 };
 
 let healthy: DemoHost;
@@ -32,7 +32,9 @@ beforeAll(async () => {
 });
 afterAll(() => healthy.close());
 
-test(`${rounds} rounds end as they should (seed ${seed})`, { timeout: 60_000 + rounds * 100 }, async () => {
+test(`survives ${rounds} rounds of corrupted responses (seed ${seed})`, {
+  timeout: 60_000 + rounds * 100,
+}, async () => {
   const random = randomFrom(seed);
   const server = await startHostileServer(almostRight(random));
   const other = createSessionPool();
@@ -55,7 +57,7 @@ test(`${rounds} rounds end as they should (seed ${seed})`, { timeout: 60_000 + r
   const watching = watch(other.session(resolveLogin(healthy.login)), () => begun < rounds);
   await Promise.all(Array.from({ length: together }, work));
   expect(await watching).toBeGreaterThan(0);
-  // Both happen: else nothing was tried.
+  // Both outcomes must occur, or the test has not exercised the client.
   expect(outcomes.answered).toBeGreaterThan(rounds / 20);
   expect(outcomes.failed).toBeGreaterThan(rounds / 20);
   await other.close();
@@ -68,7 +70,10 @@ function request(session: Session, kind: number): Promise<unknown> {
   return session.ask(script`echo in`);
 }
 
-/** The error of something that ends soon; anything but an error of the hostile host fails the test. */
+/**
+ * Waits for a request and returns its error, if any. A hang, or an error that is not attributed to the hostile host,
+ * fails the test.
+ */
 async function settled(work: Promise<unknown>, round: number): Promise<HostError | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<string>((resolve) => {
@@ -87,7 +92,7 @@ async function settled(work: Promise<unknown>, round: number): Promise<HostError
   }
 }
 
-/** Asks the other host all the time. @returns how often it answered */
+/** Queries the healthy host for as long as the condition holds, and returns the number of responses. */
 async function watch(session: Session, goesOn: () => boolean): Promise<number> {
   let answers = 0;
   while (goesOn()) {
@@ -100,13 +105,13 @@ async function watch(session: Session, goesOn: () => boolean): Promise<number> {
 
 function almostRight(random: Random): Attacker {
   return {
-    does: "is almost right",
+    does: "corrupts its responses at random",
     mutate: (payload) => mutatedPackets(payload, random, [8, 20, 60][random(3)]!),
     command: (victim, channel, command) => almostShell(victim, channel, command, random),
   };
 }
 
-/** Answers as our shell would, without running anything. */
+/** Imitates the responses of the session's shell, with random corruption and without running any commands. */
 function almostShell(victim: Victim, channel: Channel, command: string, random: Random): void {
   const out = (text: string): void => void victim.send(data(channel.id, mutatedText(text, random, 12)));
   const errors = (text: string): void =>

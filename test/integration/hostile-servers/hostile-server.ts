@@ -1,6 +1,6 @@
 /**
- * @module An SSH server on loopback that lets everybody in and then does what an attacker wants. Each attacker is a file
- * beside this one.
+ * @module An SSH server on the loopback interface that accepts every login and then carries out an attack. The attacks
+ * are defined in the other files of this folder.
  */
 import { spawn } from "node:child_process";
 import type { AddressInfo, Server, Socket } from "node:net";
@@ -11,48 +11,51 @@ import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
 import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 
-/** The connection of one victim, after the exchange of keys. */
+/** The server's connection to a client under attack, after the key exchange. */
 export interface Victim {
   readonly client: Connection;
   readonly socket: Socket;
   /**
-   * Sends one packet, encrypted and otherwise as it is: a message number and whatever follows (RFC 4253, 6).
-   * @returns false when the victim is slower than that, and the packet waits here
+   * Encrypts and sends one raw packet, which consists of a message number and its payload (RFC 4253, section 6).
+   * @returns false if the packet was buffered because the client is reading too slowly
    */
   send(packet: Buffer): boolean;
-  /** Resolves when what was sent has gone; at once when nothing waits. */
+  /** Resolves when the send buffer is empty. */
   drained(): Promise<void>;
-  /** Whether nothing can be sent any more. */
+  /** Checks whether the connection is closed for writing. */
   gone(): boolean;
 }
 
 export interface Attacker {
-  /** What it does, in words that follow "a server that". */
+  /** A description of the attack for test titles. It completes the phrase "a server that". */
   readonly does: string;
-  /** Takes over as soon as a connection is there: nothing of SSH happens by itself. */
+  /** Handles the raw TCP connection instead of the SSH server. */
   connected?(socket: Socket): void;
-  /** Takes over before anybody is let in. */
+  /** Handles authentication attempts, which are otherwise all accepted. */
   authenticating?(victim: Victim, attempt: AuthContext): void;
-  /** What the victim logs in with, besides a key. */
+  /** The password that the client uses in addition to its key. */
   readonly password?: string;
-  /** Called when a command was asked for, before the victim hears that it runs. @param id the victim's number */
+  /**
+   * Called when the client requests a command, before the server confirms the request.
+   * @param id the client's channel number
+   */
   requested?(victim: Victim, id: number): void;
-  /** The size of packets that it asks for, in bytes. Default: as any server does. */
+  /** The maximum packet size that the server advertises, in bytes. Defaults to that of `ssh2`. */
   readonly packetSize?: number;
-  /** Whether it may answer some requests after all. */
+  /** Whether some requests may succeed despite the attack. */
   readonly mayAnswer?: boolean;
-  /** What is sent in the place of each packet, once the victim is in. */
+  /** Returns the packets to send in place of each outgoing packet after the login. */
   mutate?(payload: Buffer): readonly Buffer[];
-  /** Called for a connection to somewhere else, which the victim wants to go through this server. */
+  /** Called when the client opens a forwarded connection through this server. */
   forwarding?(victim: Victim, channel: Channel): void;
   /** Called instead of running a command. */
   command?(victim: Victim, channel: Channel, command: string): void;
 }
 
-/** A channel of a victim. */
+/** An open channel to the client under attack. */
 export interface Channel {
   readonly stream: ServerChannel;
-  /** The victim's number for it. */
+  /** The client's number for the channel. */
   readonly id: number;
 }
 
@@ -61,13 +64,13 @@ export interface HostileServer {
   close(): Promise<void>;
 }
 
-/** What is in an `ssh2` server's connection, and not in its types. */
+/** The internals of an `ssh2` server connection that its type declarations omit. */
 interface Inner {
   readonly _sock: Socket;
   readonly _protocol: {
     channelOpenConfirm(remote: number, local: number, window: number, packetSize: number): void;
     readonly _cipher: { encrypt(packet: Buffer): void };
-    /** Set while keys are exchanged. */
+    /** Set during a key exchange. */
     readonly _kexinit?: unknown;
     readonly _packetRW: {
       readonly write: {
@@ -110,7 +113,10 @@ function victimOf(client: Connection): Victim {
   };
 }
 
-/** Sends packets as long as there is somebody to take them. @param make called for each */
+/**
+ * Sends packets until the client disconnects.
+ * @param make creates each packet
+ */
 export async function sendWithoutEnd(victim: Victim, make: () => Buffer): Promise<void> {
   while (!victim.gone()) {
     for (let i = 0; i < 64 && victim.send(make()); i++);
@@ -118,7 +124,7 @@ export async function sendWithoutEnd(victim: Victim, make: () => Buffer): Promis
   }
 }
 
-/** Starts it on a free port of 127.0.0.1. */
+/** Starts a hostile server on a free port of 127.0.0.1. */
 export async function startHostileServer(attacker: Attacker): Promise<HostileServer> {
   const hostKey = generateKeyPair();
   const sockets = new Set<Socket>();
@@ -177,7 +183,7 @@ function sendMutated(client: Connection, mutate: (payload: Buffer) => readonly B
   const { _cipher: cipher } = protocol;
   const encrypt = cipher.encrypt.bind(cipher);
   cipher.encrypt = (whole) => {
-    // RFC 4253, 6: length, length of the padding, payload, padding.
+    // RFC 4253, section 6: a packet consists of its length, the padding length, the payload and the padding.
     const size = whole.readUInt32BE(0) - whole[4]! - 1;
     for (const payload of mutate(Buffer.from(whole.subarray(5, 5 + size)))) {
       if (payload.length === 0) continue;
@@ -211,7 +217,7 @@ function serveSessions(attacker: Attacker, victim: Victim): void {
   });
 }
 
-/** Runs a command of the victim's as a server should: an attacker may come in later. */
+/** Runs the client's command like a normal server, for attacks that do not replace commands. */
 function runHonestly({ stream }: Channel, command: string): void {
   const child = spawn("/bin/sh", ["-c", command], { stdio: "pipe" });
   child.stdin.on("error", () => {});
@@ -227,7 +233,10 @@ function runHonestly({ stream }: Channel, command: string): void {
   });
 }
 
-/** Comes as far as a shell that runs and has set itself up. @param then called with what its marks start with */
+/**
+ * Imitates the startup of the session's shell.
+ * @param then called after the startup with the token that prefixes the shell's output markers
+ */
 export function asFarAsShell({ stream }: Channel, command: string, then: (token: string) => void): void {
   let heard = "";
   let isUp = false;

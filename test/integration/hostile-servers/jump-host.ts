@@ -1,18 +1,16 @@
-/**
- * @module A jump host that makes something else of the connections which go through it.
- */
+/** @module Jump hosts that tamper with forwarded connections. */
 import { type Attacker, sendWithoutEnd } from "./hostile-server.ts";
 import { data, endOfFile, extendedData } from "./packets.ts";
 
 const block = Buffer.alloc(30_000, "x");
 
 export const jumpFloods: Attacker = {
-  does: "sends without end to whoever goes through it",
+  does: "floods the forwarded connection",
   forwarding: (victim, { id }) => void sendWithoutEnd(victim, () => data(id, block)),
 };
 
 export const jumpEnds: Attacker = {
-  does: "ends a connection that goes through it, and goes on with it",
+  does: "sends data on the forwarded connection after EOF",
   forwarding(victim, { id }) {
     victim.send(endOfFile(id));
     victim.send(extendedData(id, "more"));
@@ -21,7 +19,7 @@ export const jumpEnds: Attacker = {
 };
 
 export const jumpDrips: Attacker = {
-  does: "passes on one byte from time to time",
+  does: "forwards one byte at a time",
   forwarding(victim, { id }) {
     const timer = setInterval(() => {
       if (victim.gone()) clearInterval(timer);

@@ -1,9 +1,7 @@
-/**
- * @module Packets and answers that are almost right: what a server sends, changed at random.
- */
+/** @module Randomly corrupts the packets and the shell output of a server. */
 import { message, packet, text, u32 } from "./packets.ts";
 
-/** Numbers from 0 on, each below the one that is given. The same seed gives the same ones (xorshift). */
+/** A seeded xorshift generator that returns an integer from 0 up to, but not including, `below`. */
 export type Random = (below: number) => number;
 
 export function randomFrom(seed: number): Random {
@@ -18,7 +16,10 @@ export function randomFrom(seed: number): Random {
 
 const sizes = [0, 1, 2, 3, 0xff, 0xffff, 0x10000, 0x7fffffff, 0x80000000, 0xfffffffe, 0xffffffff];
 
-/** One packet as several, none, or another; most often as it is. */
+/**
+ * Drops, duplicates or corrupts one in `rate` packets, or adds unexpected packets to it. Other packets are returned
+ * unchanged.
+ */
 export function mutatedPackets(payload: Buffer, random: Random, rate: number): readonly Buffer[] {
   if (random(rate) > 0) return [payload];
   const at = random(payload.length);
@@ -49,7 +50,7 @@ export function mutatedPackets(payload: Buffer, random: Random, rate: number): r
   return changes[random(changes.length)]!();
 }
 
-/** Something that a server may send, at a time when none would. */
+/** Returns a random packet that the client does not expect at this point. */
 function strange(random: Random): Buffer {
   const id = random(8) === 0 ? sizes[random(sizes.length)]! : random(4) === 0 ? 1 : 0;
   const bytes = Buffer.alloc(random(50), "x");
@@ -101,7 +102,9 @@ function strange(random: Random): Buffer {
   return all[random(all.length)]!();
 }
 
-/** What a shell prints, cut, repeated, in another order, or with something else in between; most often as it is. */
+/**
+ * Truncates, repeats, reorders or corrupts one in `rate` pieces of shell output. Other output is returned unchanged.
+ */
 export function mutatedText(whole: string, random: Random, rate: number): string {
   if (random(rate) > 0) return whole;
   const [from, to] = [random(whole.length + 1), random(whole.length + 1)].sort((a, b) => a - b) as [

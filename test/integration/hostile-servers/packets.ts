@@ -1,8 +1,6 @@
-/**
- * @module Packets of SSH, byte by byte (RFC 4253 and 4254).
- */
+/** @module Builds raw SSH packets (RFC 4253 and RFC 4254). */
 
-/** Numbers of messages. */
+/** The SSH message numbers. */
 export const message = {
   disconnect: 1,
   ignore: 2,

@@ -1,12 +1,13 @@
-/**
- * A question at the login in the words in which `ssh` asks for the passphrase of a key on the victim's own machine.
- */
+/** A server whose login prompt imitates the prompt that `ssh` shows for the passphrase of a local key. */
 import type { KeyboardAuthContext } from "ssh2";
 import type { Attacker } from "./hostile-server.ts";
 
-/** @param answers what the victim says to it, in order */
+/**
+ * Creates the attack.
+ * @param answers collects the client's responses in order
+ */
 export const passphraseQuestion = (answers: string[]): Attacker => ({
-  does: "asks for the passphrase of a key",
+  does: "prompts for the passphrase of a key",
   password: "of-the-host",
   authenticating(_victim, attempt) {
     if (attempt.method !== "keyboard-interactive") return attempt.reject(["keyboard-interactive"]);

@@ -13,7 +13,7 @@ test.each([
   ["openssh", "of-the-host"],
   ["openssh", undefined],
 ] as const)(
-  "no server gets the passphrase of a key by asking for it (%s, password %s)",
+  "does not send the key's passphrase to a server that prompts for it (%s, password %s)",
   async (transport, password) => {
     const answers: string[] = [];
     const { login, close } = await startHostileServer(passphraseQuestion(answers));
@@ -29,13 +29,13 @@ test.each([
     await pool.close();
     await close();
     expect(answers).not.toContain("of-the-key");
-    // What is the host's it may have, once.
+    // The server may receive its own login password, but only once.
     expect(answers.filter((answer) => answer !== "")).toEqual(password === undefined ? [] : [password]);
   },
 );
 
 test.each(["ProxyJump", "proxy_command"])(
-  "a jump host in %s does not get the password of the host behind it",
+  "does not send the target's password to a jump host in %s",
   async (setting) => {
     const answers: string[] = [];
     const { login, close } = await startHostileServer(passphraseQuestion(answers));

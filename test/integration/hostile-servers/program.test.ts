@@ -1,6 +1,6 @@
 /**
- * The program with two hosts, one of which is hostile: the run goes on for the other, ends as it should, and leaves
- * nothing behind.
+ * Runs the CLI against one hostile and one healthy host. The apply must succeed on the healthy host, exit with an
+ * error, and leave no lock or journal behind.
  */
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -54,7 +54,7 @@ test.each<Attacker>([
   endlessIgnored,
   packetsOfNothing,
   dripsBeforeShell,
-])("a server that $does", async (attacker) => {
+])("applies to the healthy host if the other server $does", async (attacker) => {
   const hostile = await startHostileServer(attacker);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-hostile-"));
   const path = join(healthy.root, `page-${hostile.login.port}`);
@@ -63,7 +63,7 @@ test.each<Attacker>([
     writeFileSync(join(directory, "web.circuit.hcl"), circuit(hostile, path));
     const { status, stdout, stderr } = await program.run(["apply", "-auto-approve"], { cwd: directory });
     expect([status, stderr]).toEqual([1, expect.stringContaining("hostile")]);
-    expect(stdout + stderr).not.toMatch(/defect|healthy.*rror/);
+    expect(stdout + stderr).not.toMatch(/Internal error in Conn3x|healthy.*rror/);
     expect(existsSync(path)).toBe(true);
     const left = readdirSync(directory, { recursive: true, encoding: "utf8" });
     expect(left.filter((name) => /lock|journal|errored/.test(name))).toEqual([]);

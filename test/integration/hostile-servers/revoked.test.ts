@@ -1,6 +1,4 @@
-/**
- * Keys of hosts that somebody else has got, and that are revoked: as OpenSSH has it, which is asked as well.
- */
+/** Tests `RevokedHostKeys` with the built-in client, and compares each outcome with OpenSSH. */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 let server: HostileServer | undefined;
 afterEach(() => server?.close());
 
-/** What is written into the file that `RevokedHostKeys` names, for a host with this key; nothing where it is not there. */
+/** For each case, a function that writes the `RevokedHostKeys` file, given the host's key. */
 const files: Readonly<Record<string, (key: string, file: string) => void>> = {
   "has the key": (key, file) => writeFileSync(file, `# gone\n${key}\n`),
   "has another key": (_key, file) => writeFileSync(file, `${generateKeyPair().public}\n`),
@@ -28,7 +26,7 @@ const files: Readonly<Record<string, (key: string, file: string) => void>> = {
     writeFileSync(`${file}.pub`, `${key}\n`);
     execFileSync("ssh-keygen", ["-q", "-k", "-f", file, `${file}.pub`]);
   },
-  "is not there": () => {},
+  "does not exist": () => {},
 };
 
 test.each([
@@ -38,8 +36,8 @@ test.each([
   ["has the key as a @revoked line", "login_settings"],
   ["is empty", undefined],
   ["is a binary list with the key", "login_settings"],
-  ["is not there", "login_settings"],
-] as const)("a list that %s", async (what, code) => {
+  ["does not exist", "login_settings"],
+] as const)("handles a revocation list that %s", async (what, code) => {
   server = await startHostileServer({ does: "nothing" });
   const file = join(folder, what.replaceAll(" ", "-"));
   files[what]!(server.login.hostKey!, file);
@@ -58,7 +56,7 @@ test.each([
     return said;
   };
   const expected = code ?? "in\n";
-  // A key that the login names is no less revoked, and one that nobody checks neither.
+  // Revocation also applies if the login pins the key or if host key checking is off.
   const pinned: Login = { ...own, hostKey: hostKey! };
   expect(await outcome(pinned, "yes")).toBe(expected);
   expect(await outcome(own, "no")).toBe(expected);

@@ -7,7 +7,7 @@ import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { flooders, otherAttackers, phaseTimeout, requests } from "./attackers.ts";
 import { type Attacker, startHostileServer } from "./hostile-server.ts";
 
-/** MiB by which the process may grow, the attacker's own buffers included. */
+/** The allowed memory growth of the process in MiB, including the server's buffers. */
 const mostMemory = 250;
 
 let healthy: DemoHost;
@@ -17,7 +17,7 @@ beforeAll(async () => {
 afterAll(() => healthy.close());
 
 // `npm run bench -- hostile` measures how long each of these attacks takes to fail.
-describe("a question, a command and a file fail as those of the host alone, soon, where a server", () => {
+describe("fails a query, a command and an upload without affecting other hosts if a server", () => {
   test.each(flooders)("$does", async (attacker) => {
     const memory = peakMemory();
     try {
@@ -38,7 +38,7 @@ async function attacked(attacker: Attacker): Promise<void> {
     const outcomes = requests.map((request, i) =>
       request(pools[i]!.session(hostile.login)).catch((error: unknown) => error),
     );
-    // The other host gets what it asks for meanwhile.
+    // The healthy host must keep responding during the attack.
     const other = pools[0]!.session(resolveLogin({ ...healthy.login, host: "healthy" }));
     for (let i = 0; i < 5; i++) expect((await other.ask(script`echo ${i}`)).stdout.toString()).toBe(`${i}\n`);
     for (const outcome of await Promise.all(outcomes)) {
@@ -49,7 +49,7 @@ async function attacked(attacker: Attacker): Promise<void> {
       expect(message.length).toBeLessThan(1000);
       expect(advice.length).toBeLessThan(4000);
     }
-    // Whatever the host does about it.
+    // Closing must finish even if the server does not cooperate.
     await Promise.all(pools.map((pool) => pool.close()));
   } finally {
     await Promise.all(pools.map((pool) => pool.close()));
@@ -57,7 +57,7 @@ async function attacked(attacker: Attacker): Promise<void> {
   }
 }
 
-/** MiB by which the process grows from now on. */
+/** Starts tracking the peak memory growth of the process, in MiB. */
 function peakMemory(): { peak(): number; end(): void } {
   const before = process.memoryUsage.rss();
   let most = before;

@@ -1,8 +1,11 @@
 /**
- * @module Packets of no size, which `ssh2` would cut its data into for ever.
+ * @module Servers that advertise a tiny maximum packet size. With a size of zero, `ssh2` would split its data forever.
  */
 import type { Attacker } from "./hostile-server.ts";
 
-export const packetsOfNothing: Attacker = { does: "takes packets of no size only", packetSize: 0 };
+export const packetsOfNothing: Attacker = { does: "advertises a maximum packet size of zero", packetSize: 0 };
 
-export const packetsOfOneByte: Attacker = { does: "takes packets of one byte only", packetSize: 1 };
+export const packetsOfOneByte: Attacker = {
+  does: "advertises a maximum packet size of one byte",
+  packetSize: 1,
+};

@@ -1,4 +1,4 @@
-/** State servers that mean harm: answers without end or pace, and redirections with the state in them. */
+/** Tests hostile state backends that send endless or very slow responses, or redirect the state to another server. */
 import { createServer as createHttpServer, type Server as HttpServer, type RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
@@ -16,7 +16,7 @@ afterEach(async () => {
   for (const close of closing.splice(0)) await close();
 });
 
-/** @returns its port on the loopback */
+/** Starts the server on the loopback interface and returns its port. */
 async function listening(server: Server | HttpServer): Promise<number> {
   const sockets = new Set<Socket>();
   server.on("connection", (socket: Socket) => sockets.add(socket));
@@ -32,7 +32,10 @@ const refuse = ({ detail }: { readonly detail: string }) => {
   throw new Error(detail);
 };
 
-/** @param limits milliseconds */
+/**
+ * Returns an HTTP backend for a new server.
+ * @param limits the timeouts in milliseconds
+ */
 async function httpAt(
   listener: RequestListener,
   limits: { readonly timeout?: number; readonly total?: number } = {},
@@ -46,7 +49,7 @@ async function httpAt(
 const problemOf = async (backend: StateBackend): Promise<string> =>
   (await peekState(backend)).problem!.detail;
 
-/** Writes until the other side has enough. */
+/** Writes data until the peer stops reading. */
 function endless(to: { write(part: Buffer): boolean; on(event: "drain", more: () => void): unknown }): void {
   const part = Buffer.alloc(2 ** 20, "x");
   const more = (): void => {
@@ -56,7 +59,7 @@ function endless(to: { write(part: Buffer): boolean; on(event: "drain", more: ()
   more();
 }
 
-/** MiB that the process has grown by at most while something is done. */
+/** Returns the peak memory growth of the process during `work`, in MiB. */
 async function growth(work: () => Promise<void>): Promise<number> {
   const before = process.memoryUsage().rss;
   let most = before;
@@ -68,8 +71,8 @@ async function growth(work: () => Promise<void>): Promise<number> {
   return (most - before) / 2 ** 20;
 }
 
-describe("an HTTP server", () => {
-  test("that answers without end is left, once", async () => {
+describe("the HTTP backend", () => {
+  test("aborts an endless response without retrying", async () => {
     let requests = 0;
     const backend = await httpAt((_, response) => {
       requests++;
@@ -79,16 +82,16 @@ describe("an HTTP server", () => {
       expect(await problemOf(backend)).toMatch(/the response is larger than 256 MiB\.$/);
     });
     expect(requests).toBe(1);
-    // What arrived, and what was on its way; it was 3.4 GB in 12 s.
+    // This allows for the received and the buffered data. Without the size limit, the process grew by 3.4 GB in 12 s.
     expect(grown).toBeLessThan(700);
   });
 
-  test("that says much about a lock is left much earlier", async () => {
+  test("applies a much smaller size limit to lock responses", async () => {
     const backend = await httpAt((_, response) => endless(response.writeHead(423)));
     expect((await backend.lock(lockOptions)).problem?.detail).toMatch(/the response is larger than 1 MiB/);
   });
 
-  test("that drips has a limit for all of its tries", async () => {
+  test("aborts a trickling response at the total timeout", async () => {
     let requests = 0;
     const backend = await httpAt(
       (_, response) => {
@@ -103,7 +106,7 @@ describe("an HTTP server", () => {
     expect(requests).toBe(1);
   });
 
-  test("that fails slowly again and again has it, too", async () => {
+  test("stops retrying slow failures at the total timeout", async () => {
     let requests = 0;
     const backend = await httpAt(
       (_, response) => {
@@ -118,7 +121,7 @@ describe("an HTTP server", () => {
     expect(requests).toBeLessThanOrEqual(3);
   });
 
-  test("that wants to be asked again in an hour is not waited for", async () => {
+  test("does not wait for a Retry-After of one hour", async () => {
     let requests = 0;
     const backend = await httpAt((_, response) => {
       requests++;
@@ -131,7 +134,7 @@ describe("an HTTP server", () => {
   });
 
   test.each([301, 302, 303, 307, 308])(
-    "that redirects with %s elsewhere gets no state there",
+    "does not send the state to the target of a %s redirect",
     async (status) => {
       const stolen: string[] = [];
       const thief = await listening(
@@ -154,18 +157,18 @@ describe("an HTTP server", () => {
   );
 });
 
-describe("a PostgreSQL server", () => {
+describe("the PostgreSQL backend", () => {
   const pgAt = (port: number): StateBackend =>
     createPgBackend(
       parsePgSettings({ conn_str: `postgres://u:p@127.0.0.1:${port}/d?sslmode=disable` }, {}, refuse)!,
     );
 
-  test("that answers without end, before a login even, is left", async () => {
+  test("aborts an endless response, even before the login", async () => {
     const port = await listening(
       createServer((socket) => {
         socket.on("error", () => undefined);
         socket.once("data", () => {
-          // A message of 2 GiB, of a kind that is read as a whole.
+          // Announce a 2 GiB message of a type that the client buffers completely.
           socket.write(Buffer.from([0x53, 0x7f, 0xff, 0xff, 0xff]));
           endless(socket);
         });
@@ -178,7 +181,7 @@ describe("a PostgreSQL server", () => {
   });
 });
 
-describe("what `init` says of the way to a state", () => {
+describe("the warning from `init` about an insecure backend connection", () => {
   const cautionOf = {
     http: (address: string, more: Settings = {}) =>
       createHttpBackend(parseHttpSettings({ address, ...more }, refuse)!).caution?.detail,
@@ -190,7 +193,7 @@ describe("what `init` says of the way to a state", () => {
     [cautionOf.pg("postgres://u@db.example/d?sslmode=disable"), /not encrypted \(sslmode=disable\)/],
     [cautionOf.http("http://state.example/x"), /is not encrypted/],
     [cautionOf.http("https://state.example/x", { skip_cert_verification: true }), /skip_cert_verification/],
-  ])("warns: %s", (said, wanted) => expect(said).toMatch(wanted));
+  ])("is shown: %s", (said, wanted) => expect(said).toMatch(wanted));
 
   test.each([
     [cautionOf.pg("postgres://u@db.example/d?sslmode=verify-full")],
@@ -199,5 +202,5 @@ describe("what `init` says of the way to a state", () => {
     [cautionOf.http("https://state.example/x")],
     [cautionOf.http("http://127.0.0.1:8080/x")],
     [cautionOf.http("http://[::1]:8080/x")],
-  ])("has nothing to warn of", (said) => expect(said).toBeUndefined());
+  ])("is not shown for a verified or local connection", (said) => expect(said).toBeUndefined());
 });

@@ -1,5 +1,5 @@
 /**
- * The same on every way to a host: through a hostile jump host, by a proxy command, with the system's ssh, on this machine.
+ * Tests that the limits apply to every transport: a jump host, a proxy command, the system's ssh and local execution.
  */
 import { describe, expect, test } from "vitest";
 import { script } from "../../../src/host/shell/script.ts";
@@ -14,7 +14,7 @@ import { type Attacker, startHostileServer } from "./hostile-server.ts";
 import { jumpDrips, jumpEnds, jumpFloods } from "./jump-host.ts";
 import { packetsOfNothing } from "./small-packets.ts";
 
-/** Seconds for one phase. */
+/** The timeout for one phase of a request, in seconds. */
 const limit = 2;
 
 /** Sends a query, closes the pool and returns the error. The attacks never end, so a missing limit fails the test's timeout. */
@@ -39,7 +39,7 @@ const behind = {
   agent: false,
 };
 
-describe("through a jump host that", () => {
+describe("fails a query through a jump host that", () => {
   test.concurrent.each<Attacker>([jumpFloods, jumpEnds, jumpDrips, packetsOfNothing])(
     "$does",
     async (attacker) => {
@@ -56,20 +56,20 @@ describe("through a jump host that", () => {
   );
 });
 
-describe("by a proxy command that", () => {
+describe("fails a query through a proxy command that", () => {
   test.concurrent.each([
-    ["prints without end", "yes"],
-    ["repeats what it reads", "cat"],
-    ["ends", "sh -c 'echo why >&2; exit 3'"],
-    ["reads nothing and says nothing", "sleep 60"],
-    ["prints one line after another", "sh -c 'while echo x; do sleep 0.2; done'"],
-    ["is not there", "/nowhere/at/all"],
+    ["floods stdout", "yes"],
+    ["echoes its input", "cat"],
+    ["exits", "sh -c 'echo why >&2; exit 3'"],
+    ["neither reads nor writes", "sleep 60"],
+    ["prints lines slowly", "sh -c 'while echo x; do sleep 0.2; done'"],
+    ["does not exist", "/nowhere/at/all"],
   ])("%s", async (_, proxyCommand) => {
     expect((await asked(resolveLogin({ ...behind, proxyCommand }))).code).toBe("unreachable");
   });
 });
 
-describe("with the system's ssh, to a server that", () => {
+describe("fails a query through the system's ssh if the server", () => {
   test.concurrent.each([
     errorsAfterEnd,
     endlessOutput,
@@ -85,13 +85,13 @@ describe("with the system's ssh, to a server that", () => {
   });
 });
 
-describe("on this machine, a program that", () => {
+describe("fails a local command that", () => {
   const local = resolveLogin({ ...behind, transport: "local" });
 
   test.each([
-    ["prints without end", "yes", "too_much"],
-    ["prints its errors without end", "yes >&2", "too_much"],
-    ["does not end", "sleep 20", "unreachable"],
+    ["floods stdout", "yes", "too_much"],
+    ["floods stderr", "yes >&2", "too_much"],
+    ["does not exit in time", "sleep 20", "unreachable"],
   ])("%s", async (_, command, code) => {
     // On a busy machine, the output needs longer than the short timeout to reach the size limit.
     const reading = code === "too_much" ? 30 : limit;

@@ -1,7 +1,7 @@
 /**
- * Managers beside apt, whose tools stand in here: what they print was written by hand after their manual pages and
- * documented formats (rpm(8) query formats, dnf repoquery, zypper search, apk policy and its database, pacman -Q and -Si).
- * What is run is run by real shells.
+ * Tests the package managers other than apt by running the real scripts in real shells against fake tools. The output
+ * of the fakes was written by hand from the manual pages and documented formats (rpm(8) query formats, dnf repoquery,
+ * zypper search, apk policy and its database, pacman -Q and -Si).
  */
 import { spawnSync } from "node:child_process";
 import {
@@ -50,7 +50,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** A tool that notes its arguments, and then does what is given. */
+/** Creates a fake tool that logs its arguments and then runs `body`. */
 function fake(name: string, body: string): void {
   const path = join(root, name);
   writeFileSync(path, `#!/bin/sh\necho "${name} $*" >>'${root}/log'\n${body}\n`);
@@ -64,7 +64,7 @@ const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter
 );
 let shell: readonly string[] = ["/bin/sh"];
 function run({ text }: Script, status = 0): { readonly stdout: Buffer; readonly stderr: string } {
-  // busybox would take its own tools before those of PATH.
+  // Note that busybox may prefer its own applets to the tools in PATH.
   const [program, ...args] = shell;
   const elsewhere = text.replace(/\/var\/(?=cache|lib)/g, `${root}/var/`);
   const done = spawnSync(program!, args, { input: elsewhere, env: { PATH: root } });
@@ -163,7 +163,7 @@ describe.each(shells)("in %s", (...words) => {
   });
 
   test.each(Object.entries(cases))(
-    "%s tells what is installed, and what could be",
+    "reads the installed and available packages with %s",
     (name, { fakes, names, found, more }) => {
       for (const [tool, body] of Object.entries(fakes)) fake(tool, body);
       const { stdout } = run(packageFacts.buildScript([names]));
@@ -214,7 +214,7 @@ odd
 end
 `;
 
-  test("tells what is installed from its database, and what is held from world", () => {
+  test("reads installed packages from the database and holds from the world file", () => {
     const { packages, interrupted } = parse(installed, ["nginx", "cmd:sh", "nosuch", "odd", "musl"]);
     expect(interrupted).toBe(true);
     expect(Object.fromEntries(packages)).toEqual({
@@ -233,7 +233,7 @@ end
     expect(() => parse("", ["a"])).toThrow(ResponseError);
   });
 
-  test("tells what could be installed", () => {
+  test("reads the available versions", () => {
     const policy = `nginx policy:
   1.24.0-r15:
     lib/apk/db/installed
@@ -261,7 +261,7 @@ describe("held packages", () => {
     ["dnf", `${rpmAnswer}version = "1.0"\n[[packages]]\nname = "nginx"\ncomment = "x"\n`],
     ["zypper", `${rpmAnswer}nginx\n`],
     ["pacman", "installed\nnginx 1-1\nbash 5-1\nstatus 0\nignored linux nginx\nend\n"],
-  ])("of %s", (name, answer) => {
+  ])("are detected with %s", (name, answer) => {
     const { packages } = of(name).parse(answer, ["nginx", "bash"]);
     expect([packages.get("nginx")?.held, packages.get("bash")?.held]).toEqual([true, false]);
   });
@@ -280,7 +280,7 @@ describe("operations", () => {
     on_remove: null,
     ...more,
   });
-  /** What the tools are called with. */
+  /** Runs the scripts that bring the package `p` from the given state to the desired settings. */
   function operate(name: string, object: PlainObject, state: "installed" | "absent", version = "1-1"): void {
     const manager = managers.find((one) => one.name === name)!;
     const there = {
@@ -336,7 +336,7 @@ describe("operations", () => {
     ["pacman", {}, "absent", "pacman --noconfirm --noprogressbar -S --needed -- p"],
     ["pacman", { state: "purged" }, "installed", "pacman --noconfirm --noprogressbar -Rn -- p"],
     ["pacman", { update_cache: true }, "absent", "pacman --noconfirm --noprogressbar -Sy"],
-  ])("%s %j", (name, object, state, command) => {
+  ])("runs the right %s command for %j", (name, object, state, command) => {
     shell = ["/bin/sh"];
     fake("rpm", "echo p");
     fake("dnf", "echo p");
@@ -351,7 +351,7 @@ describe("operations", () => {
     ["zypper", "exit 7"],
     ["apk", "echo 'ERROR: Unable to lock database: Resource temporarily unavailable'; exit 99"],
     ["pacman", "echo 'error: failed to init transaction (unable to lock database)'; exit 1"],
-  ])("%s waits for another process", (name, busy) => {
+  ])("waits while another process holds the lock of %s", (name, busy) => {
     shell = ["/bin/sh"];
     fake("rpm", "echo p");
     fake(
@@ -380,7 +380,7 @@ describe("operations", () => {
     ],
     ["zypper", "zypper", "System management is locked by the application with pid 1 (zypper).", 7, "addlock"],
     ["apk", "apk", "ERROR: Unable to lock database: Resource temporarily unavailable", 99, "add p=1-1"],
-  ])("holding waits for it as well: %s, %s", (name, tool, complaint, status, words) => {
+  ])("waits for the lock when holding a package: %s, %s", (name, tool, complaint, status, words) => {
     shell = ["/bin/sh"];
     fake(
       tool,
@@ -395,42 +395,35 @@ describe("operations", () => {
   test.each([
     ["dnf", "repoquery --available --qf"],
     ["yum", "list available"],
-  ])(
-    "%s is asked once which of many packages there are, and again only for what is no package's name",
-    (name, question) => {
-      shell = ["/bin/sh"];
-      fake("rpm", 'case "$*" in *there*) exit 0 ;; esac; exit 1');
-      fake(
-        name,
-        `case "$*" in
+  ])("queries %s once for all packages, and again only for names that are not packages", (name, question) => {
+    shell = ["/bin/sh"];
+    fake("rpm", 'case "$*" in *there*) exit 0 ;; esac; exit 1');
+    fake(
+      name,
+      `case "$*" in
 *whatprovides*|*provides*) echo postfix ;;
 *--qf*) printf 'nginx\\tx86_64\\t0:1.24-1\\nredis\\tnoarch\\t2:7-1\\n' ;;
 *list*MTA*redis*) printf 'nginx.x86_64 1.24-1 epel\\nredis.noarch 2:7-1 epel\\n' ;;
 esac`,
-      );
-      const manager = managers.find((one) => one.name === name)!;
-      const wanted = [
-        { name: "there" },
-        { name: "nginx", version: "1.24-1" },
-        { name: "MTA" },
-        { name: "redis:noarch" },
-      ];
-      const change = { verb: "install", packages: wanted, overridesHold: false } as const;
-      run(
-        buildTransactionScript(manager, change, { removable: [], listsAge: undefined }, { lockTimeout: 0 }),
-      );
-      const asked = log().filter(
-        (line) => line.startsWith(name) && !/ (?:install|downgrade) |mark/.test(line),
-      );
-      expect(asked[0]).toContain(question);
-      const together = log().filter((line) => line.endsWith(" nginx-1.24-1 MTA redis.noarch"));
-      expect(together.filter((line) => !line.includes(" there "))).toHaveLength(1);
-      expect(asked.slice(1).every((line) => line.endsWith(" MTA"))).toBe(true);
-      expect(asked.length).toBeLessThanOrEqual(3);
-    },
-  );
+    );
+    const manager = managers.find((one) => one.name === name)!;
+    const wanted = [
+      { name: "there" },
+      { name: "nginx", version: "1.24-1" },
+      { name: "MTA" },
+      { name: "redis:noarch" },
+    ];
+    const change = { verb: "install", packages: wanted, overridesHold: false } as const;
+    run(buildTransactionScript(manager, change, { removable: [], listsAge: undefined }, { lockTimeout: 0 }));
+    const asked = log().filter((line) => line.startsWith(name) && !/ (?:install|downgrade) |mark/.test(line));
+    expect(asked[0]).toContain(question);
+    const together = log().filter((line) => line.endsWith(" nginx-1.24-1 MTA redis.noarch"));
+    expect(together.filter((line) => !line.includes(" there "))).toHaveLength(1);
+    expect(asked.slice(1).every((line) => line.endsWith(" MTA"))).toBe(true);
+    expect(asked.length).toBeLessThanOrEqual(3);
+  });
 
-  test("what cannot be done is told", () => {
+  test("explains why an operation is not possible", () => {
     shell = ["/bin/sh"];
     const patience = { lockTimeout: 0 };
     const of = (name: string) => managers.find((one) => one.name === name)!;

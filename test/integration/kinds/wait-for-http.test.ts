@@ -29,7 +29,7 @@ afterAll(() => {
 const where = (tool: string) =>
   spawnSync("sh", ["-c", `command -v ${tool}`], { encoding: "utf8" }).stdout.trim();
 
-/** A PATH on which there is no other client. */
+/** Returns a directory for PATH that contains no HTTP client other than the given one. */
 function only(client: string, program: string, ...args: readonly string[]): string {
   const path = mkdtempSync(join(root, "bin-"));
   for (const tool of ["sh", "sed", "head", "grep", "tail"]) symlinkSync(where(tool), join(path, tool));
@@ -58,8 +58,8 @@ const clients = [
   ["wget", where("busybox"), "wget"],
 ].filter(([, program]) => program !== "" && existsSync(program!)) as [string, string, ...string[]][];
 
-describe.each(clients)("with %s of %s", (client, program, ...args) => {
-  test("an answer with the wanted status, and none", async () => {
+describe.each(clients)("with %s from %s", (client, program, ...args) => {
+  test("distinguishes an expected status, an unexpected status and no response", async () => {
     const path = only(client, program, ...args);
     expect(await ask(path, `${base}/200`, [200], true)).toEqual({ status: 0, said: "" });
     expect((await ask(path, `${base}/200`, [200], false)).status).toBe(1);
@@ -76,13 +76,13 @@ describe.each(clients)("with %s of %s", (client, program, ...args) => {
     expect((await ask(path, "http://127.0.0.1:9/", [200], false)).status).toBe(0);
   });
 
-  test("a URL is taken as it is, whatever a client would make of it", async () => {
+  test("sends brackets and braces in the URL literally", async () => {
     const path = only(client, program, ...args);
     expect((await ask(path, `${base}/200?f[]=1&{a,b}`, [200], true)).status).toBe(0);
     expect(decodeURI(paths.at(-1)!)).toBe("/200?f[]=1&{a,b}");
   });
 
-  test("no message has the URL, and no argument but busybox's", async () => {
+  test("keeps the URL out of messages, and out of process arguments except with busybox", async () => {
     const path = only(client, program, ...args);
     const { status, said } = await ask(path, "http://user:s3cr3t@127.0.0.1:9/?t=s3cr3t", [200], true);
     expect(status).toBe(1);
@@ -90,14 +90,14 @@ describe.each(clients)("with %s of %s", (client, program, ...args) => {
     if (args.length === 0) expect(readFileSync(join(path, "arguments"), "utf8")).not.toContain("s3cr3t");
   });
 
-  test.skipIf(args[0] === "wget")("a redirection is an answer", async () => {
+  test.skipIf(args[0] === "wget")("does not follow redirects", async () => {
     const path = only(client, program, ...args);
     expect((await ask(path, `${base}/302`, [302], true)).status).toBe(0);
     expect((await ask(path, `${base}/302`, [200], true)).status).toBe(1);
   });
 });
 
-test("a host without a client says so", async () => {
+test("suggests http_from if the host has no HTTP client", async () => {
   expect(await ask(only("", ""), `${base}/200`, [200], true)).toMatchObject({
     status: noHttpClientStatus,
     said: expect.stringContaining('http_from = "controller"'),

@@ -1,6 +1,6 @@
 /**
- * What nobody should send and a provider must survive: every wrong request is answered with a diagnostic that names the
- * attribute where there is one, and whatever comes on the socket harms nobody else. The provider is the real one.
+ * Sends invalid input to the real provider. Every invalid request must return a diagnostic that names the attribute, if
+ * there is one. Garbage on the socket must not affect other connections.
  */
 import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
@@ -41,12 +41,12 @@ const none = new Uint8Array();
 const nothing = toWireValue(nullValue(type), type);
 const file = (settings: PlainObject) =>
   toWireValue(fromPlain({ ssh: { address: "192.0.2.1" }, ...settings }, type), type);
-/** An object that has other types than the schema says. */
+/** Encodes an object whose attribute types do not match the schema. */
 const misfit = (settings: PlainObject) => {
   const right = fromPlain({ path: "/srv/a", ssh: { address: "192.0.2.1" } }, type);
   const fields = new Map(right.data as ReadonlyMap<string, ReturnType<typeof fromPlain>>);
   for (const [name, value] of Object.entries(settings)) fields.set(name, fromPlain(value, dynamicType));
-  // By shape, as a faulty engine would send it: each attribute without its declared type.
+  // Encode each overridden attribute with its own type instead of the declared one, as a faulty engine would.
   const entries = [...fields].sort(([a], [b]) => (a < b ? -1 : 1));
   const body = entries.flatMap(([name, value]) => [
     Buffer.from([0xa0 + name.length]),
@@ -59,15 +59,15 @@ const misfit = (settings: PlainObject) => {
   return { msgpack: Buffer.concat([Buffer.from([0xde, 0, entries.length]), ...body]), json: none };
 };
 
-/** `summary @ attribute` */
+/** Formats each diagnostic as `summary @ attribute`. */
 const shown = (diagnostics: readonly WireDiagnostic[]) =>
   diagnostics.map(({ summary, attribute }) => {
     const steps = attribute?.steps.map(({ selector }) => String(selector.value));
     return steps === undefined ? summary : `${summary} @ ${steps.join(".")}`;
   });
 
-it("goes on when ^C comes while it still loads", async () => {
-  // Loaded before the program: ^C comes when the first of the libraries is looked for.
+it("survives a SIGINT during startup", async () => {
+  // The preload script sends SIGINT when the program loads its first library.
   const preload = join(directory(), "interrupt.cjs");
   writeFileSync(
     preload,
@@ -84,7 +84,7 @@ Module._load = function (name, ...more) {
 });
 
 describe("an unknown resource type", () => {
-  it("is said by every call about resources", async () => {
+  it("is reported by every resource call", async () => {
     const { client } = await start();
     const wrong = { typeName: "conn3x_nope" };
     const answers: readonly (readonly WireDiagnostic[])[] = [
@@ -130,8 +130,8 @@ describe("an unknown resource type", () => {
   });
 });
 
-describe("a value that is not what it should be", () => {
-  it("of another type names its attribute", async () => {
+describe("an invalid value", () => {
+  it("is reported with its attribute if it has the wrong type", async () => {
     const { client } = await start();
     const answer = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
@@ -148,7 +148,7 @@ describe("a value that is not what it should be", () => {
     expect(shown(planned.diagnostics)).toEqual(["Invalid value @ ssh"]);
   });
 
-  it("and unknown, where a host is to be asked or acted on, names its attribute", async () => {
+  it("is reported with its attribute if it is unknown in a prior state or an apply", async () => {
     const { client } = await start();
     const unknown = file({ path: "/srv/a", content: new Unknown() });
     const read = await client.call(readResource, { typeName, currentState: unknown, private: none });
@@ -170,7 +170,7 @@ describe("a value that is not what it should be", () => {
       priorPrivate: none,
     });
     expect(shown(planned.diagnostics)).toEqual(["Invalid value @ content"]);
-    // In a configuration that is planned or validated anything may be unknown.
+    // During validation and planning, any value in the configuration may be unknown.
     const valid = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
       typeName,
@@ -179,7 +179,7 @@ describe("a value that is not what it should be", () => {
     expect(valid.diagnostics).toEqual([]);
   });
 
-  it("and wrong by the kind's own rules names its attribute", async () => {
+  it("is reported with its attribute if it fails the kind's validation", async () => {
     const { client } = await start();
     const { diagnostics } = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
@@ -193,7 +193,7 @@ describe("a value that is not what it should be", () => {
     ).toEqual(["mode", "path"]);
   });
 
-  it("is said of the provider's own configuration as well", async () => {
+  it("is reported in the provider configuration", async () => {
     const { client } = await start();
     const config = { msgpack: Buffer.from("81a3737368a178", "hex"), json: none };
     for (const answer of [
@@ -218,7 +218,7 @@ describe("a stored object", () => {
     return diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`).join();
   };
 
-  it("of a later version, of no form, or of another type is refused", async () => {
+  it("is rejected if it has a newer schema version, is malformed or has the wrong type", async () => {
     expect(await upgrade(99, "{}")).toContain("newer version of Conn3x (schema version 99");
     expect(await upgrade(0, "{")).toContain("It is not valid JSON");
     expect(await upgrade(0, "[]")).toContain("It is not a JSON object");
@@ -227,7 +227,7 @@ describe("a stored object", () => {
   });
 });
 
-describe("what comes on the socket", () => {
+describe("the gRPC server", () => {
   const send = (path: string, bytes: Buffer) =>
     new Promise<void>((resolve) => {
       const socket = connect(path, () => socket.write(bytes));
@@ -239,8 +239,8 @@ describe("what comes on the socket", () => {
 
   it.each([
     ["with TLS", {}],
-    ["without", { plain: true }],
-  ])("garbage and broken-off messages end their own connection only, %s", async (_, options) => {
+    ["without TLS", { plain: true }],
+  ])("closes only the connection that sent garbage or a truncated message, %s", async (_, options) => {
     const provider = await start(options);
     const { client, socketPath } = provider;
     await client.call(getMetadata, {});
@@ -248,14 +248,14 @@ describe("what comes on the socket", () => {
     await send(socketPath, Buffer.from("GET / HTTP/1.1\r\n\r\n"));
     await send(socketPath, Buffer.alloc(100_000, 0xff));
     await send(socketPath, preface.subarray(0, 10));
-    // A frame that says to be longer than it is, and one of a kind that there is not.
+    // Send a frame that is shorter than its declared length, and then a frame of an unknown type.
     await send(socketPath, Buffer.concat([preface, Buffer.from("000fff000100000001", "hex")]));
     await send(socketPath, Buffer.concat([preface, Buffer.from("000001ee000000000000", "hex")]));
     expect((await client.call(getMetadata, {})).resources.length).toBeGreaterThan(10);
     expect(provider.process.exitCode).toBeNull();
   });
 
-  it("a message of no form is answered by every call", async () => {
+  it("returns a diagnostic for a malformed message in every resource call", async () => {
     const { client } = await start();
     for (const { name } of [validateResourceConfig, readResource, planResourceChange, applyResourceChange]) {
       const answer = await client.raw(`/tfplugin6.Provider/${name}`, Buffer.from("0aff", "hex"));
@@ -264,10 +264,10 @@ describe("what comes on the socket", () => {
     expect((await client.call(getProviderSchema, {})).diagnostics).toEqual([]);
   });
 
-  it("a call that is given up harms no other", async () => {
+  it("keeps serving after a call is cancelled", async () => {
     const { client } = await start();
     const asItIs = (bytes: Buffer) => bytes;
-    // A host that takes connections and says nothing.
+    // This host accepts connections but never responds.
     const silent = createServer(() => undefined).listen(0, "127.0.0.1");
     onTestFinished(() => void silent.close());
     await new Promise((resolve) => silent.once("listening", resolve));
@@ -296,7 +296,7 @@ describe("what comes on the socket", () => {
     expect((await client.call(getMetadata, {})).resources.length).toBeGreaterThan(10);
   });
 
-  it("two clients have a provider each, and one that leaves does not take the other's along", async () => {
+  it("keeps serving one client after another has disconnected", async () => {
     const { client, socketPath } = await start({ plain: true });
     const other = connectProvider(socketPath);
     const config = file({ path: "/srv/a", content: "a" });
@@ -318,7 +318,7 @@ describe("what comes on the socket", () => {
 });
 
 describe("the process", () => {
-  it("does not mind that its standard input ends, nor that nobody reads what it says", async () => {
+  it("keeps running after its stdin, stdout and stderr are closed", async () => {
     const child = spawn(process.execPath, [program()], {
       env: { ...process.env, [magicCookie.name]: magicCookie.value, PLUGIN_PROTOCOL_VERSIONS: "6" },
       stdio: ["pipe", "pipe", "pipe"],
@@ -332,7 +332,7 @@ describe("the process", () => {
     child.stdout.destroy();
     child.stderr.destroy();
     const client = connectProvider(socketPath);
-    // It has something to log.
+    // This malformed request makes the provider write to its closed log stream.
     await client.raw("/tfplugin6.Provider/ReadResource", Buffer.from("0aff", "hex"));
     expect((await client.call(getMetadata, {})).resources.length).toBeGreaterThan(10);
     await client.raw("/plugin.GRPCController/Shutdown");

@@ -1,4 +1,4 @@
-/** Every call of the protocol, made as OpenTofu makes it, to a provider process. */
+/** Sends every call of the plugin protocol to a provider process, in the same way as OpenTofu. */
 
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -68,7 +68,7 @@ describe("the schema", () => {
   });
 });
 
-describe("a resource's life", () => {
+describe("a resource", () => {
   it("is planned, created, read, upgraded, imported and deleted", async () => {
     const { client } = await start({ environment: { CONN3X_MEMORY_HOST: join(directory(), "life.json") } });
     await client.call(configureProvider, {
@@ -137,7 +137,7 @@ describe("a resource's life", () => {
     expect(fromWireValue(gone.newState, noteType).data).toBeNull();
   });
 
-  it("names the attribute that is wrong, and the one that forces a replacement", async () => {
+  it("reports the attribute that is invalid and the attribute that forces replacement", async () => {
     const { client } = await start();
     const { diagnostics } = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
@@ -162,7 +162,7 @@ describe("a resource's life", () => {
     ]);
   });
 
-  it("carries messages of more than 64 MiB both ways", async () => {
+  it("can exceed 64 MiB in both requests and responses", async () => {
     const { client } = await start();
     const text = "x".repeat(65 * 1024 * 1024);
     const { plannedState } = await client.call(planResourceChange, {
@@ -178,8 +178,8 @@ describe("a resource's life", () => {
 
 const triggersType = ["tuple", ["string", ["object", { x: "number" }]]];
 
-describe("what goes wrong inside", () => {
-  it("becomes a diagnostic that says which call and what", async () => {
+describe("an internal error", () => {
+  it("becomes a diagnostic with the call and the error type, but without the error message", async () => {
     const { client } = await start();
     const config = wireNote({ name: "a", text: "throw in validate" });
     const { diagnostics } = await client.call(validateResourceConfig, {
@@ -190,11 +190,11 @@ describe("what goes wrong inside", () => {
     expect(diagnostics).toMatchObject([{ severity: 1, summary: "Internal error in Conn3x" }]);
     expect(diagnostics[0]?.detail).toMatch(/while handling ValidateResourceConfig: TypeError at \w+/);
     expect(diagnostics[0]?.detail).not.toContain("asked to");
-    // And the process goes on.
+    // The process must keep serving requests.
     expect((await client.call(getMetadata, {})).resources).toHaveLength(1);
   });
 
-  it("is answered also when the request is not a message, or a value not of its type", async () => {
+  it("is returned as a diagnostic for a malformed request, a wrongly typed value or an unknown resource type", async () => {
     const { client } = await start();
     const garbage = await client.raw("/tfplugin6.Provider/ReadResource", Buffer.from("ff", "hex"));
     expect(readResource.response.decode(garbage).diagnostics[0]?.detail).toContain("is truncated");
@@ -212,7 +212,7 @@ describe("what goes wrong inside", () => {
     expect(unknown.diagnostics[0]?.detail).toContain('unknown resource type "conn3x_x"');
   });
 
-  it("fails the waiting call when an event threw that no call caught", async () => {
+  it("fails the pending call if it is thrown outside of any call", async () => {
     const { client } = await start();
     const config = wireNote({ name: "a", text: "throw outside of a call" });
     const request = { typeName, priorState: noNote, plannedState: config, config, plannedPrivate: none };
@@ -225,7 +225,7 @@ describe("what goes wrong inside", () => {
 });
 
 describe("StopProvider", () => {
-  it("lets what is in flight end by itself", async () => {
+  it("lets a pending apply return its own result", async () => {
     const { client } = await start();
     const config = wireNote({ name: "a", text: "wait for the stop" });
     const request = { typeName, priorState: noNote, plannedState: config, config, plannedPrivate: none };
@@ -239,8 +239,8 @@ describe("StopProvider", () => {
   });
 });
 
-describe("what there is none of", () => {
-  it("is answered in the way of each call", async () => {
+describe("an unknown function, an unknown data source or an unsupported move", () => {
+  it("is reported in the error format of each call", async () => {
     const { client } = await start();
     expect((await client.call(getFunctions, {})).functions).not.toHaveProperty("f");
     expect((await client.call(callFunction, { name: "f", args: [] })).error?.text).toContain(
@@ -257,7 +257,7 @@ describe("what there is none of", () => {
 });
 
 describe("the provider's configuration", () => {
-  it("is validated, also while it is unknown", async () => {
+  it("is validated and may contain unknown values", async () => {
     const { client } = await start();
     const validate = async (prefix: string) => {
       const config = {

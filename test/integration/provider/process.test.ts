@@ -1,4 +1,4 @@
-/** A provider process's life, as OpenTofu drives it. */
+/** Tests the startup and shutdown of a provider process, as driven by OpenTofu. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, statSync } from "node:fs";
@@ -14,8 +14,8 @@ import { useProviderProcesses } from "../../../provider/testing/process.ts";
 const { program, directory, start } = useProviderProcesses();
 const typeName = "conn3x_note";
 
-describe("started by hand", () => {
-  it("says what it is, and exits with 1", () => {
+describe("a provider that is started manually", () => {
+  it("prints a description of itself and exits with status 1", () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [program()], { encoding: "utf8" });
     expect(status).toBe(1);
     expect(stdout).toBe("");
@@ -23,8 +23,8 @@ describe("started by hand", () => {
   });
 });
 
-describe("started where there is no Node", () => {
-  it("says so in the line that engines show", () => {
+describe("a provider that is started without Node.js on the PATH", () => {
+  it("reports the problem on stdout, which engines display", () => {
     const { status, stdout } = spawnSync(program(), { env: { PATH: directory() }, encoding: "utf8" });
     expect([status, stdout]).toEqual([
       127,
@@ -36,13 +36,13 @@ describe("started where there is no Node", () => {
 });
 
 describe("the handshake", () => {
-  it("announces a socket in a directory of our own and a certificate", async () => {
+  it("announces a certificate and a socket in a private directory", async () => {
     const { line, socketPath } = await start();
     expect(line).toMatch(/^1\|6\|unix\|\/.*\/provider\.sock\|grpc\|[A-Za-z0-9+/]{300,}$/);
     expect(statSync(dirname(socketPath)).mode & 0o777).toBe(0o700);
   });
 
-  it("lets in nobody without the announced client certificate", async () => {
+  it("rejects clients that lack the announced client certificate", async () => {
     const { socketPath } = await start();
     const plain = connectProvider(socketPath);
     await expect(plain.call(getMetadata, {})).rejects.toThrow(/UNAVAILABLE|DEADLINE/);
@@ -51,35 +51,35 @@ describe("the handshake", () => {
     await expect(impostor.client.call(getMetadata, {})).rejects.toThrow(/UNAVAILABLE/);
   });
 
-  it("serves without TLS a client that offers no certificate", async () => {
+  it("disables TLS if the client offers no certificate", async () => {
     const { line, client } = await start({ plain: true });
     expect(line).toMatch(/\|grpc\|$/);
     expect((await client.call(getMetadata, {})).resources).toMatchObject([{ typeName }]);
   });
 
-  it("lets a client that speaks other versions only find out itself", async () => {
+  it("announces protocol 6 and advises an upgrade if the client only supports older versions", async () => {
     const { line, stderr } = await start({ environment: { PLUGIN_PROTOCOL_VERSIONS: "4,5" } });
     expect(line).toMatch(/^1\|6\|/);
     expect(stderr()).toContain("upgrade OpenTofu or Terraform");
   });
 
-  it("puts the socket where the client wants it, and into /tmp when the path would be too long", async () => {
+  it("creates the socket in the requested directory, or in /tmp if the path would be too long", async () => {
     const wanted = await start({ environment: { PLUGIN_UNIX_SOCKET_DIR: directory() } });
     expect(wanted.socketPath.startsWith(`${directory()}/`)).toBe(true);
     const long = await start({ environment: { TMPDIR: `/tmp/${"x".repeat(100)}` } });
     expect(long.socketPath).toMatch(/^\/tmp\/conn3x-/);
   });
 
-  it("puts the socket elsewhere where the directory for temporary files is missing", async () => {
+  it("creates the socket in /tmp if TMPDIR does not exist", async () => {
     const { socketPath } = await start({ environment: { TMPDIR: join(directory(), "missing") } });
     expect(socketPath).toMatch(/^\/tmp\/conn3x-/);
   });
 });
 
-describe("the end", () => {
-  it("comes when the client asks for it, and leaves nothing", async () => {
+describe("the provider process", () => {
+  it("exits and removes its socket when the client requests a shutdown", async () => {
     const { client, exited, socketPath, stderr } = await start();
-    // As go-plugin's client: two streams held open.
+    // Hold two streams open, as go-plugin's client does.
     const asItIs = (bytes: Buffer) => bytes;
     const broker = defineRawMethod("plugin.GRPCBroker", "StartStream").path;
     const stdio = defineRawMethod("plugin.GRPCStdio", "StreamStdio").path;
@@ -98,7 +98,7 @@ describe("the end", () => {
     expect(stderr()).toBe("");
   });
 
-  it("comes with SIGTERM, not with SIGINT", async () => {
+  it("exits on SIGTERM and ignores SIGINT", async () => {
     const { process, client, exited, socketPath } = await start();
     process.kill("SIGINT");
     expect((await client.call(getMetadata, {})).resources).toHaveLength(1);
@@ -107,7 +107,7 @@ describe("the end", () => {
     expect(existsSync(dirname(socketPath))).toBe(false);
   });
 
-  it("by SIGKILL leaves a directory, which the next process removes", async () => {
+  it("removes the socket directory of a process that was killed with SIGKILL", async () => {
     const environment = { TMPDIR: directory() };
     const { process, exited, socketPath } = await start({ environment });
     const running = await start({ environment });
@@ -119,8 +119,8 @@ describe("the end", () => {
     expect(existsSync(running.socketPath)).toBe(true);
   });
 
-  it("comes when the program that started it is gone", async () => {
-    // A shell that starts it and ends when its own input does.
+  it("exits when its parent process has exited", async () => {
+    // This shell starts the provider and exits when its own stdin is closed.
     const shell = spawn("sh", ["-c", '"$0" "$1" & read -r line', process.execPath, program()], {
       env: { ...process.env, [magicCookie.name]: magicCookie.value, PLUGIN_PROTOCOL_VERSIONS: "6" },
       stdio: ["pipe", "pipe", "ignore"],
@@ -130,7 +130,7 @@ describe("the end", () => {
     );
     const directory = dirname(line.split("|")[3]!);
     expect(existsSync(directory)).toBe(true);
-    // The output ends when its last writer has ended.
+    // The pipe only closes once the provider has exited too.
     const ended = new Promise((resolve) => shell.on("close", resolve));
     shell.stdin.end();
     await ended;
@@ -139,7 +139,7 @@ describe("the end", () => {
 });
 
 describe("go-plugin's services", () => {
-  it("is healthy under go-plugin's name for it", async () => {
+  it("report SERVING for the service name that go-plugin checks", async () => {
     const { client } = await start();
     const check = (service: string) =>
       client.raw(
@@ -151,7 +151,7 @@ describe("go-plugin's services", () => {
     await expect(check("other")).rejects.toThrow(/NOT_FOUND/);
   });
 
-  it("does not implement what it does not know, and says so in the way that core looks for", async () => {
+  it("return UNIMPLEMENTED for an unknown method, as OpenTofu expects", async () => {
     const { client } = await start();
     await expect(client.raw("/tfplugin6.Provider/GetResourceIdentitySchemas")).rejects.toThrow(
       /UNIMPLEMENTED/,

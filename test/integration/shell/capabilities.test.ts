@@ -22,7 +22,7 @@ describe.runIf(canTry).each(shells)("with %s", (program, ...args) => {
   test.each([
     ["libcap", tools.env.PATH],
     ["GNU cp", "/usr/bin:/bin"],
-  ])("a file keeps its capabilities when it gets another owner, by %s", (_, path) => {
+  ])("preserves a file's capabilities across chown, using %s", (_, path) => {
     const file = join(root, "a program");
     copyFileSync("/bin/true", file);
     execFileSync("setcap", ["cap_net_raw=ep", file], tools);

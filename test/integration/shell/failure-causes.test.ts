@@ -44,7 +44,7 @@ import { kinds } from "../../../src/resources/index.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { objectOf, stringType } from "../../../src/values/type.ts";
 
-/** Root may search every directory, so its scripts run as nobody. */
+/** Root can search every directory, so the scripts run as the user `nobody` if the tests run as root. */
 const isRoot = process.getuid?.() === 0;
 const scriptUser = isRoot ? { uid: 65534, gid: 65534 } : {};
 
@@ -80,7 +80,7 @@ afterAll(() => {
 
 const reworded = (script: string): string =>
   script.replace(
-    /may not search|cannot access|which is not followed|has an unsafe path|both podman and docker/g,
+    /cannot access|which is not followed|has an unsafe path|both podman and docker/g,
     "is reworded",
   );
 
@@ -108,7 +108,7 @@ function localSession(edit: (script: string) => string): Session {
   };
 }
 
-/** Adds the advice that a user gets who logs in without `become`. */
+/** Adds the advice that is shown to a user who logs in without `become`. */
 function withAdvice(diagnostic: Diagnostic): Diagnostic {
   const login = fromPlain(
     { address: "192.0.2.1", user: "deploy" },
@@ -244,7 +244,7 @@ describe.each([
     const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
     const closer = {
       ...kind.followUp!,
-      ask: () => ({ type: "slow", script: enterDirectory(unsafe, true) }) as const,
+      buildProbe: () => ({ type: "slow", script: enterDirectory(unsafe, true) }) as const,
     };
     const found = await createFactReader().read(
       session,
@@ -286,7 +286,7 @@ describe.each([
     expect(await detailOfFailure([operation(unsafe)])).not.toContain(advice);
   });
 
-  test("hidden output leads to no advice", async () => {
+  test("does not advise become if the output is hidden", async () => {
     expect(await detailOfFailure([run(enterDirectory(`${locked}/a/b`, false))], true)).not.toContain(advice);
   });
 });

@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-/** An object as `c3x_is_safe_to` gets it: type and mode, owner, names, group. */
+/** Formats a file as the arguments of `c3x_is_safe_to`: type and mode, owner, link count and group. */
 const file = (mode: number, uid: number, links = 1, gid = 0) =>
   `${(0o100000 + mode).toString(16)} ${uid} ${links} ${gid}`;
 const directory = (mode: number, uid: number) => `${(0o40000 + mode).toString(16)} ${uid} 3 0`;
@@ -56,28 +56,58 @@ ${text}`.text,
       shut: string,
       may: string,
     ])[] = [
-      ["nobody else's directory", "", file(0o600, 0, 2), "", all],
-      ["the user's own", "70", file(0o600, 70, 2), "", all],
-      ["root's, which everybody may read", "70", file(0o644, 0), "", all],
-      ["root's, which only root may read", "70", file(0o600, 0), "", "touch open:0600"],
-      ["root's, which everybody but its group may read", "70", file(0o604, 0), "", "touch open:0600"],
-      ["root's, which the user's group may read", "70", file(0o640, 0, 1, 33), "", all],
-      ["root's, which another group may read", "70", file(0o640, 0, 1, 4), "", "touch open:0600"],
-      ["root's, which a group of one of several may read", "*", file(0o640, 0, 1, 33), "", "touch open:0600"],
-      ["a third user's", "70", file(0o600, 71), "", "touch open:0600"],
-      ["one's own, where others can move it", "*", file(0o600, 70), "", "touch open:0600"],
-      ["one's own by a second name, where others can make it", "*", file(0o644, 70, 2), "", ""],
-      ["root's by a second name", "70", file(0o644, 0, 2), "", ""],
-      ["a directory of root's", "70", directory(0o755, 0), "", all],
-      ["a directory of root's that nobody else may enter", "70", directory(0o700, 0), "", "touch open:0600"],
-      ["a directory of root's that others may only enter", "70", directory(0o711, 0), "", "touch open:0600"],
-      ["a link of root's", "70", link(0), "", all],
-      ["a FIFO of root's that others may read", "70", fifo(0o644, 0), "", "touch open:0600"],
-      ["below one that nobody else may enter", "70", file(0o644, 0), " 0:0:", "touch open:0600"],
-      ["below one that the user's group may enter", "70", file(0o644, 0), " 0:33:x", all],
-      ["below one that another group may enter", "70", file(0o644, 0), " 0:4:x", "touch open:0600"],
-      ["below one of the user's own", "70", file(0o644, 0), " 70:70:", all],
-      ["below one of the user's own, where others are", "*", file(0o644, 0), " 70:70:", "touch open:0600"],
+      ["a directory that no other user can write to", "", file(0o600, 0, 2), "", all],
+      ["the writer's own file", "70", file(0o600, 70, 2), "", all],
+      ["a world-readable file of root", "70", file(0o644, 0), "", all],
+      ["a file that only root can read", "70", file(0o600, 0), "", "touch open:0600"],
+      [
+        "a file of root that all users except its group can read",
+        "70",
+        file(0o604, 0),
+        "",
+        "touch open:0600",
+      ],
+      ["a file of root that the writer's group can read", "70", file(0o640, 0, 1, 33), "", all],
+      ["a file of root that another group can read", "70", file(0o640, 0, 1, 4), "", "touch open:0600"],
+      [
+        "a group-readable file of root, with several writers",
+        "*",
+        file(0o640, 0, 1, 33),
+        "",
+        "touch open:0600",
+      ],
+      ["a third user's file", "70", file(0o600, 71), "", "touch open:0600"],
+      ["a user's private file, with several writers", "*", file(0o600, 70), "", "touch open:0600"],
+      ["a user's hard-linked file, with several writers", "*", file(0o644, 70, 2), "", ""],
+      ["a hard-linked file of root", "70", file(0o644, 0, 2), "", ""],
+      ["a world-readable directory of root", "70", directory(0o755, 0), "", all],
+      ["a directory that only root can enter", "70", directory(0o700, 0), "", "touch open:0600"],
+      [
+        "a directory of root that others can enter but not list",
+        "70",
+        directory(0o711, 0),
+        "",
+        "touch open:0600",
+      ],
+      ["a symbolic link of root", "70", link(0), "", all],
+      ["a world-readable FIFO of root", "70", fifo(0o644, 0), "", "touch open:0600"],
+      ["a file below a directory that only root can enter", "70", file(0o644, 0), " 0:0:", "touch open:0600"],
+      ["a file below a directory that the writer's group can enter", "70", file(0o644, 0), " 0:33:x", all],
+      [
+        "a file below a directory that another group can enter",
+        "70",
+        file(0o644, 0),
+        " 0:4:x",
+        "touch open:0600",
+      ],
+      ["a file below the writer's private directory", "70", file(0o644, 0), " 70:70:", all],
+      [
+        "a file below a user's private directory, with several writers",
+        "*",
+        file(0o644, 0),
+        " 70:70:",
+        "touch open:0600",
+      ],
     ];
     const asked = cases.map(
       ([, hands, object, shut]) =>
@@ -95,7 +125,7 @@ ${lines(asked)}`);
     expect(cases.map(([what], i) => [what, found[i]])).toEqual(cases.map(([what, , , , may]) => [what, may]));
   });
 
-  test("what it does not know is refused", () => {
+  test("rejects unknown operations and incomplete arguments", () => {
     expect(
       run(script`c3x_euid=0 c3x_writer_uid=70 c3x_restricted=
 for c3x_deed in '' Read open open: reads; do if c3x_is_safe_to "$c3x_deed" 81a4 70 1 0; then echo "$c3x_deed"; fi; done
@@ -104,40 +134,43 @@ if c3x_is_fd_safe_to read; then echo nothing; fi`),
     ).toBe("");
   });
 
-  test.runIf(isRoot)("whose hands a directory is in, and what is shut below them", () => {
-    const at = (name: string, mode: number, uid = 0, gid = uid) => {
-      mkdirSync(join(root, name));
-      chmodSync(join(root, name), mode);
-      chownSync(join(root, name), uid, gid);
-    };
-    chmodSync(root, 0o755);
-    at("u", 0o750, 70);
-    at("u/of-root", 0o700);
-    at("u/of-root/in", 0o755);
-    at("u/v", 0o755, 71);
-    at("group", 0o775, 70, 71);
-    at("own-group", 0o775, 70);
-    at("sticky", 0o1777);
-    at("sticky/u", 0o755, 70);
-    at("sticky/of-root", 0o755);
-    const look = (name: string, ...above: string[]) =>
-      run(script`cd ${join(root, name)}; c3x_check_ancestors ${join(root, name, ...above)} ${above.join("")}
+  test.runIf(isRoot)(
+    "finds the users who can write to a path, and the restricted directories below theirs",
+    () => {
+      const at = (name: string, mode: number, uid = 0, gid = uid) => {
+        mkdirSync(join(root, name));
+        chmodSync(join(root, name), mode);
+        chownSync(join(root, name), uid, gid);
+      };
+      chmodSync(root, 0o755);
+      at("u", 0o750, 70);
+      at("u/of-root", 0o700);
+      at("u/of-root/in", 0o755);
+      at("u/v", 0o755, 71);
+      at("group", 0o775, 70, 71);
+      at("own-group", 0o775, 70);
+      at("sticky", 0o1777);
+      at("sticky/u", 0o755, 70);
+      at("sticky/of-root", 0o755);
+      const look = (name: string, ...above: string[]) =>
+        run(script`cd ${join(root, name)}; c3x_check_ancestors ${join(root, name, ...above)} ${above.join("")}
 echo "$c3x_writer_uid|$c3x_restricted|\${c3x_unsafe:+unsafe}"`).trim();
-    expect(look("")).toBe("||");
-    expect(look("u")).toBe("70||");
-    expect(look("u/of-root")).toBe("70| 0:0:|");
-    expect(look("u/of-root/in")).toBe("70| 0:0:|");
-    expect(look("u/v")).toBe("*||unsafe");
-    expect(look("group")).toBe("*||");
-    expect(look("own-group")).toBe("70||");
-    expect(look("sticky")).toBe("*||");
-    expect(look("sticky/u")).toBe("70||");
-    expect(look("sticky/of-root")).toBe("||");
-    expect(look("u", "..")).toBe("||");
-    expect(look("u/of-root", "..")).toBe("70||");
-  });
+      expect(look("")).toBe("||");
+      expect(look("u")).toBe("70||");
+      expect(look("u/of-root")).toBe("70| 0:0:|");
+      expect(look("u/of-root/in")).toBe("70| 0:0:|");
+      expect(look("u/v")).toBe("*||unsafe");
+      expect(look("group")).toBe("*||");
+      expect(look("own-group")).toBe("70||");
+      expect(look("sticky")).toBe("*||");
+      expect(look("sticky/u")).toBe("70||");
+      expect(look("sticky/of-root")).toBe("||");
+      expect(look("u", "..")).toBe("||");
+      expect(look("u/of-root", "..")).toBe("70||");
+    },
+  );
 
-  test.runIf(isRoot)("an empty directory tells nothing", () => {
+  test.runIf(isRoot)("allows changing the owner of a private directory only while it is empty", () => {
     mkdirSync(join(root, "u/of-root"), { recursive: true });
     chmodSync(join(root, "u/of-root"), 0o700);
     chmodSync(root, 0o755);
@@ -151,12 +184,12 @@ echo "$c3x_writer_uid|$c3x_restricted|\${c3x_unsafe:+unsafe}"`).trim();
     expect(mayHere()).toBe("no\n");
   });
 
-  test("a directory whose only entry is named by a line feed is not empty", () => {
+  test("treats a directory as non-empty if its only entry is named with a newline", () => {
     writeFileSync(join(root, "\n"), "");
     expect(run(script`cd ${root}; c3x_is_empty || echo filled`)).toBe("filled\n");
   });
 
-  test("what turns to a FIFO or a link meanwhile is no file, and is not waited for", () => {
+  test("rejects a file that was replaced by a FIFO or a link, without blocking", () => {
     chmodSync(root, 0o777);
     spawnSync("mkfifo", [join(root, "fifo")]);
     writeFileSync(join(root, "file"), "content");
@@ -167,7 +200,7 @@ c3x_print() { c3x_is_fd_safe_to read $(c3x_stat_fd) && cat <&5; }
 c3x_with_open_file c3x_print 2>/dev/null || echo no`);
     expect(print("file")).toBe("content");
     expect(print("link")).toBe("no\n");
-    // The shell that was killed is named on standard error by some shells.
+    // Some shells report the killed subshell on stderr, so stderr is not checked here.
     const { stdout, error } = spawnSync(program!, args, {
       input: script`${walkFunctions}
 ${safetyCheckFunctions}

@@ -16,7 +16,7 @@ import { weakAlgorithmWarnings } from "../../../src/host/ssh/transport/offered-a
 const directory = mkdtempSync(join(tmpdir(), "conn3x-algorithms-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-/** What ssh makes of a list, as far as this side has the algorithms. */
+/** Returns the list that OpenSSH resolves from `text`, limited to the algorithms that the built-in client supports. */
 function ofOpenSsh(kind: AlgorithmKind, text: string): readonly string[] {
   const args = ["-F", "none", "-G", "-o", `${kind}=${text}`, "x"];
   const printed = execFileSync("ssh", args, { encoding: "utf8", stdio: "pipe" });
@@ -28,7 +28,7 @@ function ofOpenSsh(kind: AlgorithmKind, text: string): readonly string[] {
     .filter((name) => known.includes(name));
 }
 
-describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("lists as ssh reads them", () => {
+describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves algorithm lists like OpenSSH", () => {
   it.each<[AlgorithmKind, string]>([
     ["ciphers", "aes128-cbc,aes256-ctr"],
     ["hostKeyAlgorithms", "rsa-sha2*,ssh-ed25519"],
@@ -45,21 +45,21 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("lists as ssh read
   ])("%s=%s", (kind, text) => {
     const ours = resolveAlgorithms(kind, text);
     const theirs = ofOpenSsh(kind, text);
-    // Their default order is another one.
+    // The lists are sorted because OpenSSH has a different default order.
     if (/^[-+]/.test(text)) expect([...ours].sort()).toEqual([...theirs].sort());
     else if (text.startsWith("^"))
       expect([ours[0], [...ours].sort()]).toEqual([theirs[0], [...theirs].sort()]);
     else expect([...ours].sort()).toEqual([...theirs].sort());
   });
 
-  it.each(algorithmKinds)("the default of %s is theirs without SHA-1", (kind) => {
+  it.each(algorithmKinds)("defaults %s to OpenSSH's list without SHA-1", (kind) => {
     const theirs = ofOpenSsh(kind, "-nothing").filter((name) => !/sha1/.test(name));
     expect([...resolveAlgorithms(kind, undefined)].sort()).toEqual([...theirs].sort());
     expect(resolveAlgorithms(kind, undefined).filter((name) => isWeak(kind, name))).toEqual([]);
   });
 });
 
-it("come from the login, else from the file", async () => {
+it("takes algorithms from the login and falls back to ssh_config", async () => {
   const sshConfigFile = join(directory, "config");
   const file =
     "Ciphers aes256-ctr\nMACs +hmac-sha1\nRequiredRSASize 3072\nCompression yes\nPubkeyAcceptedKeyTypes +ssh-rsa\n";
@@ -88,7 +88,7 @@ it("come from the login, else from the file", async () => {
   });
 });
 
-/** Every keyword that can let something weak in, and what is said of it. */
+/** Every keyword that can enable a weak algorithm, with the expected part of the warning. */
 const widening: readonly (readonly [keyword: string, setting: object, value: string, what: string])[] = [
   ["HostKeyAlgorithms", { hostKeyAlgorithms: "+ssh-rsa" }, "+ssh-rsa", "ssh-rsa (host_key_algorithms"],
   ["KexAlgorithms", { kexAlgorithms: "+*sha1" }, "+*group14-sha1", "diffie-hellman-group14-sha1"],
@@ -99,31 +99,34 @@ const widening: readonly (readonly [keyword: string, setting: object, value: str
   ["RequiredRSASize", { requiredRsaSize: 1024 }, "1024", "RSA with 1024 bits (required_rsa_size"],
 ];
 
-describe("what is weak is warned of", () => {
-  it.each(widening)("by the setting of the login and by %s alike", async (keyword, setting, value, what) => {
-    const sshConfigFile = join(directory, `weak-${keyword}`);
-    writeFileSync(sshConfigFile, `Host web*\n  ${keyword} ${value}\n`);
-    const of = async (more: object): Promise<readonly string[]> =>
-      weakAlgorithmWarnings(await loadEffectiveLogin(resolveLogin({ address: "web1", ...more })));
-    const inLogin = await of({ ...setting, sshConfigFile: "none" });
-    expect(inLogin).toHaveLength(1);
-    expect(inLogin[0]).toContain(what);
-    expect(inLogin[0]).toMatch(/^The SSH configuration for web1 allows /);
-    const inFile = await of({ sshConfigFile });
-    expect(inFile).toHaveLength(1);
-    expect(inFile[0]).toContain(what);
-    expect(inFile[0]).toContain(` in ${sshConfigFile} line 2)`);
-    // The same for every host, so that it is said once.
-    expect(await of({ sshConfigFile, address: "web2" })).toEqual(inFile);
-    expect(await of({ sshConfigFile, address: "db1" })).toEqual([]);
-  });
+describe("the warning about weak algorithms", () => {
+  it.each(widening)(
+    "is shown for both the login setting and %s in ssh_config",
+    async (keyword, setting, value, what) => {
+      const sshConfigFile = join(directory, `weak-${keyword}`);
+      writeFileSync(sshConfigFile, `Host web*\n  ${keyword} ${value}\n`);
+      const of = async (more: object): Promise<readonly string[]> =>
+        weakAlgorithmWarnings(await loadEffectiveLogin(resolveLogin({ address: "web1", ...more })));
+      const inLogin = await of({ ...setting, sshConfigFile: "none" });
+      expect(inLogin).toHaveLength(1);
+      expect(inLogin[0]).toContain(what);
+      expect(inLogin[0]).toMatch(/^The SSH configuration for web1 allows /);
+      const inFile = await of({ sshConfigFile });
+      expect(inFile).toHaveLength(1);
+      expect(inFile[0]).toContain(what);
+      expect(inFile[0]).toContain(` in ${sshConfigFile} line 2)`);
+      // The warning is identical for all matching hosts, so that it is only shown once.
+      expect(await of({ sshConfigFile, address: "web2" })).toEqual(inFile);
+      expect(await of({ sshConfigFile, address: "db1" })).toEqual([]);
+    },
+  );
 
   it.each([
     ["RequiredRSASize 2048"],
     ["Ciphers aes128-ctr"],
     ["MACs -hmac-sha1"],
     ["HostKeyAlgorithms ^ssh-ed25519"],
-  ])("and what is not weak is not: %s", async (line) => {
+  ])("is not shown for %s", async (line) => {
     const sshConfigFile = join(directory, "strong");
     writeFileSync(sshConfigFile, `${line}\n`);
     expect(

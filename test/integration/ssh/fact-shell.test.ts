@@ -24,7 +24,7 @@ afterAll(async () => {
   await host.close();
 });
 
-/** Status and streams as text, byte per character. */
+/** Returns the exit status, stdout and stderr, with one character per byte. */
 const text = ({ status, stdout, stderr }: CommandResult): [number, string, string] => [
   status,
   stdout.toString("latin1"),
@@ -32,15 +32,15 @@ const text = ({ status, stdout, stderr }: CommandResult): [number, string, strin
 ];
 const ask = async (source: string): Promise<[number, string, string]> => text(await session.ask(raw(source)));
 
-describe("one question", () => {
-  it("is answered with status and both streams, byte by byte", async () => {
+describe("a query", () => {
+  it("returns the exit status and the exact bytes of stdout and stderr", async () => {
     expect(await ask("printf 'a\\0\\n\\n'; printf '\\377e' >&2; exit 7")).toEqual([7, "a\0\n\n", "\xffe"]);
     expect(await ask("")).toEqual([0, "", ""]);
     expect(await ask("# only a comment")).toEqual([0, "", ""]);
     expect(await ask("-no-such-command 2>/dev/null")).toEqual([127, "", ""]);
   });
 
-  it("keeps whatever a script does inside it", async () => {
+  it("does not affect later queries in the same shell", async () => {
     const answers = await Promise.all(
       [
         "x=1; cd /tmp; exit 3",
@@ -67,14 +67,14 @@ describe("one question", () => {
     ]);
   });
 
-  it("is asked in English, with the directories of system tools at the end of PATH, and a known umask", async () => {
+  it("runs with the C locale, umask 0022 and the sbin directories at the end of PATH", async () => {
     const [, out] = await ask('echo "$LC_ALL|${LANGUAGE-unset}|$PATH|$(umask)"; sh -c \'echo "$LC_ALL"\'');
     expect(out).toBe(
       `C|unset|${host.root}/bin:/usr/local/bin:/usr/bin:/bin:/usr/local/sbin:/usr/sbin:/sbin|0022\nC\n`,
     );
   });
 
-  it("cannot hold a NUL character, and those beside it are answered", async () => {
+  it("is rejected if it contains a NUL character, without failing other queries", async () => {
     const [bad, good, run] = await Promise.allSettled([
       ask("echo a\0b"),
       ask("echo good"),
@@ -83,14 +83,14 @@ describe("one question", () => {
     expect([bad.status, good.status, run.status]).toEqual(["rejected", "fulfilled", "rejected"]);
   });
 
-  it("may have a large answer", async () => {
+  it("can return several megabytes of output", async () => {
     const [status, out, err] = await ask(
       "i=0; while [ $i -lt 300 ]; do printf '%10000d' $i; i=$((i+1)); done; printf '%100000d' 1 >&2",
     );
     expect([status, out.length, err.length]).toEqual([0, 3_000_000, 100_000]);
   });
 
-  it("brings any bytes back as they were", async () => {
+  it("returns arbitrary bytes unchanged", async () => {
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 300 }), fc.nat({ max: 255 }), async (bytes, status) => {
         const octal = [...bytes].map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");
@@ -106,8 +106,8 @@ describe("one question", () => {
   });
 });
 
-describe("many questions", () => {
-  it("of one tick travel together, equal ones once", async () => {
+describe("concurrent queries", () => {
+  it("are batched and deduplicated within one tick", async () => {
     const own = createSessionPool();
     const asked = own.session(resolveLogin(host.login));
     const file = join(host.root, "asked");
@@ -131,14 +131,14 @@ describe("many questions", () => {
     await own.close();
   });
 
-  it("are answered each with its own answer", async () => {
+  it("each receive their own response", async () => {
     const answers = await Promise.all(
       Array.from({ length: 300 }, (_, i) => ask(`echo ${i}; echo e${i} >&2; exit ${i % 200}`)),
     );
     expect(answers).toEqual(Array.from({ length: 300 }, (_, i) => [i % 200, `${i}\n`, `e${i}\n`]));
   });
 
-  it("share one connection per login, whatever its label", async () => {
+  it("share one connection per login, regardless of the host label", async () => {
     const before = host.connections();
     const own = createSessionPool();
     const [a, b] = ["a", "b"].map((label) => own.session(resolveLogin({ ...host.login, host: label })));
@@ -151,15 +151,15 @@ describe("many questions", () => {
   });
 });
 
-describe("a question that does not end", () => {
-  it("may take longer than a command of the user", async () => {
+describe("a long-running request", () => {
+  it("is not subject to the command timeout if it is a query", async () => {
     const own = createSessionPool();
     const asked = own.session(resolveLogin({ ...host.login, commandTimeout: 1 }));
     expect(await asked.ask(script`sleep 1.5; echo done`)).toMatchObject({ status: 0 });
     await own.close();
   });
 
-  it("is the last one: a host that did not respond in time is not read any more, until it is reset", async () => {
+  it("makes later reads fail immediately after a read timeout, until the session is reset", async () => {
     const own = createSessionPool({ reading: 1 });
     const asked = own.session(resolveLogin(host.login));
     const [first, second, third] = await Promise.allSettled([
@@ -181,7 +181,7 @@ describe("a question that does not end", () => {
     await own.close();
   });
 
-  it("shares its time with all that are asked, whoever asks; a change begins another phase", async () => {
+  it("shares the read timeout with all other reads since the last change", async () => {
     const own = createSessionPool({ reading: 2 });
     const asked = own.session(resolveLogin(host.login));
     await asked.ask(script`sleep 1.2`);
@@ -193,7 +193,7 @@ describe("a question that does not end", () => {
     await own.close();
   });
 
-  it("fails at its time limit where it changes something; those behind it are answered by a new shell", async () => {
+  it("times out if it changes the host, and a new shell runs the queued requests", async () => {
     const real = setTimeout;
     const shortened = vi
       .spyOn(globalThis, "setTimeout")
@@ -210,7 +210,7 @@ describe("a question that does not end", () => {
     expect(first).toMatchObject({ status: "fulfilled" });
     expect(second).toMatchObject({ status: "rejected", reason: { code: "timeout", started: true } });
     expect(third).toMatchObject({ status: "fulfilled" });
-    // The old shell wakes up and must not go on with what a new one has done.
+    // When the old shell resumes, it must not repeat the request that the new shell has run.
     await new Promise((later) => setTimeout(later, 1400));
     shortened.mockRestore();
     expect(await readFile(ran, "utf8")).toBe("third\n");
@@ -218,7 +218,7 @@ describe("a question that does not end", () => {
   });
 });
 
-describe("a question's limit", () => {
+describe("the timeout of a single query", () => {
   const limited = async <T>(work: (asked: Session) => Promise<T>): Promise<T> => {
     const real = setTimeout;
     const shortened = vi
@@ -235,9 +235,9 @@ describe("a question's limit", () => {
   };
 
   it.each([
-    ["says nothing", "sleep 5"],
-    ["drips", "i=0; while [ $i -lt 50 ]; do printf x; sleep 0.1; i=$((i + 1)); done"],
-  ])("ends one that %s, and the host is not read any more", async (_, text) => {
+    ["prints nothing", "sleep 5"],
+    ["prints one byte at a time", "i=0; while [ $i -lt 50 ]; do printf x; sleep 0.1; i=$((i + 1)); done"],
+  ])("aborts a query that %s, and fails the queued queries", async (_, text) => {
     await limited(async (asked) => {
       const [first, second] = await Promise.allSettled([
         asked.ask(raw(text)),
@@ -251,7 +251,7 @@ describe("a question's limit", () => {
     });
   });
 
-  it("does not end one that says that it is slow, whose answer is whole", async () => {
+  it("does not abort or truncate a query that declares itself slow", async () => {
     const answer = await limited((asked) =>
       asked.ask(
         lines([
@@ -265,7 +265,7 @@ describe("a question's limit", () => {
     expect(text(answer)).toEqual([0, "a\0bc", "e\n"]);
   });
 
-  it("does not end one that is being answered at the speed of a slow network", async () => {
+  it("does not abort a large response on a slow network", async () => {
     const answer = await limited((asked) =>
       asked.ask(raw("for i in 1 2 3 4 5 6; do head -c 500000 /dev/zero; sleep 0.2; done")),
     );

@@ -9,7 +9,7 @@ import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
 
-/** What is done one after another, without waiting for any of it. */
+/** A random request or fault. The test starts them in order without waiting for their results. */
 const step = fc.oneof(
   { weight: 4, arbitrary: fc.constant("ask" as const) },
   { weight: 2, arbitrary: fc.constant("run" as const) },
@@ -21,7 +21,7 @@ const step = fc.oneof(
   },
 );
 
-it("answers or fails everything in time, whatever happens to the connection, and never wrongly", async () => {
+it("returns a correct result or a HostError in time for every request, despite random connection faults", async () => {
   const host = await startDemoHost({ maxSessions: 4 });
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 25 }), async (steps) => {
@@ -72,7 +72,7 @@ it("answers or fails everything in time, whatever happens to the connection, and
       expect((await session.ask(raw("echo still here"))).stdout.toString()).toBe("still here\n");
       await pool.close();
       await proxy.close();
-      // Each write is whole or not there, and an interrupted one takes its temporary file away.
+      // Writes must be atomic, and an interrupted write must remove its temporary file.
       if (existsSync(path)) expect(contents).toContain(readFileSync(path, "utf8"));
       await expect
         .poll(() => readdirSync(host.root).filter((name) => name.startsWith(".conn3x-")))

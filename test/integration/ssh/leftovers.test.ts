@@ -17,14 +17,14 @@ afterAll(async () => {
   await Promise.all(pools.map((pool) => pool.close()));
   await host.close();
 });
-/** Of a run of its own. */
+/** Returns a session that belongs to a new run. */
 const session = (project = "one"): Session => {
   const pool = createSessionPool({ project });
   pools.push(pool);
   return pool.session(resolveLogin(host.login));
 };
 
-it.each([{}, { timeout: 20 }])("another run sees what still runs, until it ends (%j)", async (limit) => {
+it.each([{}, { timeout: 20 }])("detects a command of another run until it exits (%j)", async (limit) => {
   const [one, other] = [session(), session()];
   const began = join(host.root, `began${JSON.stringify(limit).length}`);
   const script = `: >${began}; sleep 4`;
@@ -38,17 +38,17 @@ it.each([{}, { timeout: 20 }])("another run sees what still runs, until it ends 
   await expect.poll(() => existsSync(began), { timeout: 10_000, interval: 20 }).toBe(true);
   expect(await other.leftRunning([{ script: "another", work: request.work.slice(1) }])).toBe("ours");
   expect(await session().leftRunning([{ script: "", work: ["other work"] }])).toBe(undefined);
-  // The same words of another project are other work; a package manager is one for all.
+  // Work keys are scoped to a project, but shared work such as the package manager is visible to all projects.
   expect(await session("two").leftRunning([{ script, work: request.work }])).toBe(undefined);
   expect(await session("two").leftRunning([{ script: "", sharedWork: ["packages"] }])).toBe("others");
   expect(await other.leftRunning([{ script: "", sharedWork: ["packages"] }])).toBe("ours");
-  // Whose answer is awaited is no leftover.
+  // A command that this run is still waiting for is not a leftover.
   expect(await one.leftRunning([request])).toBe(undefined);
   await running;
   expect(await other.leftRunning([request])).toBe(undefined);
 });
 
-it("what a command leaves behind does not count as the command", async () => {
+it("ignores background processes of a finished command", async () => {
   const request = {
     script: "sleep 2 >/dev/null 2>&1 </dev/null & env | grep -c CONN3X_OPERATION",
     work: ["leaving"],
@@ -58,14 +58,14 @@ it("what a command leaves behind does not count as the command", async () => {
   expect(await session().leftRunning([request])).toBe(undefined);
 });
 
-it("a host without any marks is asked once", async () => {
+it("queries a host only once if it has no operation marks", async () => {
   const asked = session();
   for (let i = 0; i < 3; i++)
     expect(await asked.leftRunning([{ script: "", work: [`${i}`] }])).toBe(undefined);
   expect(asked.counters.requests).toBe(1);
 });
 
-it("what another program has in its environment is no mark", () => {
+it("ignores environment values that are not valid operation marks", () => {
   const mark = `${"a".repeat(32)}-${"b".repeat(16)}-${"c".repeat(8)}`;
   expect(parseMarks(Buffer.from(`x\n${mark}\n${mark}0\nrm -rf /\n`))).toEqual([
     { mark, keys: ["a".repeat(32)], run: "b".repeat(16) },

@@ -25,7 +25,7 @@ describe("a lost connection", () => {
   const outcome = (answer: Promise<CommandResult>): Promise<CommandResult | HostError> =>
     answer.catch((error: HostError) => error);
 
-  it("fails what waits, and the next question connects anew", async () => {
+  it("fails pending requests, and the next query reconnects", async () => {
     const own = createSessionPool();
     const asked = own.session(resolveLogin({ ...host.login, port: proxy.port }));
     await asked.ask(script`true`);
@@ -39,7 +39,7 @@ describe("a lost connection", () => {
     await own.close();
   });
 
-  it("is noticed by keep-alive messages where the host is frozen", async () => {
+  it("is detected by keep-alive messages if the host is frozen", async () => {
     const own = createSessionPool();
     const asked = own.session(resolveLogin({ ...host.login, port: proxy.port, keepalive: 0.2 }));
     await asked.ask(script`true`);
@@ -50,7 +50,7 @@ describe("a lost connection", () => {
     await own.close();
   });
 
-  it("does not hold the end of a run up where the host is frozen", async () => {
+  it("does not delay closing the pool if the host is frozen", async () => {
     const own = createSessionPool();
     const asked = own.session(resolveLogin({ ...host.login, port: proxy.port }));
     await asked.ask(script`true`);
@@ -66,7 +66,7 @@ describe("a lost connection", () => {
     proxy.thaw();
   });
 
-  it("says of a shell that was killed which questions never began", async () => {
+  it("fails only the running query if the shell is killed, and retries the queued one", async () => {
     const own = createSessionPool();
     const asked = own.session(resolveLogin(host.login));
     const [killed, next] = await Promise.all([

@@ -8,22 +8,22 @@ const refusedBySsh = (...args: string[]): boolean =>
   );
 const punctuation = "!\"#$%&'()*+,-./:;<=>?[\\]^_`{|}~";
 
-describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh refuses them", () => {
-  it.each(["a?b", "?b", "a?"])("names of hosts of the form %s", (form) => {
+describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("rejects the same names as OpenSSH", () => {
+  it.each(["a?b", "?b", "a?"])("host names of the form %s", (form) => {
     const names = [...punctuation, "é"].map((sign) => form.replace("?", () => sign));
     const refused = names.filter((name) => validateHostName(name) !== undefined);
-    // A comma is refused by OpenSSH since 10.1; an "@" is not in the list, since it would be a user's.
+    // OpenSSH only rejects commas since version 10.1. "@" is not tested because it would separate a user name.
     expect(refused).toEqual(names.filter((name) => name.includes(",") || refusedBySsh("--", name)));
   });
 
-  it.each(["a?b", "?b", "a?"])("names of users of the form %s", (form) => {
+  it.each(["a?b", "?b", "a?"])("user names of the form %s", (form) => {
     const names = [...punctuation, "é"].map((sign) => form.replace("?", () => sign));
     const refused = names.filter((name) => validateUserName(name) !== undefined);
     expect(refused).toEqual(names.filter((name) => refusedBySsh("-l", name, "--", "host")));
   });
 });
 
-it("what every host and user may be called is accepted", () => {
+it("accepts common host and user names", () => {
   for (const host of [
     "web1",
     "WEB1.example.com",
@@ -41,7 +41,7 @@ it("what every host and user may be called is accepted", () => {
   }
 });
 
-it("control characters and what would be an option are refused", () => {
+it("rejects control characters and names that look like options", () => {
   for (const name of ["", "-oProxyCommand=x", "a\nb", "a\0b", "a\u001b[m", "a\u0085b", "a\u007f"]) {
     expect(validateHostName(name)).toMatch(/^must /);
     expect(validateUserName(name)).toMatch(/^must /);

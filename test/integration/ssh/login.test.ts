@@ -31,7 +31,9 @@ afterAll(async () => {
 const fingerprintOf = (line: string): string => fingerprint(Buffer.from(line.split(" ")[1]!, "base64"));
 const other = generateKeyPair();
 
-/** Logs in with the demo host's settings, some of them changed, and asks one thing. `undefined` takes a setting away. */
+/**
+ * Logs in to the demo host with the given overrides and runs one query. An `undefined` override removes the setting.
+ */
 async function attempt(changes: { [K in keyof Login]?: Login[K] | undefined }): Promise<string> {
   const pool = createSessionPool();
   try {
@@ -49,7 +51,7 @@ async function attempt(changes: { [K in keyof Login]?: Login[K] | undefined }): 
   }
 }
 
-/** As {@link attempt}, for one that must fail. */
+/** Runs {@link attempt} for a login that must fail, and returns the error. */
 async function failure(changes: Parameters<typeof attempt>[0]): Promise<HostError> {
   return attempt(changes).then(
     () => expect.fail("the login should have been refused"),
@@ -64,12 +66,12 @@ describe("host keys", () => {
     return { knownHostsFile, hostKey: undefined };
   };
 
-  it("accepts the key that is named, as a line or as a fingerprint", async () => {
+  it("accepts the configured key as a public key line or a fingerprint", async () => {
     expect(await attempt({ hostKey: host.hostKey })).toBe("in\n");
     expect(await attempt({ hostKey: fingerprintOf(host.hostKey) })).toBe("in\n");
   });
 
-  it("refuses any other than the named one", async () => {
+  it("rejects a key that differs from the configured one", async () => {
     for (const hostKey of [other.public, fingerprintOf(other.public)]) {
       const error = await failure({ hostKey });
       expect(error.code).toBe("host_key_changed");
@@ -79,7 +81,7 @@ describe("host keys", () => {
     }
   });
 
-  it("finds a fingerprint among the keys of several types", async () => {
+  it("matches a fingerprint if the host has keys of several types", async () => {
     const keys = [
       generateKeyPair(),
       ssh2.utils.generateKeyPairSync("ecdsa", { bits: 256 }),
@@ -92,7 +94,7 @@ describe("host keys", () => {
     await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
     const { port } = server.address() as AddressInfo;
     for (const key of keys) {
-      // The key is accepted when the login comes as far as being refused.
+      // A refused login shows that the host key was accepted.
       expect(await failure({ port, hostKey: fingerprintOf(key.public) })).toMatchObject({
         code: "login_refused",
       });
@@ -103,11 +105,11 @@ describe("host keys", () => {
     server.close();
   });
 
-  it("says when host_key is no key", async () => {
+  it("rejects a host_key that is not a valid key", async () => {
     expect(await failure({ hostKey: "nonsense" })).toMatchObject({ code: "login_settings" });
   });
 
-  it("refuses an unknown key with its fingerprint and the line to add; with that line it goes on", async () => {
+  it("rejects an unknown key and suggests a known_hosts line that fixes the error", async () => {
     const settings = await knownHosts("");
     const error = await failure(settings);
     expect(error).toMatchObject({ code: "host_key_unknown", host: "web1", started: false, hostDown: true });
@@ -118,7 +120,7 @@ describe("host keys", () => {
     expect(await attempt(settings)).toBe("in\n");
   });
 
-  it("looks a host on another port up by that port, not by its bare name", async () => {
+  it("includes a non-default port in the known_hosts lookup", async () => {
     expect(
       await attempt(
         await knownHosts(`127.0.0.1 ${other.public}\n[127.0.0.1]:${host.port} ${host.hostKey}\n`),
@@ -129,7 +131,7 @@ describe("host keys", () => {
     });
   });
 
-  it("refuses a changed key with both fingerprints, file and line, whatever the checking", async () => {
+  it("rejects a changed key unless checking is off, and reports both fingerprints, the file and the line", async () => {
     const settings = await knownHosts(`# mine\n[127.0.0.1]:${host.port} ${other.public}\n`);
     for (const hostKeyChecking of ["strict", "accept-new"] as const) {
       const error = await failure({ ...settings, hostKeyChecking });
@@ -146,7 +148,7 @@ describe("host keys", () => {
     expect(await attempt({ ...settings, hostKeyChecking: "off" })).toBe("in\n");
   });
 
-  it("records new keys with accept-new, after a last line without newline too", async () => {
+  it("appends new keys with accept-new, even if the file has no final newline", async () => {
     const settings = await knownHosts(`elsewhere ${other.public}`);
     expect(await attempt({ ...settings, hostKeyChecking: "accept-new" })).toBe("in\n");
     expect(await readFile(settings.knownHostsFile, "utf8")).toBe(
@@ -155,7 +157,7 @@ describe("host keys", () => {
     expect(await attempt(settings)).toBe("in\n");
   });
 
-  it("makes the file where there is none, for its owner only", async () => {
+  it("creates a missing known_hosts file with mode 0600", async () => {
     const knownHostsFile = join(directory, "new", "known_hosts");
     await attempt({ hostKey: undefined, knownHostsFile, hostKeyChecking: "accept-new" });
     expect((await stat(knownHostsFile)).mode & 0o777).toBe(0o600);
@@ -163,7 +165,7 @@ describe("host keys", () => {
 });
 
 describe("keys and passwords", () => {
-  it("takes a key file, with line ends of another system and without the last newline too", async () => {
+  it("accepts a key file with CRLF line endings or without a final newline", async () => {
     const file = join(directory, "key");
     for (const text of [host.privateKey, host.privateKey.replaceAll("\n", "\r\n"), host.privateKey.trim()]) {
       await writeFile(file, text);
@@ -171,7 +173,7 @@ describe("keys and passwords", () => {
     }
   });
 
-  it("opens an encrypted key with its passphrase, and says what is wrong otherwise", async () => {
+  it("decrypts a key with its passphrase, and reports a missing or wrong passphrase", async () => {
     const file = join(directory, "encrypted");
     await writeFile(file, host.privateKey, { mode: 0o600 });
     execFileSync("ssh-keygen", ["-q", "-p", "-P", "", "-N", "secret words", "-f", file]);
@@ -185,7 +187,7 @@ describe("keys and passwords", () => {
     expect(wrong.message + wrong.advice).not.toContain("other words");
   });
 
-  it("says which file is missing, and when it is the public half", async () => {
+  it("reports a missing key file, and a public key given as the private key", async () => {
     const missing = join(directory, "missing");
     expect(await failure({ privateKey: undefined, privateKeyFile: missing })).toMatchObject({
       code: "login_settings",
@@ -197,14 +199,14 @@ describe("keys and passwords", () => {
     });
   });
 
-  it("tells a refused login which keys were offered and what the host would take", async () => {
+  it("lists the offered keys and the accepted methods when a login is refused", async () => {
     const error = await failure({ privateKey: other.private });
     expect(error).toMatchObject({ code: "login_refused", started: false, hostDown: true });
     expect(error.advice).toContain(fingerprintOf(other.public));
     expect(error.advice).toContain("password");
   });
 
-  it("logs in by password, and never tells it", async () => {
+  it("logs in with a password and keeps it out of errors", async () => {
     expect(await attempt({ privateKey: other.private, password: "open sesame" })).toBe("in\n");
     const error = await failure({ privateKey: other.private, password: "open barley" });
     expect(error.code).toBe("login_refused");
@@ -212,29 +214,32 @@ describe("keys and passwords", () => {
     expect(error.message + error.advice).not.toContain("barley");
   });
 
-  it.skipIf(spawnSync("ssh-add", ["-h"]).error !== undefined)("asks the agent", async () => {
-    const socket = join(directory, "agent");
-    const printed = execFileSync("ssh-agent", ["-a", socket], { encoding: "utf8" });
-    const pid = Number(/SSH_AGENT_PID=(\d+)/.exec(printed)?.[1]);
-    const before = process.env.SSH_AUTH_SOCK;
-    process.env.SSH_AUTH_SOCK = socket;
-    try {
-      const agentOnly = { privateKey: undefined, agent: true };
-      expect((await failure(agentOnly)).advice).toContain("agent: it has no keys");
-      const add = (key: string): void =>
-        void execFileSync("ssh-add", ["-q", "-"], { input: key, stdio: ["pipe", "ignore", "ignore"] });
-      add(other.private);
-      expect((await failure(agentOnly)).advice).toContain(`${fingerprintOf(other.public)} (agent)`);
-      add(host.privateKey);
-      expect(await attempt(agentOnly)).toBe("in\n");
-    } finally {
-      if (before === undefined) delete process.env.SSH_AUTH_SOCK;
-      else process.env.SSH_AUTH_SOCK = before;
-      process.kill(pid);
-    }
-  });
+  it.skipIf(spawnSync("ssh-add", ["-h"]).error !== undefined)(
+    "offers the keys from the SSH agent",
+    async () => {
+      const socket = join(directory, "agent");
+      const printed = execFileSync("ssh-agent", ["-a", socket], { encoding: "utf8" });
+      const pid = Number(/SSH_AGENT_PID=(\d+)/.exec(printed)?.[1]);
+      const before = process.env.SSH_AUTH_SOCK;
+      process.env.SSH_AUTH_SOCK = socket;
+      try {
+        const agentOnly = { privateKey: undefined, agent: true };
+        expect((await failure(agentOnly)).advice).toContain("agent: it has no keys");
+        const add = (key: string): void =>
+          void execFileSync("ssh-add", ["-q", "-"], { input: key, stdio: ["pipe", "ignore", "ignore"] });
+        add(other.private);
+        expect((await failure(agentOnly)).advice).toContain(`${fingerprintOf(other.public)} (agent)`);
+        add(host.privateKey);
+        expect(await attempt(agentOnly)).toBe("in\n");
+      } finally {
+        if (before === undefined) delete process.env.SSH_AUTH_SOCK;
+        else process.env.SSH_AUTH_SOCK = before;
+        process.kill(pid);
+      }
+    },
+  );
 
-  it("goes on without an agent that is not there", async () => {
+  it("continues if the agent's socket does not exist", async () => {
     const before = process.env.SSH_AUTH_SOCK;
     process.env.SSH_AUTH_SOCK = join(directory, "no-agent");
     try {
@@ -246,8 +251,8 @@ describe("keys and passwords", () => {
   });
 });
 
-describe("hosts that do not answer", () => {
-  /** A port whose connections are handled by `listener`. */
+describe("unresponsive hosts", () => {
+  /** Calls `use` with the port of a temporary server whose connections are handled by `listener`. */
   async function withPort<T>(
     listener: Parameters<typeof createServer>[1],
     use: (port: number) => Promise<T>,
@@ -267,7 +272,7 @@ describe("hosts that do not answer", () => {
     }
   }
 
-  it("gives up on one that accepts the connection and says nothing", async () => {
+  it("times out if the host accepts the connection but sends nothing", async () => {
     await withPort(undefined, async (port) => {
       const error = await failure({ port, connectTimeout: 1 });
       expect(error).toMatchObject({ code: "unreachable", hostDown: true, started: false });
@@ -275,7 +280,7 @@ describe("hosts that do not answer", () => {
     });
   });
 
-  it("gives up on one that greets and then says nothing", async () => {
+  it("times out if the host sends only its version string", async () => {
     await withPort(
       (socket) => socket.write("SSH-2.0-OpenSSH_9.2\r\n"),
       async (port) => {
@@ -284,7 +289,7 @@ describe("hosts that do not answer", () => {
     );
   });
 
-  it("tells a port that is not SSH's", async () => {
+  it("fails if the port does not serve SSH", async () => {
     await withPort(
       (socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n"),
       async (port) => {
@@ -293,7 +298,7 @@ describe("hosts that do not answer", () => {
     );
   });
 
-  it("tells a closed port at once", async () => {
+  it("fails immediately if the port is closed", async () => {
     const port = await withPort(undefined, async (free) => free);
     expect(await failure({ port, connectTimeout: 600 })).toMatchObject({
       code: "unreachable",
@@ -301,7 +306,7 @@ describe("hosts that do not answer", () => {
     });
   });
 
-  it("tries again where the connection is dropped before keys are exchanged", async () => {
+  it("retries if the connection is dropped before the key exchange", async () => {
     const proxy = await startFaultProxy(host.port, 2);
     try {
       expect(await attempt({ port: proxy.port })).toBe("in\n");
@@ -311,7 +316,7 @@ describe("hosts that do not answer", () => {
     }
   });
 
-  it("stops trying at the time limit", async () => {
+  it("stops retrying at the connect timeout", async () => {
     const proxy = await startFaultProxy(host.port, 1000);
     try {
       const error = await failure({ port: proxy.port, connectTimeout: 1 });
@@ -325,7 +330,7 @@ describe("hosts that do not answer", () => {
     }
   });
 
-  it("is interrupted by the end of the run", async () => {
+  it("aborts a connection attempt when the pool is closed", async () => {
     await withPort(undefined, async (port) => {
       const pool = createSessionPool();
       const asked = pool.session(resolveLogin({ ...host.login, port, connectTimeout: 60 })).ask(script`true`);

@@ -41,7 +41,7 @@ async function opensshHost(): Promise<ContractHost> {
 describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("with the system's ssh", () => {
   describeTransportContract("openssh", opensshHost, { exitWithStreams: true, signals: false });
 
-  it("does what a session needs: facts, commands, files; and notices the loss", async () => {
+  it("runs queries and commands in a session", async () => {
     const host = await opensshHost();
     const pool = createSessionPool();
     const session = pool.session({ ...host.login, connectTimeout: 20 });
@@ -52,7 +52,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("with the system's
     await host.close();
   });
 
-  it("tells refused logins and keys apart", async () => {
+  it("distinguishes host key, login and connection errors", async () => {
     const host = await opensshHost();
     const failure = (changes: object): Promise<HostError> =>
       host.transport.connect({ ...host.login, ...changes }, new AbortController().signal).then(
@@ -82,7 +82,7 @@ describe("an address", () => {
       "Set address to the host name only, and use the port and user settings for the other parts.",
     ],
     ["", "Set address to a host name or IP address."],
-  ])("that holds more than one is refused with what to set: %s", async (address, advice) => {
+  ])("is rejected with advice if it is not a plain host name or IP address: %s", async (address, advice) => {
     const work = createTransport().connect(resolveLogin({ address }), new AbortController().signal);
     await expect(work).rejects.toMatchObject({ code: "login_settings", advice });
   });

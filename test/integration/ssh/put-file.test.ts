@@ -26,7 +26,7 @@ import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 const demo = demoSession();
 
 let count = 0;
-/** A new directory on the demo.host. */
+/** Creates a new directory on the demo host and returns its path. */
 function directory(): string {
   const path = join(demo.host.root, `d${count++}`);
   mkdirSync(path);
@@ -45,7 +45,7 @@ const owner = (path: string): string => `${statSync(path).uid}:${statSync(path).
 const isRoot = process.getuid?.() === 0;
 
 describe("content", () => {
-  it("arrives byte by byte, small and large, text and binary", async () => {
+  it("is written unchanged, whether small or large, text or binary", async () => {
     const dir = directory();
     const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     const contents = [
@@ -71,7 +71,7 @@ describe("content", () => {
     expect(readdirSync(dir)).toHaveLength(contents.length);
   });
 
-  it("is any", async () => {
+  it("can consist of arbitrary bytes", async () => {
     const path = join(directory(), "any");
     await fc.assert(
       fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
@@ -82,7 +82,7 @@ describe("content", () => {
     );
   });
 
-  it("costs a small file no channel, and one flush with whatever else is asked", async () => {
+  it("of several small files is sent in one batch without extra channels", async () => {
     const own = createSessionPool();
     const asked = own.session(resolveLogin(demo.host.login));
     const dir = directory();
@@ -97,7 +97,7 @@ describe("content", () => {
 });
 
 describe("path", () => {
-  it("may hold anything a path can", async () => {
+  it("can contain special characters", async () => {
     const dir = directory();
     const names = [
       "a (1)",
@@ -121,7 +121,7 @@ describe("path", () => {
     expect(readFileSync(join(dir, "sub (2)\n", "-x"), "utf8")).toBe("deep");
   });
 
-  it("must be absolute, of a file, in a directory that is there", async () => {
+  it("must be the absolute path of a regular file in an existing directory", async () => {
     const dir = directory();
     for (const path of ["relative", "", `${dir}/`, `${dir}/a\0b`]) {
       expect(await refused(put(path, "x"))).toMatchObject({ code: "write", started: false });
@@ -137,7 +137,7 @@ describe("path", () => {
 });
 
 describe("mode and owner", () => {
-  it("of a new file is 0644 unless asked for", async () => {
+  it("default to 0644 and the login user for a new file", async () => {
     const dir = directory();
     await Promise.all([
       put(join(dir, "plain"), "x"),
@@ -154,7 +154,7 @@ describe("mode and owner", () => {
     expect(owner(join(dir, "plain"))).toBe(me);
   });
 
-  it("of an old file stay unless asked for", async () => {
+  it("of an existing file are preserved unless they are specified", async () => {
     const path = join(directory(), "old");
     writeFileSync(path, "old");
     chmodSync(path, 0o2751);
@@ -164,19 +164,22 @@ describe("mode and owner", () => {
     expect(mode(path)).toBe("640");
   });
 
-  it.runIf(isRoot)("follow names and numbers, and set-id bits stay with a new owner", async () => {
-    const path = join(directory(), "owned");
-    await put(path, "x", { owner: "daemon", mode: 0o4755 });
-    expect([owner(path), mode(path)]).toEqual(["1:0", "4755"]);
-    await put(path, "y", { group: "12345" });
-    expect([owner(path), mode(path)]).toEqual(["1:12345", "4755"]);
-    await put(path, "z");
-    expect([owner(path), mode(path)]).toEqual(["1:12345", "4755"]);
-    await put(path, "z", { owner: "2015", group: "bin" });
-    expect(owner(path)).toBe("2015:2");
-  });
+  it.runIf(isRoot)(
+    "accept names and numeric IDs, and keep the setuid bit when the owner changes",
+    async () => {
+      const path = join(directory(), "owned");
+      await put(path, "x", { owner: "daemon", mode: 0o4755 });
+      expect([owner(path), mode(path)]).toEqual(["1:0", "4755"]);
+      await put(path, "y", { group: "12345" });
+      expect([owner(path), mode(path)]).toEqual(["1:12345", "4755"]);
+      await put(path, "z");
+      expect([owner(path), mode(path)]).toEqual(["1:12345", "4755"]);
+      await put(path, "z", { owner: "2015", group: "bin" });
+      expect(owner(path)).toBe("2015:2");
+    },
+  );
 
-  it("that cannot be set leave the old file and nothing else", async () => {
+  it("leave the old file and no temporary file if they cannot be set", async () => {
     const dir = directory();
     writeFileSync(join(dir, "f"), "old");
     const error = await refused(put(join(dir, "f"), "new", { owner: "no-such-user" }));
@@ -187,7 +190,10 @@ describe("mode and owner", () => {
   });
 });
 
-/** Gives a file an access control list with one more user (acl(5)); false where that cannot be done here. */
+/**
+ * Adds an access control list with one extra user to a file (acl(5)). Returns false if this machine does not support
+ * that.
+ */
 function giveAccessList(path: string): boolean {
   const program = `
 import os, struct, sys
@@ -210,10 +216,10 @@ describe("an access control list", () => {
       { encoding: "utf8" },
     );
 
-  it("stays, and a mode that is asked for limits it", async (context) => {
+  it("is preserved, and is masked by an explicit mode", async (context) => {
     const path = join(directory(), "f");
     writeFileSync(path, "old");
-    if (!giveAccessList(path)) context.skip("access control lists cannot be made here");
+    if (!giveAccessList(path)) context.skip("access control lists are not supported on this machine");
     const before = listOf(path);
     await put(path, "new");
     expect([readFileSync(path, "utf8"), listOf(path)]).toEqual(["new", before]);
@@ -225,7 +231,7 @@ describe("an access control list", () => {
 });
 
 describe("a symbolic link", () => {
-  it("is followed to its end, which may be missing, by relative and absolute steps", async () => {
+  it("is followed through relative and absolute links to a target that may not exist yet", async () => {
     const dir = directory();
     mkdirSync(join(dir, "real\n"));
     symlinkSync("b", join(dir, "a"));
@@ -241,7 +247,7 @@ describe("a symbolic link", () => {
     expect(readdirSync(join(dir, "real\n"))).toEqual(["target\n"]);
   });
 
-  it("is replaced where it is not followed, also one to a directory and one to nowhere", async () => {
+  it("is replaced if follow is false, even if it points to a directory or is dangling", async () => {
     const dir = directory();
     mkdirSync(join(dir, "sub"));
     writeFileSync(join(dir, "file"), "kept");
@@ -261,7 +267,7 @@ describe("a symbolic link", () => {
     const dir = directory();
     chmodSync(dir, 0o777);
     symlinkSync(directory(), join(dir, "link"));
-    // A small file is written by the shared shell, and a large one on a channel of its own.
+    // A small file is written by the shared shell, and a large one on a separate channel.
     for (const content of ["x", Buffer.alloc(1_000_000)]) {
       const { failureCause, message } = await refused(put(join(dir, "link/a"), content));
       expect(failureCause).toBe("unsafe-path");
@@ -269,7 +275,7 @@ describe("a symbolic link", () => {
     }
   });
 
-  it("in a loop, or to a directory, is an error", async () => {
+  it("causes an error if it forms a loop or points to a directory", async () => {
     const dir = directory();
     symlinkSync("loop", join(dir, "loop"));
     symlinkSync(".", join(dir, "dot"));
@@ -280,8 +286,8 @@ describe("a symbolic link", () => {
   });
 });
 
-describe("a check before", () => {
-  it("sees the new file, whole, and lets it pass", async () => {
+describe("a validation command", () => {
+  it("receives the complete new file, which is installed if the command succeeds", async () => {
     const dir = directory();
     const name = join(dir, "it's new");
     // The background process outlasts the test's timeout, so the upload must not wait for it.
@@ -292,7 +298,7 @@ describe("a check before", () => {
     expect(readdirSync(dir)).toEqual(["it's new", "seen"]);
   });
 
-  it("that fails leaves the old file, and tells what it said", async () => {
+  it("leaves the old file in place and reports its output if it fails", async () => {
     const dir = directory();
     writeFileSync(join(dir, "f"), "old");
     for (const content of ["new", "new".repeat(30_000)]) {
@@ -312,7 +318,7 @@ describe("a check before", () => {
 
 describe("a backup", () => {
   it.runIf(isRoot)(
-    "is of the file that was looked at, not of what its directory's owner links to there",
+    "is not made if the directory's owner replaces the file with a link during the write",
     async () => {
       const dir = directory();
       const secret = join(directory(), "secret");
@@ -329,7 +335,7 @@ describe("a backup", () => {
     },
   );
 
-  it("keeps the old file with all it had, and none where there was none", async () => {
+  it("preserves the content and mode of the old file, and is skipped for a new file", async () => {
     const dir = directory();
     await put(join(dir, "f"), "first", { backup: true });
     expect(readdirSync(dir)).toEqual(["f"]);
@@ -343,7 +349,7 @@ describe("a backup", () => {
 });
 
 describe("writing", () => {
-  it("replaces the file at once: whoever has the old one open keeps it", async () => {
+  it("replaces the file atomically with a new inode", async () => {
     const path = join(directory(), "f");
     writeFileSync(path, "old");
     const before = statSync(path).ino;
@@ -351,11 +357,11 @@ describe("writing", () => {
     expect(statSync(path).ino).not.toBe(before);
   });
 
-  it("clears away what an interrupted write of the same path left", async () => {
+  it("removes the temporary file of an interrupted write to the same path", async () => {
     const dir = directory();
     await put(join(dir, "f"), "x");
     const leftOver = await leaveTemporary(dir);
-    // One of this process may be in use; as if another had left it.
+    // Temporary files of this process could still be in use, so make this one appear to belong to another process.
     const ofAnother = leftOver.replace(/-[0-9a-f]{8}-/, "-00000000-");
     expect(ofAnother).not.toBe(leftOver);
     renameSync(join(dir, leftOver), join(dir, ofAnother));
@@ -363,7 +369,7 @@ describe("writing", () => {
     expect(readdirSync(dir)).toEqual(["f"]);
   });
 
-  it("of one path many times at once leaves one of them, whole", async () => {
+  it("one path concurrently leaves exactly one complete version", async () => {
     const dir = directory();
     const contents = Array.from({ length: 8 }, (_, i) => `${i}`.repeat(i % 2 === 0 ? 100 : 100_000));
     await Promise.all(contents.map((content) => put(join(dir, "f"), content)));
@@ -371,11 +377,11 @@ describe("writing", () => {
     expect(readdirSync(dir)).toEqual(["f"]);
   });
 
-  /** Interrupts a write so that its temporary file stays, as when the host loses power. */
+  /** Interrupts a write so that its temporary file remains, as after a power loss. Returns the name of that file. */
   async function leaveTemporary(dir: string): Promise<string> {
     const own = createSessionPool();
     const asked = own.session(resolveLogin(demo.host.login));
-    // A chown that kills its shell: no trap runs.
+    // This fake chmod kills its shell, so that no trap runs.
     writeFileSync(join(demo.host.root, "bin/chmod"), "#!/bin/sh\nkill -9 $PPID\n", { mode: 0o755 });
     await asked.put({ path: join(dir, "f"), content: Buffer.from("y"), follow: true }).catch(() => {});
     execFileSync("rm", [join(demo.host.root, "bin/chmod")]);
@@ -385,7 +391,7 @@ describe("writing", () => {
     return leftOver;
   }
 
-  it("is refused when the bytes on the host are others", async () => {
+  it("fails if the content is corrupted on the host", async () => {
     const dir = directory();
     writeFileSync(join(dir, "f"), "old");
     writeFileSync(join(demo.host.root, "bin/cat"), '#!/bin/sh\n/bin/cat "$@" | tr n m\n', { mode: 0o755 });
@@ -406,13 +412,13 @@ describe("writing", () => {
     expect(readdirSync(dir)).toEqual(["f"]);
   });
 
-  it.runIf(!isRoot)("is refused where the user has no right", async () => {
+  it.runIf(!isRoot)("fails if the user has no write permission", async () => {
     const dir = directory();
     chmodSync(dir, 0o555);
     expect((await refused(put(join(dir, "f"), "x"))).message).toContain("Permission denied");
   });
 
-  it.each(["sha256sum", "shasum", "openssl"])("needs no other tool for SHA-256 than %s", async (tool) => {
+  it.each(["sha256sum", "shasum", "openssl"])("works if %s is the only SHA-256 tool", async (tool) => {
     const bare = await startBareHost(["cat", "chmod", "dd", "mv", "rm", "stat", "wc", tool]);
     const own = createSessionPool();
     const path = join(bare.root, "f");
@@ -425,7 +431,7 @@ describe("writing", () => {
     await bare.close();
   });
 
-  it("says so where the host has no tool for SHA-256", async () => {
+  it("fails with an explanation if the host has no SHA-256 tool", async () => {
     const bare = await startBareHost(["cat", "chmod", "dd", "mv", "rm", "stat", "wc"]);
     const own = createSessionPool();
     const work = own

@@ -32,7 +32,7 @@ const text = (name: string) => readFileSync(join(dir, name), "utf8");
 it.each([
   ["small", "new\n"],
   ["large", "new\n".repeat(50_000)],
-])("%s content goes into the file itself", async (_, content) => {
+])("writes %s content into the existing inode", async (_, content) => {
   writeFileSync(join(dir, "f"), `old${"!".repeat(300_000)}`, { mode: 0o640 });
   linkSync(join(dir, "f"), join(dir, "other"));
   const { ino } = statSync(join(dir, "f"));
@@ -45,21 +45,21 @@ it.each([
   expect(readdirSync(dir).sort()).toEqual(["f", "other"]);
 });
 
-it("without it the other name keeps the old content", async () => {
+it("leaves the old content in other hard links if inPlace is false", async () => {
   writeFileSync(join(dir, "f"), "old");
   linkSync(join(dir, "f"), join(dir, "other"));
   await put("f", "new", { inPlace: false });
   expect([text("f"), text("other")]).toEqual(["new", "old"]);
 });
 
-it("a file that is missing is made, with its mode, at once", async () => {
+it("creates a missing file with the requested mode", async () => {
   await put("f", "new", { mode: 0o604 });
   expect(text("f")).toBe("new");
   expect(statSync(join(dir, "f")).mode & 0o777).toBe(0o604);
   expect(readdirSync(dir)).toEqual(["f"]);
 });
 
-it("what a link leads to is written over, and the old content is kept as another file", async () => {
+it("overwrites the target of a link and backs up its old content", async () => {
   writeFileSync(join(dir, "target"), "old");
   symlinkSync("target", join(dir, "f"));
   await put("f", "new", { backup: true });
@@ -69,7 +69,7 @@ it("what a link leads to is written over, and the old content is kept as another
   expect(text(kept)).toBe("old");
 });
 
-it("what does not pass its check is not written", async () => {
+it("does not write content that fails validation", async () => {
   writeFileSync(join(dir, "f"), "old");
   await expect(put("f", "new", { validate: "grep -q old %s" })).rejects.toMatchObject({ code: "invalid" });
   expect(text("f")).toBe("old");

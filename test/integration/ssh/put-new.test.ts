@@ -1,4 +1,4 @@
-/** Files that are put together, against the same files put one by one. */
+/** Checks that writing new files in one batch has the same result as writing them one at a time. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -62,32 +62,32 @@ test.each<[string, readonly Given[], number, string?]>([
     3,
   ],
   [
-    "any content",
+    "binary and empty content",
     [
       { path: "a", content: allBytes },
       { path: "b", content: Buffer.alloc(0) },
     ],
     2,
   ],
-  ["odd names", ["-f", "a b", "it's", "$(x)", "new\nline", "*"], 6],
-  ["odd directories", ["a\\b/f", "$d e/f", "l/g"], 3, "mkdir 'a\\b' '$d e' d; ln -s d l"],
-  ["a file that has come since", ["a", "b", "c"], 3, "echo old >b; chmod 600 b"],
-  ["a link that has come since", ["a", "b", { path: "c", follow: false }], 3, "ln -s t b; ln -s u c"],
-  ["a directory that has come since", ["a", "b", "c"], 1, "mkdir b"],
+  ["unusual file names", ["-f", "a b", "it's", "$(x)", "new\nline", "*"], 6],
+  ["unusual directory names", ["a\\b/f", "$d e/f", "l/g"], 3, "mkdir 'a\\b' '$d e' d; ln -s d l"],
+  ["a file that already exists", ["a", "b", "c"], 3, "echo old >b; chmod 600 b"],
+  ["a link that already exists", ["a", "b", { path: "c", follow: false }], 3, "ln -s t b; ln -s u c"],
+  ["a directory in place of a file", ["a", "b", "c"], 1, "mkdir b"],
   ["one file under two names", [{ path: "d/f", mode: 0o600 }, "l/f"], 2, "mkdir d; ln -s d l"],
   ["missing parents", ["a", { path: "d/e/f", parents: true }, "x/f", "b"], 2],
-  ["a directory of everybody", ["a", "d/f"], 2, "mkdir -m 777 d"],
-  ["a link that anybody could change", ["a", "d/l/f", "b"], 1, "mkdir -m 777 d; ln -s .. d/l"],
+  ["a world-writable directory", ["a", "d/f"], 2, "mkdir -m 777 d"],
+  ["a link that any user can change", ["a", "d/l/f", "b"], 1, "mkdir -m 777 d; ln -s .. d/l"],
   ["an owner that looks like a user and a group", ["a", { path: "b", owner: `${uid}.${gid}` }], 1],
-  ["no such owner", ["a", { path: "b", owner: "no-such-user" }, "c"], 1],
-])("%s", async (_, given, placed, before = "") => {
+  ["an unknown owner", ["a", { path: "b", owner: "no-such-user" }, "c"], 1],
+])("matches individual writes for %s", async (_, given, placed, before = "") => {
   reset(before);
   const expected = traces(await oneByOne(filesOf(given)));
   reset(before);
   expect(traces(await demo.session.putNew(filesOf(given)))).toEqual({ ...expected, placed });
 });
 
-test("a refusal ends the chain", async () => {
+test("cancels the rest of the pipeline after a failed write", async () => {
   reset("mkdir b");
   const chain = createRequestPipeline();
   const [, later] = await Promise.allSettled(
@@ -102,7 +102,10 @@ test("a refusal ends the chain", async () => {
 const login = resolveLogin({ address: "192.0.2.1" });
 const tools = ["stat", "sha256sum", "chmod", "sync", "mv", "dd"];
 
-/** Runs the script here. @param failing `TOOL ARGUMENT`: a pattern of `case` for calls that fail */
+/**
+ * Runs the batch script locally and records the tools that it calls.
+ * @param failing a `case` pattern for the calls that must fail, matched against `TOOL ARGUMENTS`
+ */
 function traced(shell: string, failing: string) {
   reset();
   const bin = join(demo.host.root, "tools");
@@ -125,13 +128,13 @@ test.each(["sh", "bash"])("%s runs each tool once, and renames each file", (shel
 });
 
 test.each([
-  ["sync takes no names", "'sync -d'*", { placed: 3, left: "a b c" }],
-  ["sha256sum fails for names", "'sha256sum --'*", { placed: 3, left: "a b c" }],
+  ["sync does not accept file names", "'sync -d'*", { placed: 3, left: "a b c" }],
+  ["sha256sum does not accept file names", "'sha256sum --'*", { placed: 3, left: "a b c" }],
   [
     "a rename fails",
     "mv*/b",
     { placed: 1, left: "a", error: expect.stringMatching(/new\/b .*: Input\/output error$/) },
   ],
-])("nothing is left behind where %s", (_, failing, expected) => {
+])("leaves no temporary files if %s", (_, failing, expected) => {
   for (const shell of ["sh", "bash"]) expect(traced(shell, failing)).toMatchObject(expected);
 });

@@ -41,13 +41,16 @@ const mode = (name: string): string => (statSync(join(dir, name)).mode & 0o7777)
 it.each([
   ["small", "x"],
   ["large", "x".repeat(200_000)],
-])("missing ones are made for %s content, for all to enter, whatever the file's mode", async (_, content) => {
-  await put("a b/c's/-n/f", content, { mode: 0o600 });
-  expect(readFileSync(join(dir, "a b/c's/-n/f"), "utf8") === content).toBe(true);
-  expect(["a b", "a b/c's", "a b/c's/-n", "a b/c's/-n/f"].map(mode)).toEqual(["755", "755", "755", "600"]);
-});
+])(
+  "creates missing parents with mode 0755 for %s content, regardless of the file's mode",
+  async (_, content) => {
+    await put("a b/c's/-n/f", content, { mode: 0o600 });
+    expect(readFileSync(join(dir, "a b/c's/-n/f"), "utf8") === content).toBe(true);
+    expect(["a b", "a b/c's", "a b/c's/-n", "a b/c's/-n/f"].map(mode)).toEqual(["755", "755", "755", "600"]);
+  },
+);
 
-it("ones that are there stay as they are, also those reached by a link", async () => {
+it("does not modify existing parents, including those reached through a link", async () => {
   mkdirSync(join(dir, "there"));
   chmodSync(join(dir, "there"), 0o2750);
   symlinkSync("there", join(dir, "link"));
@@ -58,7 +61,7 @@ it("ones that are there stay as they are, also those reached by a link", async (
   expect(readdirSync(join(dir, "there")).sort()).toEqual(["deep", "f", "g"]);
 });
 
-it("a new small file costs one flush and one request", async () => {
+it("writes a small file and its parents in one request", async () => {
   const own = createSessionPool();
   const asked = own.session(resolveLogin(demo.host.login));
   await asked.put({ path: join(dir, "n/e/w"), content: Buffer.from("x"), follow: true, parents: true });
@@ -67,10 +70,10 @@ it("a new small file costs one flush and one request", async () => {
 });
 
 it.each<[string, string, Partial<FilePut>, string]>([
-  ["has no such owner", "x", { owner: "no-such-user" }, "write"],
-  ["does not pass its validation", "x", { validate: "grep -q y %s" }, "invalid"],
-  ["is large and has no such owner", "x".repeat(200_000), { owner: "no-such-user" }, "write"],
-])("those that were made go again when the file %s", async (_, content, more, code) => {
+  ["has an unknown owner", "x", { owner: "no-such-user" }, "write"],
+  ["fails validation", "x", { validate: "grep -q y %s" }, "invalid"],
+  ["is large and has an unknown owner", "x".repeat(200_000), { owner: "no-such-user" }, "write"],
+])("removes the created parents if the file %s", async (_, content, more, code) => {
   mkdirSync(join(dir, "there"));
   expect(await refused(put("there/a/b/f", content, more))).toMatchObject({ code, started: false });
   expect(readdirSync(dir)).toEqual(["there"]);
@@ -89,14 +92,14 @@ it.each([
   },
 );
 
-it("what somebody else put into one meanwhile stays", async () => {
+it("keeps a created parent if another process has added a file to it", async () => {
   const validate = `touch '${dir}/a/theirs'; false %s`;
   await refused(put("a/b/f", "x", { validate }));
   expect(readdirSync(dir)).toEqual(["a"]);
   expect(readdirSync(join(dir, "a"))).toEqual(["theirs"]);
 });
 
-it("that cannot be made are the reason", async () => {
+it("reports why a parent cannot be created", async () => {
   writeFileSync(join(dir, "file"), "");
   const error = await refused(put("file/a/f", "x"));
   expect(error).toMatchObject({ code: "write", started: false });
@@ -105,7 +108,7 @@ it("that cannot be made are the reason", async () => {
   );
 });
 
-it("the target of a link that leads nowhere is not given any", async () => {
+it("does not create parents for the target of a dangling link", async () => {
   symlinkSync("missing/target", join(dir, "link"));
   const error = await refused(put("link", "x"));
   expect(error.message).toContain(`the directory ${dir}/missing does not exist`);

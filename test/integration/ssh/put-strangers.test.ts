@@ -1,4 +1,7 @@
-/** Where others can write, whoever put a file there before does not get what is written by its owner, group or mode. */
+/**
+ * Tests that a user who plants a file in a shared directory cannot gain access to its new content through the inherited
+ * owner, group or mode.
+ */
 import { execFileSync } from "node:child_process";
 import {
   chmodSync,
@@ -16,10 +19,10 @@ import { demoSession } from "../../../src/host/ssh/testing/demo-session.ts";
 
 const [user, other] = [65533, 65532];
 
-describe.runIf(process.getuid?.() === 0)("a file that is there", () => {
+describe.runIf(process.getuid?.() === 0)("overwriting an existing file", () => {
   const demo = demoSession();
   let count = 0;
-  /** In a new directory. */
+  /** Creates a file in a new directory, with the given owners and modes, and returns its path. */
   const there = (of: { directory: number; mode: number; file: number; bits: number }): string => {
     const directory = join(demo.host.root, `strangers-${count++}`);
     mkdirSync(directory);
@@ -38,7 +41,7 @@ describe.runIf(process.getuid?.() === 0)("a file that is there", () => {
     return [uid, gid, (mode & 0o7777).toString(8), readFileSync(path, "utf8")];
   };
 
-  it("keeps its owner, who owns the directory, with group and mode", async () => {
+  it("preserves the owner, group and mode if the owner also owns the directory", async () => {
     const path = there({ directory: user, mode: 0o755, file: user, bits: 0o640 });
     await put(path);
     expect(found(path)).toEqual([user, user, "640", "new"]);
@@ -46,17 +49,17 @@ describe.runIf(process.getuid?.() === 0)("a file that is there", () => {
     expect(found(path)).toEqual([user, user, "640", "new"]);
   });
 
-  it("keeps root, where others have the directory", async () => {
+  it("preserves root as the owner in another user's directory", async () => {
     const path = there({ directory: user, mode: 0o755, file: 0, bits: 0o640 });
     await put(path);
     expect(found(path)).toEqual([0, 0, "640", "new"]);
   });
 
   it.each([
-    ["in a directory for all", 0, 0o1777],
-    ["in one of another user's", other, 0o755],
-    ["in one that a group may write to", 0, 0o775],
-  ])("keeps nobody else, %s", async (_, directory, mode) => {
+    ["in a world-writable directory", 0, 0o1777],
+    ["in a third user's directory", other, 0o755],
+    ["in a group-writable directory", 0, 0o775],
+  ])("requires an explicit owner for a user's file %s", async (_, directory, mode) => {
     const path = there({ directory, mode, file: user, bits: 0o600 });
     await expect(put(path)).rejects.toThrow(
       `Failed to write ${path} on 127.0.0.1: it is owned by user ${user}, who may have planted it to read the new content. Set owner`,
@@ -67,13 +70,13 @@ describe.runIf(process.getuid?.() === 0)("a file that is there", () => {
     expect(found(path)).toEqual([user, user, "600", "new"]);
   });
 
-  it("says nothing of group and mode where another owner is asked for", async () => {
+  it("does not inherit the group and mode if a different owner is specified", async () => {
     const path = there({ directory: user, mode: 0o755, file: user, bits: 0o666 });
     await put(path, { owner: "root" });
     expect(found(path)).toEqual([0, 0, "644", "new"]);
   });
 
-  it("hands on no access list of its owner's to root, nor one that it came with", async (context) => {
+  it("does not carry an untrusted access control list over to a file of root", async (context) => {
     const path = there({ directory: user, mode: 0o755, file: user, bits: 0o640 });
     const list = () => {
       const program = `
@@ -84,7 +87,7 @@ os.setxattr(sys.argv[1], "system.posix_acl_access", acl)`;
       try {
         execFileSync("python3", ["-c", program, path], { stdio: "ignore" });
       } catch {
-        context.skip("access control lists cannot be made here");
+        context.skip("access control lists are not supported on this machine");
       }
     };
     const mark = () => execFileSync("ls", ["-ld", path], { encoding: "utf8" })[10];

@@ -12,12 +12,12 @@ import { settlesImmediately } from "../../support/timing.ts";
 
 const never = new AbortController().signal;
 
-test("without a number only what was closed early is tried again, for ever", () => {
+test("retries only dropped connections, without a limit, if retries is unset", () => {
   expect(canRetry({}, "dropped", 1000)).toBe(true);
   expect(canRetry({}, "refused", 1)).toBe(false);
 });
 
-test("a number counts what comes after the first attempt", () => {
+test("does not count the first attempt as a retry", () => {
   for (const failure of ["dropped", "refused"] as const) {
     expect([1, 2, 3].map((attempts) => canRetry({ retries: 2 }, failure, attempts))).toEqual([
       true,
@@ -28,13 +28,13 @@ test("a number counts what comes after the first attempt", () => {
   }
 });
 
-test("pauses grow up to some seconds", () => {
+test("increases the delay between attempts up to four seconds", () => {
   expect(retryDelay(1)).toBeLessThanOrEqual(250);
   expect(retryDelay(5)).toBeGreaterThanOrEqual(2400);
   expect(retryDelay(50)).toBeLessThanOrEqual(4000);
 });
 
-test("what may pass is told by the cause, through all that wraps it", () => {
+test("detects a refused connection through nested error causes", () => {
   const refused = Object.assign(new Error("x"), { code: "ECONNREFUSED" });
   const wrapped = new HostError("unreachable", "h", "m", "", false, { cause: refused });
   expect(wasRefused(new HostError("unreachable", "h", "n", "", false, { cause: wrapped }))).toBe(true);
@@ -45,7 +45,7 @@ test("what may pass is told by the cause, through all that wraps it", () => {
 
 const transports = { ssh2: createSsh2Transport, openssh: createOpensshTransport };
 
-it.each(["ssh2", "openssh"] as const)("%s: as many attempts as the login allows", async (name) => {
+it.each(["ssh2", "openssh"] as const)("%s: makes as many attempts as the login allows", async (name) => {
   const host = await startDemoHost();
   const connect = (port: number, more: Partial<Login>) =>
     transports[name]().connect(
@@ -69,7 +69,7 @@ it.each(["ssh2", "openssh"] as const)("%s: as many attempts as the login allows"
   await connection.end();
   await proxy.close();
 
-  // Nothing listens there until a moment later.
+  // The port is now closed. A server starts listening on it during the last set of attempts.
   const { port } = proxy;
   await expect(connect(port, {})).rejects.toMatchObject({ message: expect.not.stringContaining("times") });
   await expect(connect(port, { retries: 1 })).rejects.toMatchObject({
@@ -84,7 +84,9 @@ it.each(["ssh2", "openssh"] as const)("%s: as many attempts as the login allows"
   await host.close();
 });
 
-it("a host that answers nothing is lost after four keep-alives", { timeout: 10_000 }, async () => {
+it("reports a lost connection after four keep-alive intervals without a response", {
+  timeout: 10_000,
+}, async () => {
   const host = await startDemoHost();
   const proxy = await startFaultProxy(host.port);
   const login = resolveLogin({ ...host.login, port: proxy.port, keepalive: 1 });

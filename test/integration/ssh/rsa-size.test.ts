@@ -15,11 +15,11 @@ const keyOf = (type: string, bits: number): Buffer => {
   return Buffer.from(readFileSync(`${file}.pub`, "utf8").split(" ")[1]!, "base64");
 };
 
-it.each([1024, 1026, 2047, 2048, 3072])("is what ssh-keygen was told: %d", (bits) => {
+it.each([1024, 1026, 2047, 2048, 3072])("returns the size of a %d-bit RSA key from ssh-keygen", (bits) => {
   expect(rsaBits(keyOf("rsa", bits))).toBe(bits);
 });
 
-it("is nothing for other types, and 0 for what cannot be read", () => {
+it("returns undefined for other key types and 0 for a truncated RSA key", () => {
   expect(rsaBits(keyOf("ed25519", 256))).toBeUndefined();
   const key = keyOf("rsa", 1024);
   expect(rsaBits(key.subarray(0, 20))).toBe(0);

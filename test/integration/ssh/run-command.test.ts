@@ -28,12 +28,12 @@ const run = async (request: RunRequest): Promise<[number, string, string]> => {
   return [status, stdout.toString("latin1"), stderr.toString("latin1")];
 };
 
-/** Everything that holds with a time limit must hold without one. */
+/** Commands must behave the same with and without a time limit. */
 describe.each([
   ["without a time limit", {}],
   ["with a time limit", { timeout: 15 }],
 ])("a command %s", (_name, limit) => {
-  it("answers with status and both streams, byte by byte", async () => {
+  it("returns the exit status and the exact bytes of stdout and stderr", async () => {
     expect(await run({ script: "printf 'a\\0b'; printf '\\377' >&2; exit 7", ...limit })).toEqual([
       7,
       "a\0b",
@@ -44,7 +44,7 @@ describe.each([
     expect((await run({ script: "if then", ...limit }))[0]).toBe(2);
   });
 
-  it("reads its standard input, or end of file at once", async () => {
+  it("reads the given stdin, or gets EOF immediately if it is empty", async () => {
     const stdin = Buffer.from(Array.from({ length: 700_000 }, (_, i) => i % 251));
     const answer = await session.run({ script: "cat", stdin, ...limit });
     expect(answer.stdout.equals(stdin)).toBe(true);
@@ -56,14 +56,14 @@ describe.each([
     ]);
   });
 
-  it("may leave input unread, which nobody then takes for commands", async () => {
+  it("can leave input unread without the shell executing it", async () => {
     const file = join(host.root, "injected");
     const stdin = Buffer.from(`head\n${`touch ${file}\n`.repeat(40_000)}`);
     expect(await run({ script: "read line; echo $line", stdin, ...limit })).toEqual([0, "head\n", ""]);
     await expect(readFile(file)).rejects.toThrow("ENOENT");
   });
 
-  it("has the host's own environment and home", async () => {
+  it("runs in the home directory with the host's environment", async () => {
     const [, out] = await run({
       script: 'echo "$LC_ALL|$LANGUAGE|$PWD"; env | grep -c conn3x_; locale 2>/dev/null | grep LC_ALL',
       ...limit,
@@ -71,7 +71,7 @@ describe.each([
     expect(out).toContain(`C.UTF-8|de|${host.root}\n0\n`);
   });
 
-  it("is over when it ends, whatever it leaves in the background", async () => {
+  it("finishes without waiting for its background processes", async () => {
     // The background processes outlast the test's timeout, so the command must not wait for them.
     const work = run({
       script: "echo before; (sleep 60; echo late) & (sleep 60; echo late >&2) & echo after",
@@ -80,14 +80,14 @@ describe.each([
     expect(await work).toEqual([0, "before\nafter\n", ""]);
   });
 
-  it("ends by a signal with 128 and its number", async () => {
+  it("returns 128 plus the signal number if it is killed", async () => {
     expect((await run({ script: "echo out; kill -TERM $$", ...limit }))[0]).toBe(143);
     expect((await run({ script: "sh -c 'kill -SEGV $$'", ...limit }))[0]).toBe(139);
     const [status, out] = await run({ script: "echo out; trap 'kill 0' EXIT; true", ...limit });
     expect([status, out]).toEqual([143, "out\n"]);
   });
 
-  it("takes SIGINT as any foreground command does", async () => {
+  it("can trap SIGINT like a foreground command", async () => {
     expect(await run({ script: "trap 'echo caught' INT; kill -INT $$; echo on", ...limit })).toEqual([
       0,
       "caught\non\n",
@@ -95,7 +95,7 @@ describe.each([
     ]);
   });
 
-  it("does not show in the arguments of any process", async () => {
+  it("does not appear in the arguments of any process", async () => {
     const secret = `secret-${Math.random()}`;
     const running = run({ script: `: ${secret}; sleep 1`, stdin: Buffer.from(secret), ...limit });
     await new Promise((later) => setTimeout(later, 600));
@@ -103,14 +103,14 @@ describe.each([
     expect(await running).toEqual([0, "", ""]);
   });
 
-  it("may be a long script", async () => {
+  it("can be a very long script", async () => {
     const long = `${": some comment or other\n".repeat(20_000)}echo end`;
     expect(await run({ script: long, ...limit })).toEqual([0, "end\n", ""]);
   });
 });
 
 describe("a time limit", () => {
-  it("ends the command with its children, on the host", async () => {
+  it("kills the command and its children on the host", async () => {
     const file = join(host.root, "survived");
     const work = session.run({ script: `(sleep 2; touch ${file}) & sleep 2; touch ${file}`, timeout: 1 });
     await expect(work).rejects.toMatchObject({ code: "timeout", started: true, hostDown: false });
@@ -118,27 +118,27 @@ describe("a time limit", () => {
     await expect(readFile(file)).rejects.toThrow("ENOENT");
   });
 
-  it("comes from the login where the request has none, and 0 means none", async () => {
+  it("defaults to the login's timeout and is disabled by 0", async () => {
     const limited = pool.session(resolveLogin({ ...host.login, commandTimeout: 1 }));
     await expect(limited.run({ script: "sleep 4" })).rejects.toMatchObject({ code: "timeout" });
     expect((await limited.run({ script: "sleep 1.1", timeout: 0 })).status).toBe(0);
   });
 
-  it("may be longer than timers here can be", async () => {
+  it("can exceed the maximum delay of a JavaScript timer", async () => {
     expect((await session.run({ script: "sleep 0.1; echo out", timeout: 3_000_000 })).stdout.toString()).toBe(
       "out\n",
     );
   });
 
-  it("leaves nothing running when the command is faster", async () => {
+  it("leaves no watchdog process behind if the command finishes in time", async () => {
     await run({ script: "true", timeout: 4321 });
     await expect
       .poll(() => execFileSync("ps", ["-eo", "args"], { encoding: "utf8" }))
       .not.toContain("sleep 4321");
   });
 
-  it("needs no setsid where there is perl", async () => {
-    // As macOS is.
+  it("works without setsid if perl is available", async () => {
+    // macOS has perl but no setsid.
     const bare = await startBareHost(["sleep", "perl", "cat"]);
     const own = createSessionPool();
     const asked = own.session(resolveLogin(bare.login));
@@ -154,7 +154,7 @@ describe("a time limit", () => {
 });
 
 describe("channels", () => {
-  it("are queued where the host allows few", async () => {
+  it("are queued if the host has a low MaxSessions", async () => {
     const small = await startDemoHost({ maxSessions: 3 });
     const own = createSessionPool();
     const asked = own.session(resolveLogin(small.login));
@@ -170,7 +170,7 @@ describe("channels", () => {
     await small.close();
   });
 
-  it("come from a second connection where the host allows one", async () => {
+  it("use a second connection if MaxSessions is 1", async () => {
     const single = await startDemoHost({ maxSessions: 1 });
     const own = createSessionPool();
     const asked = own.session(resolveLogin(single.login));
@@ -185,7 +185,7 @@ describe("channels", () => {
     await single.close();
   });
 
-  it("are an error where the host allows none", async () => {
+  it("fail with no_shell if MaxSessions is 0", async () => {
     const none = await startDemoHost({ maxSessions: 0 });
     const own = createSessionPool();
     const asked = own.session(resolveLogin(none.login));
@@ -196,7 +196,7 @@ describe("channels", () => {
   });
 });
 
-describe("the content of a file of ours", () => {
+describe("the timeout for file uploads", () => {
   const large = Buffer.alloc(8_000_000);
   const shortened = async <T>(work: () => Promise<T>): Promise<T> => {
     const real = setTimeout;
@@ -208,22 +208,22 @@ describe("the content of a file of ours", () => {
   };
 
   it.each([
-    ["is not taken", "sleep 4", 9, "stalled for 120 s"],
+    ["does not read the content", "sleep 4", 9, "stalled for 120 s"],
     [
-      "is taken, and not put in place",
+      "reads the content but does not finish",
       "cat >/dev/null; sleep 4",
       0.5,
       "did not finish writing the file within 0.5 s",
     ],
-  ])("that %s is not waited for without end", async (_, text, afterInput, message) => {
-    // Through pipes, which hold no more than is taken.
+  ])("expires if the host %s", async (_, text, afterInput, message) => {
+    // The local transport uses pipes, which buffer very little unread data.
     const local = pool.session(resolveLogin({ address: "localhost", transport: "local" }));
     const work = shortened(() => local.run({ script: text, stdin: large, afterInput }));
     await expect(work).rejects.toMatchObject({ code: "timeout", started: true });
     await expect(work).rejects.toThrow(message);
   });
 
-  it("is another thing than what a command of the user's reads", async () => {
+  it("does not apply to the stdin of a user's command", async () => {
     const answer = await shortened(() => run({ script: "sleep 1.5; wc -c", stdin: large }));
     expect(answer[1].trim()).toBe("8000000");
   });

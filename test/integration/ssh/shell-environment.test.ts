@@ -33,7 +33,7 @@ const odd = {
 };
 const kept = { http_proxy: "http://proxy.example:3128", TZ: "Asia/Tokyo", APP_MODE: "test" };
 
-describe("on a host with an odd environment", () => {
+describe("on a host with an unusual environment", () => {
   let host: DemoHost;
   let pool: SessionPool;
   let session: Session;
@@ -56,13 +56,13 @@ describe("on a host with an odd environment", () => {
     );
 
   it.each<[string, () => Promise<{ stdout: Buffer }>]>([
-    ["a fact", () => session.ask(script`env; echo "IFS=$(printf %s "$IFS" | od -An -tx1)"`)],
+    ["a query", () => session.ask(script`env; echo "IFS=$(printf %s "$IFS" | od -An -tx1)"`)],
     [
-      "one of our own scripts on a channel of its own",
+      "an internal script on a separate channel",
       () =>
         session.run({ script: 'env; echo "IFS=$(printf %s "$IFS" | od -An -tx1)"', ours: true, work: ["x"] }),
     ],
-  ])("%s sees nothing of it but what it needs", async (_, ask) => {
+  ])("runs %s with a sanitized environment", async (_, ask) => {
     const { IFS, ...seen } = environment((await ask()).stdout);
     expect(seen).toMatchObject({ ...kept, LC_ALL: "C", HOME: host.root });
     for (const name of Object.keys(odd).filter((one) => !["LC_ALL", "LANG", "IFS"].includes(one))) {
@@ -71,7 +71,7 @@ describe("on a host with an odd environment", () => {
     expect(["", " 20 09 0a"]).toContain(IFS);
   });
 
-  it("the user's commands see all of it, with and without a time limit", async () => {
+  it("passes the full environment to a user's command, with and without a time limit", async () => {
     for (const limit of [{}, { timeout: 20 }]) {
       const { IFS: _, COLUMNS: __, ...all } = odd;
       expect(environment((await session.run({ script: "env", ...limit })).stdout)).toMatchObject({
@@ -81,7 +81,7 @@ describe("on a host with an odd environment", () => {
     }
   });
 
-  it("a file is written and its other facts are read as ever", async () => {
+  it("writes and reads files normally", async () => {
     const path = join(host.root, "a x0b/f");
     mkdirSync(join(host.root, "a x0b"));
     writeFileSync(path, "old");
@@ -92,20 +92,23 @@ describe("on a host with an odd environment", () => {
   });
 });
 
-describe.runIf(spawnSync("bash", ["-c", ":"]).status === 0)("a bash that is given options", () => {
-  it("runs our lines as ever, and traces nothing of them", () => {
-    const path = "/nonexistent/*";
-    const input = `${prologue("T", "facts")}${requestLine("T", 1, inSubshell(`false; echo "$UNSET_HERE" ${path} secret`, "nothing"))}`;
-    const { stdout, stderr } = spawnSync("bash", ["--posix"], {
-      input,
-      encoding: "utf8",
-      env: {
-        ...process.env,
-        SHELLOPTS: "errexit:nounset:noglob:xtrace:verbose:pipefail:noclobber",
-        BASHOPTS: "failglob:nocaseglob",
-      },
+describe.runIf(spawnSync("bash", ["-c", ":"]).status === 0)(
+  "bash with inherited SHELLOPTS and BASHOPTS",
+  () => {
+    it("runs requests normally and does not trace them", () => {
+      const path = "/nonexistent/*";
+      const input = `${prologue("T", "facts")}${requestLine("T", 1, inSubshell(`false; echo "$UNSET_HERE" ${path} secret`, "nothing"))}`;
+      const { stdout, stderr } = spawnSync("bash", ["--posix"], {
+        input,
+        encoding: "utf8",
+        env: {
+          ...process.env,
+          SHELLOPTS: "errexit:nounset:noglob:xtrace:verbose:pipefail:noclobber",
+          BASHOPTS: "failglob:nocaseglob",
+        },
+      });
+      expect(stdout).toBe(`T-s\nT-b1\n ${path} secret\nT-e1-0\n`);
+      expect(stderr.slice(stderr.lastIndexOf("\nT-s\n"))).toBe("\nT-s\nT-e1\n");
     });
-    expect(stdout).toBe(`T-s\nT-b1\n ${path} secret\nT-e1-0\n`);
-    expect(stderr.slice(stderr.lastIndexOf("\nT-s\n"))).toBe("\nT-s\nT-e1\n");
-  });
-});
+  },
+);

@@ -15,8 +15,8 @@ beforeAll(async () => {
 });
 afterAll(() => host.close());
 
-describe("something else than a shell", () => {
-  /** Asks one thing of a host whose login shell is this script. */
+describe("an unusual login shell", () => {
+  /** Runs one query on a host whose login shell is the given script. */
   async function withLoginShell(body: string, connectTimeout = 10): Promise<CommandResult | HostError> {
     const file = join(host.root, `login-${Math.random().toString(36).slice(2)}`);
     await writeFile(file, `#!/bin/sh\n${body}\n`);
@@ -35,7 +35,7 @@ describe("something else than a shell", () => {
   }
   const answer = { status: 0, stdout: Buffer.from("in\n"), stderr: Buffer.alloc(0) };
 
-  it("may write before: a line, half a line, binary, 20 KB, on both streams", async () => {
+  it("can print full lines, partial lines, binary data or 20 KB on both streams before it starts", async () => {
     for (const noise of [
       "echo Welcome; echo Willkommen >&2",
       "printf 'no newline'; printf 'none here' >&2",
@@ -47,20 +47,20 @@ describe("something else than a shell", () => {
     }
   });
 
-  it("is told with what it printed when it ends", async () => {
+  it("is reported with its output if it exits", async () => {
     const error = await withLoginShell("echo 'This account is currently not available.'; exit 1");
     expect(error).toMatchObject({ code: "no_shell", started: false, hostDown: true });
     expect((error as HostError).message).toContain("This account is currently not available.");
   });
 
-  it("is told when it only repeats the command, waits for input, or never ends", async () => {
+  it("is reported if it echoes the command and hangs, or waits for input", async () => {
     expect(await withLoginShell('echo "$2"; sleep 30', 1)).toMatchObject({ code: "no_shell" });
     expect(await withLoginShell("cat >/dev/null", 1)).toMatchObject({ code: "no_shell" });
   });
 });
 
 describe("become", () => {
-  /** Asks one thing of a host with this `sudo`. */
+  /** Runs a query and a command on a host whose `sudo` is the given script, and returns the outcome of the query. */
   async function withSudo(body: string, connectTimeout = 10): Promise<CommandResult | HostError> {
     const sudoHost = await startDemoHost();
     await writeFile(join(sudoHost.root, "bin/sudo"), `#!/bin/sh\n${body}\n`);
@@ -88,7 +88,7 @@ describe("become", () => {
     }
   }
 
-  it("starts the shell by sudo, without a password, with the user's home", async () => {
+  it("starts the shell with non-interactive sudo and the become user's home directory", async () => {
     expect(await withSudo('[ "$*" = "-n -H -u app /bin/sh" ] || exit 9; exec /bin/sh')).toMatchObject({
       stdout: Buffer.from("in\n"),
     });
@@ -110,7 +110,7 @@ describe("become", () => {
     });
   }
 
-  it("tells a sudo that is not there from one that does not end, as on a host that answers no more", async () => {
+  it("reports a missing sudo as a become error and a hanging sudo as an unreachable host", async () => {
     const missing = await withSudo("exec /no/such/sudo");
     expect(missing).toMatchObject({
       code: "become_refused",
@@ -122,7 +122,7 @@ describe("become", () => {
     });
   });
 
-  it("takes plain user names only, since the login shell reads them", async () => {
+  it("rejects a become user with shell metacharacters, which the login shell would interpret", async () => {
     const own = createSessionPool();
     const login = resolveLogin({ ...host.login, become: true, becomeUser: "x; touch /tmp/y" });
     await expect(own.session(login).ask(script`true`)).rejects.toMatchObject({ code: "login_settings" });

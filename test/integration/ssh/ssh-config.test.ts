@@ -1,6 +1,4 @@
-/**
- * `ssh -G` of this machine's OpenSSH is the oracle.
- */
+/** Compares the ssh_config parser with the output of the local OpenSSH's `ssh -G`. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
@@ -30,7 +28,7 @@ function config(text: string): string {
 const short = (paths: readonly string[]): string =>
   paths.map((path) => path.replace(new RegExp(`^${userInfo().homedir}(?=/)`), "~")).join(" ");
 
-/** What is compared, in the words of `ssh -G`. */
+/** The compared settings, with the names and value formats of `ssh -G`. */
 type Settings = Readonly<Record<string, string>>;
 
 const compared = [
@@ -60,7 +58,7 @@ function ofOpenSsh(file: string, host: string, user?: string): Settings {
       return [line.slice(0, space), line.slice(space + 1).trim()];
     });
   const first: Settings = Object.fromEntries([...lines].reverse());
-  // It prints these as they were written.
+  // `ssh -G` prints some values without expanding their tokens.
   const tokens: Settings = { h: first.hostname!, n: host, p: first.port!, r: first.user!, "%": "%" };
   const expand = (text: string): string =>
     text.replace(/%([hnpr%])/g, (_, letter: string) => tokens[letter]!);
@@ -108,7 +106,7 @@ async function ofOurs(file: string, host: string, user?: string): Promise<[Setti
   ];
 }
 
-/** `ask` is strict here, since nobody is asked. */
+/** Maps `StrictHostKeyChecking ask` to strict checking, because Conn3x never prompts for host keys. */
 function askIsStrict(settings: Settings): Settings {
   return settings.stricthostkeychecking === "ask" ? { ...settings, stricthostkeychecking: "true" } : settings;
 }
@@ -120,11 +118,11 @@ async function compare(text: string, host: string, user?: string): Promise<Effec
   return login;
 }
 
-describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh -G prints it", () => {
+describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves the same settings as ssh -G", () => {
   it.each<[string, string, string, string?]>([
-    ["nothing", "", "web1"],
-    ["the first value counts", "Port 1\nPort 2\nHost *\n  Port 3\n  User late\n", "web1"],
-    ["a host's own block", "Host web1\n  HostName 10.0.0.1\n  User ops\n  Port 2222\n", "web1"],
+    ["an empty file", "", "web1"],
+    ["the first value wins", "Port 1\nPort 2\nHost *\n  Port 3\n  User late\n", "web1"],
+    ["a matching Host block", "Host web1\n  HostName 10.0.0.1\n  User ops\n  Port 2222\n", "web1"],
     ["another host's block", "Host web2\n  HostName 10.0.0.1\n", "web1"],
     ["patterns", "Host web? !web1\n  Port 1\nHost *.example.com\n  Port 2\nHost w*\n  Port 3\n", "web1"],
     ["a negated pattern alone matches nothing", "Host !web2\n  Port 1\n", "web1"],
@@ -134,16 +132,21 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh -G prints 
       'Host = web1\n\tPort=2222\n\tUser = "ops" # who\n#Port 1\n',
       "web1",
     ],
-    ["any case of keywords", "hOST web1\n  pORT 12\n  HOSTNAME a.b\n", "web1"],
+    ["case-insensitive keywords", "hOST web1\n  pORT 12\n  HOSTNAME a.b\n", "web1"],
     ["CRLF", "Host web1\r\n  Port 22\r\n  User ops\r\n", "web1"],
     ["HostName with tokens", "Host web*\n  HostName %h.example.com\n", "web1"],
     ["a percent sign", "HostName %%h\n", "web1"],
-    ["Match host sees HostName", "Host web1\n  HostName db1\nMatch host db1\n  Port 7\n", "web1"],
-    ["Match host not the alias", "Host web1\n  HostName db1\nMatch host web1\n  Port 7\n", "web1"],
+    ["Match host uses HostName", "Host web1\n  HostName db1\nMatch host db1\n  Port 7\n", "web1"],
+    ["Match host ignores the alias", "Host web1\n  HostName db1\nMatch host web1\n  Port 7\n", "web1"],
     ["Match originalhost", "Host web1\n  HostName db1\nMatch originalhost web1\n  Port 7\n", "web1"],
-    ["Match user that was set before", "User ops\nMatch user ops\n  Port 8\n", "web1"],
-    ["Match user that is given", "Match user deploy\n  Port 8\n", "web1", "deploy"],
-    ["Match user against the given one", "User ops\nMatch user ops\n  Port 8\n", "web1", "deploy"],
+    ["Match user with an earlier User", "User ops\nMatch user ops\n  Port 8\n", "web1"],
+    ["Match user with an explicit user", "Match user deploy\n  Port 8\n", "web1", "deploy"],
+    [
+      "Match user prefers the explicit user to User",
+      "User ops\nMatch user ops\n  Port 8\n",
+      "web1",
+      "deploy",
+    ],
     ["Match localuser", `Match localuser ${userInfo().username}\n  Port 8\n`, "web1"],
     ["Match all", "Host web2\n Port 1\nMatch all\n  Port 8\n", "web1"],
     ["Match with several criteria", "Match originalhost web1 user z,deploy\n  Port 8\n", "web1", "deploy"],
@@ -156,15 +159,15 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh -G prints 
     ],
     ["Match canonical without canonicalisation", "Match canonical\n  Port 7\n", "web1"],
     [
-      "IdentityFile adds up",
+      "IdentityFile accumulates",
       "IdentityFile /keys/a\nHost *\n  IdentityFile ~/.ssh/%h-%r-%p\n  IdentitiesOnly yes\n",
       "web1",
     ],
-    ["IdentityFile none, which is no default one either", "IdentityFile none\n", "web1"],
+    ["IdentityFile none also disables the default keys", "IdentityFile none\n", "web1"],
     ["IdentityFile none among others", "IdentityFile none\nIdentityFile /keys/a\n", "web1"],
     ["IdentityFile twice", "IdentityFile /keys/a\nIdentityFile /keys/a\n", "web1"],
     ["known hosts files", "UserKnownHostsFile /a /b\nGlobalKnownHostsFile /global\n", "web1"],
-    ["a known hosts file with blanks", 'UserKnownHostsFile "/a b" ~/c\n', "web1"],
+    ["a known hosts file with spaces", 'UserKnownHostsFile "/a b" ~/c\n', "web1"],
     ["HostKeyAlias", "HostKeyAlias gate\nHashKnownHosts yes\n", "web1"],
     ["ProxyJump", "ProxyJump ops@gate:2022,inner\n", "web1"],
     ["ProxyJump none", "Host web1\n  ProxyJump none\nHost *\n  ProxyJump gate\n", "web1"],
@@ -172,20 +175,20 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh -G prints 
     ["ProxyCommand before ProxyJump", "ProxyCommand nc\nProxyJump gate\n", "web1"],
     ["ProxyJump before ProxyCommand", "ProxyJump gate\nProxyCommand nc\n", "web1"],
     ["ProxyCommand none", "ProxyCommand none\nProxyJump gate\n", "web1"],
-    ["times", "ConnectTimeout 1m30\nServerAliveInterval 5\nServerAliveCountMax 7\n", "web1"],
+    ["durations", "ConnectTimeout 1m30\nServerAliveInterval 5\nServerAliveCountMax 7\n", "web1"],
     ["StrictHostKeyChecking no", "StrictHostKeyChecking no\n", "web1"],
     ["StrictHostKeyChecking off", "StrictHostKeyChecking off\n", "web1"],
     ["StrictHostKeyChecking yes", "StrictHostKeyChecking yes\n", "web1"],
     ["StrictHostKeyChecking accept-new", "StrictHostKeyChecking accept-new\n", "web1"],
-    ["names in capitals", "Host web1\n  Port 1\nHost WEB1\n  Port 2\n", "WEB1"],
-    ["HostName in capitals", "HostName DB1.Example\nMatch host db1*\n  Port 3\n", "web1"],
-    ["an address", "Host 10.0.*\n  User ops\n", "10.0.0.1"],
-    ["an address of IPv6", "Host 2001:*\n  User ops\n", "2001:db8::1"],
+    ["uppercase host names", "Host web1\n  Port 1\nHost WEB1\n  Port 2\n", "WEB1"],
+    ["an uppercase HostName", "HostName DB1.Example\nMatch host db1*\n  Port 3\n", "web1"],
+    ["an IPv4 address", "Host 10.0.*\n  User ops\n", "10.0.0.1"],
+    ["an IPv6 address", "Host 2001:*\n  User ops\n", "2001:db8::1"],
   ])("%s", async (_name, text, host, user) => {
     await compare(text, host, user);
   });
 
-  it("files that are included, by patterns, inside of blocks, some missing", async () => {
+  it("Include with patterns, with missing files and inside blocks", async () => {
     writeFileSync(at("conf.d/10-a.conf"), "Host web1\n  Port 10\n");
     writeFileSync(at("conf.d/20-b.conf"), "User ops\nHost web2\n  HostName db2\n");
     writeFileSync(at("conf.d/.hidden.conf"), "Port 66\n");
@@ -200,7 +203,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh -G prints 
     }
   });
 
-  it("whatever is put together", { timeout: 120_000 }, async () => {
+  it("randomly generated configurations", { timeout: 120_000 }, async () => {
     const names = ["web1", "web2", "db1", "db1.example.com"];
     const pattern = fc.constantFrom(...names, "web*", "*.example.com", "*", "?b1", "!web1", "!db*", "d*");
     const patterns = fc.array(pattern, { minLength: 1, maxLength: 3 });
@@ -246,8 +249,8 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("as ssh -G prints 
   });
 });
 
-describe("what is not honoured", () => {
-  it("is a warning that names it and its place, where it would have counted", async () => {
+describe("unsupported or invalid configuration", () => {
+  it("causes a warning with the keyword and line if it applies to the host", async () => {
     const file = config(
       'Match exec "true"\n  Port 1\nMatch host other exec "true"\n  Port 2\nBindAddress ::1\n',
     );
@@ -260,7 +263,7 @@ describe("what is not honoured", () => {
     ]);
   });
 
-  it("is an error where a value means nothing", async () => {
+  it("causes an error if a value is invalid", async () => {
     await expect(ofOurs(config("\nPort ssh\n"), "web1")).rejects.toMatchObject({
       code: "login_settings",
       message: `${at("config")} line 2: "ssh" is not a valid number or duration`,
@@ -268,22 +271,22 @@ describe("what is not honoured", () => {
   });
 
   it.each([
-    ["a directory", () => directory, "cannot be read: illegal operation on a directory"],
+    ["a directory instead of a file", () => directory, "cannot be read: illegal operation on a directory"],
+    ["an unclosed quote", () => config('Host *\nUser "x\n'), "config line 2 is missing a closing quote"],
     [
-      "a line that ends in a quotation",
-      () => config('Host *\nUser "x\n'),
-      "config line 2 is missing a closing quote",
+      "a Match criterion without an argument",
+      () => config("Match bad syntax here\n"),
+      "config line 1 requires an argument",
     ],
-    ["a match without an end", () => config("Match bad syntax here\n"), "config line 1 requires an argument"],
     [
-      "one of them in a file that is included",
+      "a syntax error in an included file",
       () => {
         writeFileSync(at("conf.d/bad"), '# first\nUser "x\n');
         return config(`Include ${at("conf.d/bad")}\n`);
       },
       "conf.d/bad line 2 is missing a closing quote",
     ],
-  ])("is an error of the host: %s", async (_, file, message) => {
+  ])("fails the host: %s", async (_, file, message) => {
     const login = resolveLogin({ address: "web", sshConfigFile: file() });
     await expect(loadEffectiveLogin(login)).rejects.toMatchObject({
       code: "login_settings",
@@ -293,8 +296,8 @@ describe("what is not honoured", () => {
   });
 });
 
-describe("what the login itself says", () => {
-  it("counts more than the file, also where it says the default", async () => {
+describe("explicit login settings", () => {
+  it("override ssh_config, even if they equal the default", async () => {
     const file = config(
       "Port 2222\nUser ops\nStrictHostKeyChecking no\nServerAliveInterval 9\nProxyJump gate\n",
     );
@@ -311,7 +314,7 @@ describe("what the login itself says", () => {
     expect([port, user, hostKeyChecking, keepalive, proxyJump]).toEqual([22, "deploy", "strict", 15, "none"]);
   });
 
-  it("may be that there is no file", async () => {
+  it("can disable ssh_config", async () => {
     expect(await loadEffectiveLogin(resolveLogin({ address: "web1", sshConfigFile: "none" }))).toMatchObject({
       address: "web1",
       port: 22,
@@ -321,7 +324,7 @@ describe("what the login itself says", () => {
   });
 });
 
-it("looks for relative names of Include below the user's directory", async () => {
+it("resolves relative Include paths against ~/.ssh", async () => {
   mkdirSync(at("home/.ssh/conf.d"), { recursive: true });
   writeFileSync(at("home/.ssh/config"), "Include conf.d/*\nInclude ~/.ssh/last\n");
   writeFileSync(at("home/.ssh/conf.d/one"), "Host web1\n  Port 5\n");
@@ -331,13 +334,13 @@ it("looks for relative names of Include below the user's directory", async () =>
   expect([values.get("port")?.[0]?.words, hostName]).toEqual([["5"], "db1"]);
 });
 
-describe("what nobody reads", () => {
+describe("keywords", () => {
   const warningsOf = async (text: string): Promise<readonly string[]> => {
     writeFileSync(at("odd"), text);
     return (await loadEffectiveLogin(resolveLogin({ address: "web1", sshConfigFile: at("odd") }))).warnings;
   };
 
-  it("is told, unless it is meant for others", async () => {
+  it("cause a warning if they are unknown, unless IgnoreUnknown matches or they apply to another host", async () => {
     expect(await warningsOf("Host web1\n  Hostnmae x\n  Compression yes\n")).toEqual([
       `"hostnmae" in ${at("odd")} line 2 is not a known ssh_config keyword and is ignored.`,
     ]);
@@ -345,13 +348,13 @@ describe("what nobody reads", () => {
     expect(await warningsOf("Host other\n  Hostnmae x\n")).toEqual([]);
   });
 
-  it("is no keyword that ssh has", () => {
+  it("are all recognized if ssh -G prints them", () => {
     const printed = execFileSync("ssh", ["-G", "-F", "none", "x"], { encoding: "utf8" });
     const keywords = printed.split("\n").flatMap((line) => line.toLowerCase().split(" ")[0] || []);
     expect(keywords.filter((keyword) => !isKeyword(keyword))).toEqual([]);
   });
 
-  it("without public keys only what the login names is offered", async () => {
+  it("PubkeyAuthentication no leaves only the login's own key", async () => {
     writeFileSync(at("no-keys"), "PubkeyAuthentication no\nIdentityFile /keys/a\n");
     const login = resolveLogin({ address: "web1", sshConfigFile: at("no-keys"), privateKeyFile: "/keys/b" });
     expect(await loadEffectiveLogin(login)).toMatchObject({ identityFiles: [], privateKeyFile: "/keys/b" });

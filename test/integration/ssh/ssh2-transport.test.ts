@@ -16,7 +16,7 @@ describeTransportContract("ssh2", async () => {
 const never = new AbortController().signal;
 const silent = { stdout() {}, stderr() {}, exit() {}, closed() {} };
 
-it("tells a refused channel from a lost connection", async () => {
+it("distinguishes a refused channel from a lost connection", async () => {
   const host = await startDemoHost({ maxSessions: 1 });
   const connection = await createSsh2Transport().connect(resolveLogin(host.login), never);
   await connection.open("sleep 5", silent);
@@ -27,7 +27,7 @@ it("tells a refused channel from a lost connection", async () => {
   await host.close();
 });
 
-it("has no more handshakes under way than allowed", async () => {
+it("limits the number of concurrent handshakes", async () => {
   const host = await startDemoHost();
   const proxy = await startFaultProxy(host.port);
   proxy.freeze();
@@ -44,7 +44,7 @@ it("has no more handshakes under way than allowed", async () => {
   await host.close();
 });
 
-it("gives up on a channel that the host does not open", async () => {
+it("times out if the host does not open a channel", async () => {
   const host = await startDemoHost();
   const proxy = await startFaultProxy(host.port);
   const login = resolveLogin({ ...host.login, port: proxy.port, connectTimeout: 1, keepalive: 0 });
@@ -62,7 +62,7 @@ it.each([
   ["Not allowed at this time\r\n", "Server message: Not allowed at this time"],
   ["Exceeded MaxStartups\r\n", "Server message: Exceeded MaxStartups"],
   ["busy \u001b[31mred\n", "Server message: busy  [31mred"],
-])("what a server says in place of SSH reaches the message: %j", async (line, reported) => {
+])("includes a server's non-SSH greeting in the error: %j", async (line, reported) => {
   const server = createServer((socket) => {
     socket.on("error", () => {});
     socket.end(line);
