@@ -1,5 +1,6 @@
 /**
- * Reads a JSON report of vitest. Prints `PASSED FAILED`, and on stderr each failed test with the first line of its error.
+ * Reads a Vitest JSON report and prints the counts as `PASSED FAILED`. Each failed test is listed on stderr with the
+ * first line of its error.
  */
 import { readFileSync } from "node:fs";
 

@@ -1,10 +1,10 @@
 /**
- * Bundles what runs into `dist/`.
+ * Bundles the programs and libraries into `dist/`.
  *
  *     npm run build -- --mirror DIR
  *
- * lays the provider out in a directory as well, for `tofu init` without a network. `--programs-only` leaves out the libraries
- * and their types, which take most of the time.
+ * `--mirror` also writes a provider mirror to DIR, so that `tofu init` works offline. `--programs-only` skips the
+ * libraries and their type declarations, which take most of the build time.
  */
 
 import { spawn } from "node:child_process";
@@ -21,18 +21,23 @@ import { loadReference } from "./reference.mjs";
 const { mirror, "programs-only": programsOnly } = parseArgs({
   options: { mirror: { type: "string" }, "programs-only": { type: "boolean" } },
 }).values;
-// `npm run` changes to the package's directory; what was given is relative to where it was called.
+// `npm run` changes to the package directory, but the argument is relative to the directory where npm was called.
 const mirrorDirectory = mirror && resolve(process.env.INIT_CWD ?? "", mirror);
 
 const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8"));
 
-/** What programs import: package.json says by which name. Their types are made from the same sources. */
+/**
+ * The entry points of the libraries that package.json exports. Their type declarations are built from the same sources.
+ */
 const libraries = {
   api: "src/sdk/api/index.ts",
   constructs: "src/sdk/constructs/index.ts",
   kind: "src/sdk/kind/index.ts",
 };
-/** Imports vitest, which only a module can. What it bundles requires modules of Node all the same. */
+/**
+ * Build options for the testing library. It must be ESM to import Vitest, but its bundled dependencies still need
+ * `require`.
+ */
 const testing = {
   entryPoints: { "kind-testing": "src/sdk/testing/index.ts" },
   format: "esm",
@@ -54,14 +59,14 @@ await Promise.all([
     outfile: "dist/conn3x-conformance.cjs",
     alias: { vitest: "./src/sdk/conformance/runner.ts" },
   }),
-  // The product builds without its tests.
+  // The build must also work if the test directory is absent.
   ...Object.entries({ lab: "test/support/lab/main.ts", bench: "test/bench/main.ts" })
     .filter(([, entry]) => existsSync(entry))
     .map(([name, entry]) => buildProgram(entry, resolve(`dist/${name}.cjs`), version)),
   programsOnly || buildLibraries(),
 ]);
 
-// Engines look for a provider by a name without an ending, which Node takes for what the nearest package.json says.
+// The provider's file name has no extension, so Node.js reads its module type from the nearest package.json.
 await writeFile("dist/package.json", '{ "type": "commonjs" }\n');
 
 async function buildLibraries() {
@@ -80,15 +85,15 @@ async function buildLibraries() {
   await writeFile("dist/conn3x.1", manPage(version));
 }
 
-/** Declarations of what the libraries export, and of all that these name. */
+/** Writes the type declarations of the libraries' exports and of every type that they reference. */
 async function emitTypes() {
   const program = new URL("../node_modules/typescript/bin/tsc", import.meta.url).pathname;
   const child = spawn(process.execPath, [program, "-p", "scripts/types.json"], { stdio: "inherit" });
   const [status] = await once(child, "close");
-  if (status !== 0) throw new Error("the types of the libraries could not be made");
+  if (status !== 0) throw new Error("Failed to generate the type declarations of the libraries.");
 }
 
 if (mirrorDirectory) {
   const built = await layOutMirror(mirrorDirectory);
-  process.stdout.write(`The provider ${built} is in the mirror ${mirrorDirectory}\n`);
+  process.stdout.write(`Wrote provider version ${built} to the mirror ${mirrorDirectory}\n`);
 }

@@ -1,8 +1,8 @@
-/** Writes `conn3x.cjs`, and the file that it loads, into an absolute directory. */
+/** Writes `conn3x.cjs` and the bundles that it loads to `directory`, which must be an absolute path. */
 export function buildCli(directory: string, version: string): Promise<void>;
 
-/** Writes `terraform-provider-conn3x` into an absolute directory. @param entry from the repository's root */
+/** Writes `terraform-provider-conn3x` to the absolute path `directory`. `entry` is relative to the repository root. */
 export function buildProvider(entry: string, directory: string, version: string): Promise<void>;
 
-/** Writes one executable file. @param entry from the repository's root */
+/** Bundles a program into one executable file. `entry` is relative to the repository root. */
 export function buildProgram(entry: string, outfile: string, version: string): Promise<void>;

@@ -1,4 +1,7 @@
-/** `npm run check`: types, lint and format, unused code, import graph. Runs them side by side and prints what failed. */
+/**
+ * `npm run check` checks types, lint rules, formatting, unused code and the import graph in parallel, and prints the
+ * failures.
+ */
 import { spawn } from "node:child_process";
 
 const checks = {
@@ -18,7 +21,7 @@ const checks = {
 const results = await Promise.all(Object.entries(checks).map(run));
 for (const { name, output, status } of results) {
   if (status !== 0) process.stdout.write(`\n${name}:\n${output}`);
-  process.stdout.write(`${name}: ${status === 0 ? "fine" : "FAILED"}\n`);
+  process.stdout.write(`${name}: ${status === 0 ? "passed" : "FAILED"}\n`);
 }
 process.exitCode = results.every(({ status }) => status === 0) ? 0 : 1;
 

@@ -16,7 +16,7 @@ export interface SyntaxNode {
 }
 
 export interface ParsedSource {
-  /** Relative to the repository. */
+  /** The file's path, relative to the repository root. */
   readonly path: string;
   readonly text: string;
   readonly nodes: readonly SyntaxNode[];

@@ -26,4 +26,4 @@ for (const [path, text] of pages) {
 await writeFile(join(root, "src/sdk/constructs/kinds.generated.ts"), constructKinds("source"));
 await writeFile(join(root, "src/sdk/constructs/circuits.generated.ts"), await constructCircuits("source"));
 await writeFile(join(root, "src/cli/explain/diagnostic-codes.generated.ts"), codesModule(uses));
-process.stdout.write(`${pages.size} pages in docs/reference\n`);
+process.stdout.write(`Wrote ${pages.size} pages to docs/reference\n`);

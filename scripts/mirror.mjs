@@ -1,20 +1,24 @@
 /**
- * Lays the built provider out as a filesystem mirror, from which `tofu init` and `terraform init` install it without a
- * network. Source: https://opentofu.org/docs/cli/config/config-file/#filesystem_mirror ("unpacked layout").
+ * Writes the built provider to a filesystem mirror, from which `tofu init` and `terraform init` can install it offline.
+ * Source: https://opentofu.org/docs/cli/config/config-file/#filesystem_mirror ("unpacked layout").
  */
 import { chmod, copyFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** The provider is a program for Node: the same file everywhere, so that lock files of all platforms agree. */
+/**
+ * The platforms in the mirror. The provider is a Node.js program, so all of them share one file and one lock file hash.
+ */
 const platforms = ["linux_amd64", "linux_arm64", "darwin_amd64", "darwin_arm64"];
 
 const root = join(import.meta.dirname, "..");
 const address = ["registry.opentofu.org", "conn3x", "conn3x"];
 
 /**
- * @param {string} directory made where it is missing; other providers and versions in it stay
- * @param {string} provider the built program
- * @returns {Promise<string>} the version that is there now
+ * Adds the provider to a filesystem mirror.
+ *
+ * @param {string} directory the mirror, which is created if necessary. Other providers and versions in it are kept.
+ * @param {string} provider the path of the built provider
+ * @returns {Promise<string>} the version that was written
  */
 export async function layOutMirror(
   directory,
@@ -28,7 +32,7 @@ export async function layOutMirror(
     const program = join(place, `terraform-provider-conn3x_v${version}`);
     await copyFile(provider, program);
     await chmod(program, 0o755);
-    // Node takes a file without an ending for what the nearest package.json says.
+    // Node.js reads the module type of a file without an extension from the nearest package.json.
     await writeFile(join(place, "package.json"), '{ "type": "commonjs" }\n');
   }
   return version;

@@ -1,10 +1,17 @@
-/** Loads what is generated from the program's own definitions: `src/cli/reference`, which Node cannot run as it is. */
+/**
+ * Bundles and loads the generators in `src/cli/reference`, because Node.js cannot run their TypeScript sources
+ * directly.
+ */
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
 import { build } from "esbuild";
 import { bundleOptions } from "./bundle.mjs";
 
-/** @param {string[]} names modules of that folder. @returns all their exports */
+/**
+ * Loads modules from `src/cli/reference` and returns their combined exports.
+ *
+ * @param {string[]} names the file names without the extension
+ */
 export async function loadReference(...names) {
   const options = bundleOptions("");
   const contents = names.map((name) => `export * from "./src/cli/reference/${name}.ts";`).join("\n");

@@ -1,6 +1,6 @@
 /**
- * `npm run release [-- DIRECTORY]`: makes the files of docs/guides/install.md from `dist/`, for the platform of the Node.js that runs it.
- * Publishes nothing.
+ * `npm run release [-- DIRECTORY]` builds the release files described in docs/guides/install.md from `dist/`, for the
+ * platform of the running Node.js. It does not publish them.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -39,7 +39,7 @@ try {
   rmSync(stage, { recursive: true });
 }
 
-/** Packed from a copy without scripts: npm 10 runs `prepare` whatever it is told, and that would replace `dist/`. */
+/** Builds the npm tarball from a copy without scripts. npm 10 always runs `prepare`, which would replace `dist/`. */
 async function npmTarball() {
   const directory = join(stage, "package");
   const filter = (path) => !/\.cache(\.\d+)?$/.test(path);
@@ -54,7 +54,7 @@ async function npmTarball() {
   return `${release}.tgz`;
 }
 
-/** Laid out like /usr/local. */
+/** Builds the archive that includes Node.js. It has the same directory layout as /usr/local. */
 function archiveWithNode(tarball) {
   const prefix = join(stage, forPlatform);
   const lib = join(prefix, "lib/conn3x");
@@ -69,7 +69,10 @@ function archiveWithNode(tarball) {
   return compress(forPlatform);
 }
 
-/** Not one of Node's single executable applications: analyzers need a real `node`, and ready-made circuits real files. */
+/**
+ * Builds the self-extracting executable. A Node.js single executable application would not work, because analyzers need
+ * a real `node` binary and the bundled circuits must be real files.
+ */
 function singleFile(archive) {
   const bytes = readFileSync(join(target, archive));
   const template = script("self-extract.sh");

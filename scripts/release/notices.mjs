@@ -1,10 +1,10 @@
-/** The licences of what a release contains besides our own code. */
+/** Collects the licences of the third-party code in a release. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { bundleOptions } from "../bundle.mjs";
 
-/** Of every package that the programs import. */
+/** Returns the licence texts of all packages that the programs import. */
 export async function bundledLicences() {
   const options = bundleOptions("");
   const entryPoints = [
@@ -41,7 +41,7 @@ export function nodeLicence() {
   const found = paths.find(existsSync);
   if (found === undefined || process.config.variables.node_shared)
     throw new Error(
-      `${process.execPath} goes into the release: use a self-contained build from nodejs.org, with its LICENSE.`,
+      `The release would include ${process.execPath}, which must be self-contained and have a LICENSE file. Use a build from nodejs.org.`,
     );
   return found;
 }

@@ -8,7 +8,8 @@ fail() {
   exit 1
 }
 
-# One rename, so that neither a killed nor a simultaneous start sees a part of it.
+# Unpacks to a temporary directory and renames it, so that an interrupted or concurrent start never sees partial
+# contents.
 unpack() (
   umask 077
   mkdir -p "$conn3x_cache" && temporary=$(mktemp -d "$conn3x_cache/.unpack.XXXXXX") || exit 1

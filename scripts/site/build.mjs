@@ -30,14 +30,14 @@ const isImage = (path) => /\.(png|svg)$/.test(path);
 
 // mdBook empties its destination.
 if (existsSync(target) && readdirSync(target).length > 0 && !existsSync(join(target, "toc.html")))
-  fail(`${target} is neither empty nor a site.`);
+  fail(`Refusing to overwrite ${target}: it is not empty and does not contain a previously built site.`);
 const book = mkdtempSync(join(tmpdir(), "conn3x-site-"));
 process.on("exit", () => rmSync(book, { recursive: true }));
 cpSync(import.meta.dirname, book, { recursive: true });
 write("SUMMARY.md", summary(writePages()));
 const { status, error } = spawnSync("mdbook", ["build", book, "--dest-dir", target], { stdio: "inherit" });
 if (error)
-  fail("mdbook cannot be started. Install it: cargo install mdbook, or from Homebrew or conda-forge.");
+  fail('Failed to start mdbook. Install it with "cargo install mdbook", or from Homebrew or conda-forge.');
 process.exitCode = status ?? 1;
 
 /**
@@ -81,7 +81,7 @@ function pageOf(source) {
 }
 
 function markdownOf(source) {
-  // mdBook would take the file name after a block's language for a class.
+  // mdBook would treat the file name after a code block's language as a CSS class.
   if (!isDirectory(source)) return read(source).replace(/^(```\w+) .+$/gm, "$1");
   const names = readdirSync(join(root, source)).filter((name) => !/^(\..*|node_modules|dist)$/.test(name));
   return [`# ${basename(source)}\n`, ...names.map((name) => `- [${name}](${name})`)].join("\n");

@@ -1,4 +1,4 @@
-// mdBook's highlight.js has no HCL.
+// The highlight.js build in mdBook does not support HCL.
 hljs.registerLanguage("hcl", () => {
   const interpolation = { className: "subst", begin: /\$\{/, end: /\}/ };
   return {

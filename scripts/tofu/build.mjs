@@ -1,11 +1,11 @@
 /**
- * Builds OpenTofu from its source once, into a cache outside of the repository, and prints the program's path. It is
- * what the tests drive the provider with where no `tofu` is installed: OpenTofu's releases are not in any package
- * registry, its source is in Go's. Needs Go; takes a few minutes the first time, none afterwards.
+ * Builds OpenTofu from source, caches it outside the repository and prints the path of the binary. The tests use this
+ * binary if `tofu` is not installed. OpenTofu's releases are not in any package registry, but its source is available
+ * as a Go module. The first run requires Go and takes a few minutes.
  *
  *     node scripts/tofu/build.mjs
  *
- * `CONN3X_CACHE` names another cache than `~/.cache/conn3x`.
+ * `CONN3X_CACHE` overrides the default cache directory, `~/.cache/conn3x`.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, renameSync } from "node:fs";
@@ -21,8 +21,8 @@ process.stdout.write(`${program}\n`);
 
 function build() {
   mkdirSync(dirname(program), { recursive: true });
-  process.stderr.write(`building OpenTofu ${version}, which takes a few minutes …\n`);
-  // Under another name until it is whole, so that an interrupted build is not taken for a finished one.
+  process.stderr.write(`Building OpenTofu ${version}. This takes a few minutes.\n`);
+  // The temporary name prevents an interrupted build from being mistaken for a finished one.
   const unfinished = `${program}.${process.pid}`;
   const released = "-s -w -X github.com/opentofu/opentofu/version.dev=no";
   const { status, error } = spawnSync(
@@ -39,7 +39,9 @@ function build() {
     { cwd: module, stdio: ["ignore", 2, 2], env: { ...process.env, CGO_ENABLED: "0" } },
   );
   if (error !== undefined || status !== 0) {
-    process.stderr.write(error === undefined ? "go build failed\n" : `Go is needed: ${error.message}\n`);
+    process.stderr.write(
+      error === undefined ? "go build failed\n" : `Failed to start Go: ${error.message}\n`,
+    );
     process.exit(1);
   }
   renameSync(unfinished, program);
