@@ -21,7 +21,8 @@ const common = {
   tags: [
     {
       name: "exhaustive",
-      description: "More cases of what other tests cover. Left out by `.ci/run` unless it is given `--all`.",
+      description:
+        "Additional cases for behaviour that other tests cover. `.ci/run` skips them unless `--all` is set.",
     },
   ],
   // The default of one second is too short for a process to end on a busy machine.

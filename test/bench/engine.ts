@@ -1,6 +1,6 @@
 /**
- * @module One run of the embedded engine on simulated hosts, timed, in a process of its own so that its memory can be
- * told.
+ * @module Times one run of the embedded engine on simulated hosts. It runs in a separate process so that its memory can
+ * be measured.
  */
 import { join } from "node:path";
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
@@ -11,27 +11,32 @@ import { kinds } from "../../src/resources/index.ts";
 import { simulatedHosts } from "./simulated-hosts.ts";
 
 export interface EngineRun {
-  /** Milliseconds from the loading of the configuration to the end of the run. */
+  /** The wall-clock time from loading the configuration to the end of the run, in milliseconds. */
   readonly elapsed: number;
-  /** Milliseconds of processor time meanwhile, on all threads: on a machine that others use, too, it says more. */
+  /** The CPU time of all threads, in milliseconds. It is more reliable than wall-clock time on a shared machine. */
   readonly processor: number;
-  /** Megabytes at the highest. */
+  /** The peak memory usage in megabytes. */
   readonly memory: number;
-  /** Questions that hosts were asked. */
+  /** The number of queries sent to hosts. */
   readonly questions: number;
   readonly instances: number;
 }
 
 /**
- * Bytes of state for each instance of {@link simulatedCircuit} with 40 steps. Less would be other JSON than OpenTofu stores:
- * most of it is unset settings, sensitive paths, and the addresses of all earlier steps.
+ * The maximum state size in bytes per instance of {@link simulatedCircuit} with 40 steps. A smaller state would have to
+ * differ from OpenTofu's format, because most of it consists of unset settings, sensitive paths and the addresses of
+ * all earlier steps.
  */
 export const stateBudget = 2150;
 
-/** What a simulated host has in a file of {@link simulatedCircuit}. */
+/** Returns the desired content of the file that a step of {@link simulatedCircuit} manages on a host. */
 const contentOf = (host: string, step: string): string => `${step} on ${host}\n`;
 
-/** @param work `first`: an apply where nothing is there yet; `plan`: a plan where everything is as wanted */
+/**
+ * Runs the engine once and returns the measurements.
+ *
+ * @param work `first` applies to empty hosts, and `plan` plans against hosts that are up to date
+ */
 export async function runEngine(directory: string, work: "first" | "plan"): Promise<EngineRun> {
   keepHeapSmall();
   const started = performance.now();
@@ -58,7 +63,7 @@ export async function runEngine(directory: string, work: "first" | "plan"): Prom
   if (plan === undefined) throw new Error(run.diagnostics.map(({ detail }) => detail).join("\n"));
   const changing = plan.changes.filter(({ decision }) => decision.action !== "none").length;
   if (changing !== (work === "first" ? plan.changes.length : 0))
-    throw new Error(`${changing} instances change`);
+    throw new Error(`Unexpected number of changed instances: ${changing}`);
   if (work === "first") {
     const { failed, diagnostics } = await run.apply();
     if (failed.length > 0) throw new Error(diagnostics.map(({ detail }) => detail).join("\n"));
@@ -82,7 +87,7 @@ function hostOf(address: string): string {
   return hostName((high! << 16) | (middle! << 8) | low!);
 }
 
-/** A circuit of files on so many simulated hosts. */
+/** Returns the source of a circuit with the given numbers of simulated hosts and file steps. */
 export function simulatedCircuit(hosts: number, steps: number): string {
   const entries = Array.from({ length: hosts }, (_, i) => `    ${hostName(i)} = "${addressOf(i)}"\n`);
   const blocks = Array.from(

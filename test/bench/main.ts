@@ -1,5 +1,6 @@
 /**
- * @module `npm run bench -- NAME`: docs/benchmarks.md says what each measures. Without a name, those that need no lab.
+ * @module The entry point of `npm run bench -- NAME`. docs/benchmarks.md describes each benchmark. Without a name, it
+ * runs the start-up and scale benchmarks, which need no lab.
  */
 import { join } from "node:path";
 import { runEngine } from "./engine.ts";
@@ -27,13 +28,13 @@ async function main([name, ...args]: string[]): Promise<void> {
       return sshFigures();
     case "hostile":
       return hostileServersBench();
-    // The child processes of those above.
+    // The benchmarks above start the following commands as child processes.
     case "engine":
       return console.log(JSON.stringify(await runEngine(args[0]!, args[1] as "first" | "plan")));
     case "ssh-host":
       return sshFiguresHost();
     default:
-      throw new Error(`there is no benchmark ${name}, only peers, budget, ssh and hostile`);
+      throw new Error(`Unknown benchmark "${name}". Valid names are peers, budget, ssh and hostile.`);
   }
 }
 

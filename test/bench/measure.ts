@@ -1,5 +1,6 @@
 /**
- * @module Timing whole processes against each other: interleaved, so that a machine whose speed drifts drifts for all.
+ * @module Compares the run times of commands. Runs are interleaved, so that changes in machine speed affect all
+ * commands equally.
  */
 import { must } from "../support/lab/run.ts";
 
@@ -17,8 +18,8 @@ export interface Measurement {
 }
 
 /**
- * Runs every candidate once unmeasured, then `rounds` times in turn.
- * @throws LabError when a run fails
+ * Runs every candidate once as a warm-up, and then times `rounds` interleaved runs of each.
+ * @throws LabError if a run fails
  */
 export async function measure(
   candidates: readonly Candidate[],
@@ -40,7 +41,7 @@ export function median(numbers: readonly number[]): number {
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
-/** A table with each median, minimum and maximum, and the ratio of the medians to the first row's. */
+/** Formats a table of each candidate's median, minimum and maximum time, and its median relative to the first row. */
 export function table(measurements: readonly Measurement[]): string {
   const base = median(measurements[0]!.runs);
   const rows = measurements.map(({ name, runs }) => [

@@ -1,6 +1,6 @@
 /**
- * @module How the engine grows with the number of hosts, against its budgets. Time is processor time, which other work
- * on the machine changes little.
+ * @module Measures how the engine scales with the number of hosts and checks the budgets. It uses CPU time, which is
+ * barely affected by other load on the machine.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -15,15 +15,15 @@ const works = [
   ["plan", "plan without changes"],
 ] as const;
 
-/** Prints the figures; the exit code is 1 if one is over its budget. */
+/** Prints the measurements, and sets the exit code to 1 if any exceeds its budget. */
 export async function scaleBench(): Promise<void> {
-  console.log(`\nThe engine alone, ${steps} steps on hosts that answer at once:`);
+  console.log(`\nEngine only, ${steps} steps on simulated hosts without latency:`);
   const [base, hundred, thousand] = [measureHosts(1), measureHosts(100), measureHosts(1000)];
   for (const [work, name] of works) {
     const { memory, processor, instances } = thousand[work];
     const kilobytes = ((memory - base[work].memory) * 1024) / (instances - base[work].instances);
-    judge(`${name}, peak memory per instance over that of one host`, kilobytes, 10, "KB");
-    judge(`${name}, processor time from 100 to 1000 hosts`, processor / hundred[work].processor, 11, "×");
+    judge(`${name}, additional peak memory per instance`, kilobytes, 10, "KB");
+    judge(`${name}, CPU time from 100 to 1000 hosts`, processor / hundred[work].processor, 11, "×");
   }
   judge("state per instance", thousand.stateBytes / thousand.first.instances, stateBudget, "bytes");
 }
@@ -39,11 +39,11 @@ function measureHosts(hosts: number): Figures {
   try {
     writeFileSync(join(directory, "main.circuit.hcl"), simulatedCircuit(hosts, steps));
     const [first, plan] = works.map(([work, name]) => {
-      // The bundle's command `engine` is `runEngine`, in a process of its own.
+      // The bundle's `engine` command calls `runEngine` in a separate process.
       const printed = execFileSync(process.execPath, [__filename, "engine", directory, work]);
       const run = JSON.parse(printed.toString()) as EngineRun;
       console.log(
-        `${hosts} × ${steps}, ${name}: ${Math.round(run.elapsed)} ms (processor ${Math.round(run.processor)} ms), ${Math.round(run.memory)} MB, ${run.questions} questions`,
+        `${hosts} × ${steps}, ${name}: ${Math.round(run.elapsed)} ms (CPU ${Math.round(run.processor)} ms), ${Math.round(run.memory)} MB, ${run.questions} queries`,
       );
       return run;
     });

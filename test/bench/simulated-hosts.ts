@@ -1,6 +1,6 @@
 /**
- * @module Hosts that are a map in memory and answer at once: what is measured with them is the engine, the core and
- * the kinds, without a network. They know files only, and only what the file kind asks about them.
+ * @module In-memory hosts that respond immediately, for measuring the engine, the core and the kinds without a network.
+ * They support only the queries of the `file` kind.
  */
 import { createHash } from "node:crypto";
 import type { Login } from "../../src/host/ssh/login/login.ts";
@@ -15,11 +15,13 @@ interface SimulatedFile {
 
 export interface SimulatedHosts {
   readonly sessions: SessionPool;
-  /** Questions so far, over all hosts. */
+  /** Returns the number of queries that all hosts have received so far. */
   readonly questions: () => number;
 }
 
-/** @param content text of a file that a host has from the start, by `ADDRESS PATH` */
+/**
+ * Creates simulated hosts. `content` returns the initial content of a file, or undefined if the file does not exist.
+ */
 export function simulatedHosts(
   content?: (address: string, path: string) => string | undefined,
 ): SimulatedHosts {
@@ -30,7 +32,7 @@ export function simulatedHosts(
     const fileAt = (path: string): SimulatedFile | undefined => {
       const known = files.get(path);
       const text = known === undefined ? content?.(login.address, path) : undefined;
-      // Not kept: what a host has is no memory of the engine.
+      // The result is not cached, because it would count towards the engine's memory usage.
       return text === undefined ? known : describe(Buffer.from(text), undefined);
     };
     return {
@@ -45,12 +47,12 @@ export function simulatedHosts(
             .join(""),
         );
       },
-      act: () => Promise.reject(new Error("a simulated host runs no scripts")),
-      run: () => Promise.reject(new Error("a simulated host runs no commands")),
+      act: () => Promise.reject(new Error("Simulated hosts cannot run scripts.")),
+      run: () => Promise.reject(new Error("Simulated hosts cannot run commands.")),
       access: noAccess,
       leftRunning: async () => undefined,
       async put({ path, content: bytes, mode }) {
-        if (!Buffer.isBuffer(bytes)) throw new Error("a simulated host takes no streams");
+        if (!Buffer.isBuffer(bytes)) throw new Error("Simulated hosts do not support streamed content.");
         files.set(path, describe(bytes, mode));
       },
       async putNew(all) {
@@ -85,7 +87,7 @@ const answer = (stdout: string): CommandResult => ({
   stderr: Buffer.alloc(0),
 });
 
-/** The paths of each question in a script; those of the benchmark need no quotes. */
+/** Extracts the paths of each query in a script. The benchmark's paths are never quoted. */
 const pathGroups = (text: string): readonly (readonly string[])[] =>
   [...text.matchAll(/^set -- (.*?); c3x_print_types /gm)].map(([, paths]) =>
     paths!.split(" ").map((word) => word.slice(1)),

@@ -1,6 +1,6 @@
 /**
- * @module `npm run bench -- ssh`: what reaching a host costs in time, round trips, bytes and processes, on one host of the
- * lab; and the memory of many sessions, with a host in another process of this machine.
+ * @module `npm run bench -- ssh` measures the time, round trips, bytes and processes of SSH operations on one lab host.
+ * It also measures the memory of many sessions, using a demo host in another local process.
  */
 import { fork } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -15,7 +15,7 @@ import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import type { LabHost } from "../support/lab/host.ts";
 import { openLab } from "../support/lab/lab.ts";
 
-/** Milliseconds of the round trip by which round trips are counted. */
+/** The latency in milliseconds that is added in order to count round trips. */
 const farAway = 100;
 const megabyte = 1024 * 1024;
 
@@ -25,7 +25,7 @@ interface Step {
 }
 
 const allSteps: readonly Step[] = [
-  { name: "login and a first fact", work: (session) => session.ask(script`true`) },
+  { name: "login and first query", work: (session) => session.ask(script`true`) },
   {
     name: "no-op of 20 objects",
     work: (session) =>
@@ -65,7 +65,7 @@ export async function sshFigures(): Promise<void> {
     }
     const [large] = await measureSteps(host, login, 0, [{ name: "", work: putLarge }]);
     console.log(
-      `a file of 100 MB, with login: ${row(large!)}, ${Math.round(peak / megabyte)} MB of memory more at the most`,
+      `a file of 100 MB, including the login: ${row(large!)}, peak memory increase ${Math.round(peak / megabyte)} MB`,
     );
   } finally {
     await lab.down();
@@ -81,7 +81,7 @@ interface Cost {
 }
 
 const row = ({ elapsed, sent, received, processes }: Cost): string =>
-  `${Math.round(elapsed)} ms, ${sent} bytes there, ${received} back, ${processes} processes on the host`;
+  `${Math.round(elapsed)} ms, ${sent} bytes sent, ${received} received, ${processes} processes on the host`;
 
 async function measureSteps(
   host: LabHost,
@@ -113,11 +113,11 @@ async function measureSteps(
   return costs;
 }
 
-/** The number of the host's youngest process (proc(5), loadavg). */
+/** Returns the ID of the most recently created process on the host. See loadavg in proc(5). */
 const lastProcess = async (host: LabHost): Promise<number> =>
   Number((await host.must("cat /proc/loadavg")).trim().split(" ").at(-1));
 
-/** Bytes by which this process grew while the large file was sent. */
+/** The peak memory increase of this process during the upload of the large file, in bytes. */
 let peak = 0;
 
 async function putLarge(session: Session): Promise<void> {
@@ -170,7 +170,7 @@ async function countingRelay(target: LabHost, roundTrip: number) {
   };
 }
 
-/** Logs in `count` times to a host in another process and has a fact shell open on each. */
+/** Measures `count` sessions to a host in another process, each with an open query shell. */
 async function manySessions(count: number): Promise<void> {
   const child = fork(__filename, ["ssh-host"], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
   try {
@@ -181,7 +181,7 @@ async function manySessions(count: number): Promise<void> {
     const started = performance.now();
     await Promise.all(
       Array.from({ length: count }, (_, i) =>
-        // A time limit of its own makes each login another one.
+        // A distinct timeout prevents the pool from reusing a session.
         pool
           .session(
             resolveLogin({ ...login, sshConfigFile: "none", connectTimeout: 120, commandTimeout: 1000 + i }),
@@ -199,7 +199,10 @@ async function manySessions(count: number): Promise<void> {
   }
 }
 
-/** The host of {@link manySessions}: tells how it is logged in to, and stays until it is ended. */
+/**
+ * Runs the host for {@link manySessions}. It sends its login settings to the parent process and runs until it is
+ * terminated.
+ */
 export async function sshFiguresHost(): Promise<void> {
   const host = await startDemoHost();
   process.once("SIGTERM", () => void host.close().then(() => process.exit()));

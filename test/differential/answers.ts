@@ -1,5 +1,6 @@
 /**
- * @module Our evaluator's answers, in the form of the console's, and the list of expressions.
+ * @module Loads the test expressions and evaluates them with our evaluator, formatting the results like the engine's
+ * console.
  */
 import { readFileSync } from "node:fs";
 import { hasErrors } from "../../src/diagnostics/diagnostic.ts";
@@ -13,7 +14,10 @@ import { boolType, dynamicType, listOf, numberType, setOf, stringType } from "..
 import { objectValue, unknownValue } from "../../src/values/value.ts";
 import { failure } from "./console.ts";
 
-/** What is known only after apply: a string, a number, a bool, a list, a set, and something of any type. */
+/**
+ * A configuration whose locals are unknown until apply: a string, a number, a bool, a list, a set and a value of any
+ * type.
+ */
 export const configuration = `
 resource "terraform_data" "made" {
   input = "x"
@@ -46,8 +50,8 @@ export function ourAnswer(text: string): string {
 }
 
 /**
- * `expressions.txt` has one expression per line; lines that start with `#` are comments. What follows `# only: tofu`
- * or `# only: terraform`, up to the next blank line, is for that engine alone.
+ * Reads the expressions for an engine from `expressions.txt`, which has one per line. Lines that start with `#` are
+ * comments. `# only: tofu` or `# only: terraform` restricts a paragraph to that engine.
  */
 export function expressionsFor(engine: string): readonly string[] {
   const source = readFileSync(new URL("expressions.txt", import.meta.url), "utf8");

@@ -1,6 +1,4 @@
-/**
- * @module The corpus of circuits as an engine can take all of it at once: each circuit's outputs as a module.
- */
+/** @module Compiles each fixture circuit into a module, so that an engine can process all of them in one run. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { providerSource } from "../../src/compiler/emit/hcl.ts";
@@ -11,10 +9,12 @@ import { kinds } from "../../src/resources/index.ts";
 
 const fixtures = join(import.meta.dirname, "../fixtures/circuits");
 
-/** Circuits that need what is not here: another provider, or a host that says which instances there are. */
+/**
+ * The circuits that are excluded because they need another provider, or a reachable host to determine their instances.
+ */
 const needMore = new Set(["hosts-of-another-provider", "facts-in-for-each"]);
 
-/** Names of the other circuits' directories. */
+/** The directory names of the included circuits. */
 export const circuitNames: readonly string[] = readdirSync(fixtures)
   .filter((name) => !needMore.has(name))
   .sort();
@@ -24,10 +24,10 @@ export const inputs: Readonly<Record<string, { readonly name: string; readonly t
   "hosts-from-variable": { name: "hosts", text: '{ a = "10.0.4.1" }' },
 };
 
-/** Modules that circuits name, as far as they have to be there. */
+/** Empty stubs for the modules that the circuits call. */
 const modules = { "own-dependencies-of-a-first-step/network/main.tf": "" };
 
-/** Nothing answers at the hosts of these circuits: that is to be known soon. */
+/** A provider block with a short timeout, because the hosts of these circuits are unreachable. */
 const impatience = 'provider "conn3x" {\n  ssh {\n    connect_timeout = 0.1\n  }\n}\n';
 
 export function compileCircuit(name: string): Configuration {
@@ -38,7 +38,7 @@ export function compileCircuit(name: string): Configuration {
   return compileFiles(files, { directory: ".", kinds });
 }
 
-/** Files by path. The root's modules are named as the circuits are. */
+/** Returns the files, by path, of a configuration that calls each circuit as a module of the same name. */
 export function asModules(
   emit: (configuration: Configuration) => ReadonlyMap<string, string>,
 ): Readonly<Record<string, string>> {

@@ -1,15 +1,15 @@
 /**
- * @module Circuits without anything wrong in them, drawn at random: every block and argument of the language, in every
- * form that it may have, with names that are odd but legal.
+ * @module Generates random valid circuits. They cover every form of every block and argument, and use unusual but legal
+ * names.
  */
 import fc from "fast-check";
 
 const circuitNames = ["web", "a", "w-1", "_x", "für", "for", "null", "step", "host", "Ω", "a_b", "each"];
 
 /**
- * A file of one to three circuits, which take their values from {@link declarations}.
+ * Generates a file with one to three circuits that refer to {@link declarations}.
  *
- * @param id what their names end with, so that many of these files may be one configuration
+ * @param id a suffix for the circuit names, so that many files can be combined in one configuration
  */
 export const circuitFile = (id: number): fc.Arbitrary<string> =>
   fc.uniqueArray(fc.constantFrom(...circuitNames), { minLength: 1, maxLength: 3 }).chain((drawn) => {
@@ -19,7 +19,7 @@ export const circuitFile = (id: number): fc.Arbitrary<string> =>
       .map((circuits) => [`# Which circuits: ${names.join(", ")}`, ...circuits].join("\n\n"));
   });
 
-/** What circuits take their values from. */
+/** The variables, locals and resources that the generated circuits refer to. */
 export const declarations = `variable "fleet" {
   type = map(object({
     address  = string
@@ -141,7 +141,7 @@ const hosts: readonly string[] = [
   "{}",
 ];
 
-/** @param host what stands for the host's name */
+/** Generates SSH settings. `host` is an expression for the host's name. */
 const login = (host: string): fc.Arbitrary<string> =>
   fc.constantFrom(
     'ssh {\n  user = "deploy"\n  become = true\n}',
@@ -235,11 +235,14 @@ const condition = (place: Place): fc.Arbitrary<string> =>
     ...references(place).map(({ whole }) => `when = length(jsonencode(${whole})) > 0`),
   );
 
-/** No other file's: hosts of several circuits, and of one, may be one machine, and their contents differ. */
+/**
+ * Returns a unique file path. Several hosts may be the same machine, where different contents at one path would
+ * conflict.
+ */
 const filePath = (number: number, keyed: boolean): string =>
   `/srv/${number}/\${host.name}${keyed ? "/${md5(each.key)}" : ""}`;
 
-/** Blocks of kinds, with settings from wherever they may come. */
+/** Generates the block of a kind, with settings from every possible source of values. */
 function kind(place: Place, keyed: boolean): fc.Arbitrary<string> {
   const each = keyed
     ? ["each.key", '"${each.key}=${jsonencode(each.value)}"']
@@ -283,7 +286,9 @@ function kind(place: Place, keyed: boolean): fc.Arbitrary<string> {
   );
 }
 
-/** What earlier steps of the circuit gave: as a value of any kind, and as a text. */
+/**
+ * Returns references to the earlier steps of a circuit, each as an expression of any type and as a string expression.
+ */
 const references = ({ circuit, earlier }: Place): readonly { whole: string; text: string }[] =>
   earlier.flatMap(({ name, keys }) => {
     const [whole, one] = [`step.${name}`, `step.${name}[${JSON.stringify("k 1")}].revision`];

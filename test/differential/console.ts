@@ -1,20 +1,18 @@
-/**
- * @module Expressions through the console of a real engine, many of them in one process.
- */
+/** @module Evaluates expressions in the console of a real engine, batching many of them into one process. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** What stands for the result of an expression that fails. */
+/** The placeholder result of an expression that fails to evaluate. */
 export const failure = '"@@ failed"';
 
 export interface Engine {
   readonly name: "tofu" | "terraform";
   /**
-   * What the console prints for each expression as an object's attribute, that is with the lines after the first
-   * indented by two spaces; {@link failure} where evaluation fails. They may refer to what `configuration` declares.
-   * Those that are expected to fail must be told by `mayFail`.
+   * Returns the console's output for each expression, or {@link failure} if the evaluation fails. Results are formatted
+   * as object attributes, so every line after the first is indented by two spaces. Expressions may refer to the
+   * declarations in `configuration`. `mayFail` must return true for every expression that is expected to fail.
    */
   readonly evaluate: (
     expressions: readonly string[],
@@ -23,7 +21,7 @@ export interface Engine {
   ) => readonly string[];
 }
 
-/** The first engine on the PATH. */
+/** Returns the first engine that is found on the PATH, preferring OpenTofu. */
 export function findEngine(): Engine | undefined {
   const name = (["tofu", "terraform"] as const).find(
     (candidate) => spawnSync(candidate, ["version"], { stdio: "ignore" }).status === 0,
@@ -49,7 +47,7 @@ function evaluate(
   const directory = mkdtempSync(join(tmpdir(), "conn3x-console-"));
   try {
     writeFileSync(join(directory, "main.tf"), configuration);
-    // Terraform's answers to the last line only.
+    // Terraform's console prints only the result of the last line, so each line needs its own process.
     const outputs = objectsOf(expressions, mayFail).map((input) =>
       spawnSync(name, ["console"], {
         cwd: directory,
@@ -62,7 +60,7 @@ function evaluate(
     const stdout = outputs.map((output) => output.stdout).join("");
     const stderr = outputs.map((output) => output.stderr).join("");
     const answers: string[] = [];
-    // Each object is printed with one attribute after the other, in the order of their names.
+    // The console prints an object's attributes sorted by name.
     for (const [, position, answer] of stdout.matchAll(
       /^ {2}"@(\d+)" = ([\s\S]*?)(?=\n {2}"@\d+" = |\n\}$)/gm,
     )) {
@@ -70,7 +68,8 @@ function evaluate(
     }
     return expressions.map((expression, i) => {
       const answer = answers[i];
-      if (answer === undefined) throw new Error(`${name} console has no answer to ${expression}:\n${stderr}`);
+      if (answer === undefined)
+        throw new Error(`${name} console printed no result for ${expression}:\n${stderr}`);
       return answer;
     });
   } finally {
@@ -78,7 +77,7 @@ function evaluate(
   }
 }
 
-/** A few large objects with an attribute per expression, because a process takes its time. */
+/** Packs expressions into a few large objects with one attribute each, because starting a process is slow. */
 function objectsOf(
   expressions: readonly string[],
   mayFail: (expression: string) => boolean,
@@ -92,7 +91,8 @@ function objectsOf(
     length = 0;
   };
   for (const [i, expression] of expressions.entries()) {
-    // A failure would end the console. But `try` makes a value unknown as a whole where a part of it is.
+    // An error would end the console. `try` is used only if needed, because it makes a partly unknown value entirely
+    // unknown.
     const item = mayFail(expression) ? `"@${i}"=try(${expression},${failure})` : `"@${i}"=(${expression})`;
     if (length + item.length > longestLine) flush();
     items.push(item);

@@ -1,6 +1,4 @@
-/**
- * Our formatter against the real one: `tofu fmt`, or `terraform fmt` where only that is installed.
- */
+/** Compares our formatter with `tofu fmt`, or with `terraform fmt` if OpenTofu is not installed. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +16,7 @@ const command = ["tofu", "terraform"].find(
   (name) => spawnSync(name, ["version"], { env: environment }).status === 0,
 );
 
-/** The real one drops labels with "$" or "%". */
+/** Checks whether a body has labels with "$" or "%", which the engine's formatter drops. */
 const losesLabels = ({ items }: Body): boolean =>
   items.some(
     (item) =>
@@ -26,7 +24,9 @@ const losesLabels = ({ items }: Body): boolean =>
       (item.labels.some(({ value }) => /[$%]/.test(value)) || losesLabels(item.body)),
   );
 
-/** Canonical text with its white space changed where that has no meaning: outside of texts, on lines of plain code. */
+/**
+ * Generates formatted HCL and alters its insignificant whitespace. Lines with strings or heredocs are left unchanged.
+ */
 const disturbed = fc
   .tuple(
     fc.array(
@@ -51,10 +51,10 @@ const disturbed = fc
       .join("\n");
   });
 
-/** The real one drops the key of `b[true]` and `b[null]`. */
+/** Checks whether the source has an index such as `b[true]` or `b[null]`, whose key the engine's formatter drops. */
 const losesKey = (text: string): boolean => /\[(?:true|false|null)\]/.test(text);
 
-/** What the real one makes of texts, all in one run. */
+/** Formats all sources with a single run of the engine's formatter. */
 function formatReally(texts: readonly string[]): string[] {
   const directory = mkdtempSync(join(tmpdir(), "hcl-format-"));
   try {
@@ -74,7 +74,7 @@ function formatReally(texts: readonly string[]): string[] {
   }
 }
 
-const name = `generated files, by ${command ?? "nobody: neither tofu nor terraform is installed"}`;
+const name = `formats generated files like ${command ?? "tofu or terraform (neither is installed)"}`;
 
 test.skipIf(command === undefined)(name, { timeout: 60_000 }, () => {
   const texts = fc.sample(disturbed, 150).filter((text) => !losesKey(text));

@@ -1,6 +1,6 @@
 /**
- * @module Our tree in the JSON form that `hcl2json` made common: what is constant as a value, everything else as its
- * source text in `${…}`, blocks nested by their labels.
+ * @module Converts our syntax tree to the JSON format of `hcl2json`. Constants become values, other expressions become
+ * their source text in `${…}`, and blocks are nested by their labels.
  */
 import type { Body, Expression, TemplatePart } from "../../src/lang/hcl/tree.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
@@ -35,7 +35,7 @@ function toJson(expression: Expression): Json<number> {
       return expression.value;
     case "template": {
       const [first, second] = expression.parts;
-      // A lone interpolation is what it holds.
+      // A template with a single interpolation converts to the inner expression.
       if (first?.kind === "interpolation" && second === undefined) return toJson(first.expression);
       return expression.parts.map(partText).join("");
     }
@@ -74,7 +74,9 @@ function partText(part: TemplatePart): string {
   }
 }
 
-/** Where a text is wanted, constants stand themselves, and a condition is written as a directive. */
+/**
+ * Converts an expression in a string context. Constants are inlined, and a conditional becomes an `%{if}` directive.
+ */
 function constantText(expression: Expression): string {
   switch (expression.kind) {
     case "template":

@@ -1,6 +1,4 @@
-/**
- * Our parser against the two Go ones that come as packages: hashicorp/hcl through GopherJS and through WebAssembly.
- */
+/** Compares our parser with two npm builds of hashicorp/hcl, one compiled with GopherJS and one to WebAssembly. */
 import { readdirSync, readFileSync } from "node:fs";
 import { parse as parseWithWasm } from "@cdktn/hcl2json";
 import fc from "fast-check";
@@ -19,7 +17,7 @@ function ours(text: string): unknown {
   return JSON.parse(JSON.stringify(bodyToJson(body)));
 }
 
-/** The WebAssembly one keeps `$${` and `%%{` as written where a template has sequences too. */
+/** Unescapes `$${` and `%%{`, which the WebAssembly parser leaves escaped in templates that also contain sequences. */
 const withoutEscapes = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value).replaceAll("$${", "${").replaceAll("%%{", "%{"));
 
@@ -27,8 +25,8 @@ const viaWasm = async (text: string): Promise<unknown> =>
   withoutEscapes(await parseWithWasm("test.tf", text));
 
 /**
- * Undefined for what the GopherJS one has no answer to: it is of before functions had namespaces, and panics at a null
- * where a text is wanted. For a text with an error it gives `[null, {}]`.
+ * Parses with the GopherJS parser, which returns `[null, {}]` for invalid input. Returns undefined for unsupported
+ * input: that parser predates namespaced functions and panics on a null in a string context.
  */
 function viaGopher(text: string): unknown {
   if (text.includes("::")) return undefined;
@@ -58,8 +56,8 @@ describe("fixtures", () => {
 });
 
 /**
- * False for nodes that one of the two cannot convert, with a panic or an error though the text is right, and for
- * literals that look like a sequence, which they escape in different ways.
+ * Checks whether both reference parsers can convert a node. They panic or fail on some valid input, and they differ in
+ * how they escape literals that look like template sequences.
  */
 function isConvertible(node: unknown): boolean {
   if (typeof node !== "object" || node === null || node instanceof SourceFile) return true;
@@ -70,10 +68,16 @@ function isConvertible(node: unknown): boolean {
   return Object.values(fields).every(isConvertible);
 }
 
-/** Names with accesses, which no engine accepts without parentheses, get forms of their own. */
+/**
+ * Excludes keys with attribute or index access. They are converted specially, and no engine accepts them without
+ * parentheses.
+ */
 const isPlainKey = ({ kind }: Expression): boolean => kind !== "attributeAccess" && kind !== "index";
 
-/** In the JSON form a block type must always have equally many labels, and must not be an attribute's name too. */
+/**
+ * Checks whether a body is representable in JSON. All blocks of a type need the same number of labels, and no attribute
+ * may share their name.
+ */
 function hasForm(body: Body): boolean {
   const labels = new Map<string, number>();
   return body.items.every((item) => {
@@ -87,7 +91,7 @@ function hasForm(body: Body): boolean {
   });
 }
 
-test("generated files", async () => {
+test("parses generated files like the reference parsers", async () => {
   const generated = bodies.filter((body) => body.items.length > 0 && hasForm(body) && isConvertible(body));
   await fc.assert(
     fc.asyncProperty(generated, async (body) => {
@@ -97,7 +101,7 @@ test("generated files", async () => {
   );
 });
 
-describe("what is an error for them is one for us", () => {
+describe("rejects the input that the reference parsers reject", () => {
   test.each([
     "a",
     "a = ",

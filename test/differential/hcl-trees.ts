@@ -1,8 +1,8 @@
 /**
- * @module Arbitrary syntax trees, for property tests of printing and parsing.
+ * @module Arbitrary syntax trees for property tests of printing and parsing.
  *
- * Only trees that text can have: a parser never gives a literal beside another one, or a template's lone
- * interpolation as an attribute's whole value.
+ * It generates only trees that survive a round trip. For example, there are no adjacent literals, and no attribute
+ * value is a template with a single interpolation.
  */
 import fc from "fast-check";
 import { SourceFile } from "../../src/diagnostics/source.ts";
@@ -28,7 +28,7 @@ const identifiers = fc
   )
   .filter((name) => !["true", "false", "null", "for"].includes(name));
 
-/** Whole texts, with what needs escaping more often than it happens. */
+/** Generates well-formed strings, biased towards characters that need escaping. */
 const texts = fc
   .array(
     fc.oneof(
@@ -71,7 +71,9 @@ const operators: BinaryOperator[] = ["||", "&&", "==", "!=", "<", ">", "<=", ">=
 
 const parenthesized = new Set<Expression["kind"]>(["binary", "conditional", "unary", "for"]);
 
-/** What the grammar wants in parentheses, in parentheses: so that parsing what is printed gives the same tree. */
+/**
+ * Adds the parentheses that the grammar requires around an operand, so that printing and parsing returns the same tree.
+ */
 const operand = (expression: Expression): Expression =>
   parenthesized.has(expression.kind) || expression.kind === "splat" || expression.kind === "number"
     ? { kind: "parentheses", inner: expression, ...place }
@@ -79,7 +81,7 @@ const operand = (expression: Expression): Expression =>
 
 const literal = (value: string): TemplatePart => ({ kind: "literal", value, ...place });
 
-/** No two literals side by side, and no `$` or `%` before a sequence where only an escape could tell them apart. */
+/** Drops each literal that directly follows another, because the parser would merge them. */
 function separated(parts: readonly TemplatePart[]): TemplatePart[] {
   return parts.filter((part, index) => part.kind !== "literal" || parts[index - 1]?.kind !== "literal");
 }
@@ -247,7 +249,9 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
   },
 );
 
-/** `tofu fmt` would unwrap a lone interpolation, so that the tree would not come back. */
+/**
+ * Checks for a template with a single interpolation. `tofu fmt` unwraps it, so the tree would not survive a round trip.
+ */
 const isWrapped = (expression: Expression): boolean =>
   expression.kind === "template" &&
   expression.form === "quoted" &&

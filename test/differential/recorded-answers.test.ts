@@ -1,5 +1,6 @@
 /**
- * @module Our evaluator against what OpenTofu 1.12's console answered once, for where there is no engine.
+ * @module Compares our evaluator with results recorded from OpenTofu 1.12's console, so that no engine has to be
+ * installed.
  */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
@@ -11,12 +12,15 @@ describe("OpenTofu 1.12", () => {
     string
   >;
 
-  it("has answered all expressions", () => {
+  it("has a recorded result for every expression", () => {
     const missing = expressionsFor("tofu").filter((expression) => !Object.hasOwn(recorded, expression));
     expect(missing).toEqual([]);
   });
 
-  it.each(Object.entries(recorded))("answered %s as we do", (expression, answer) => {
-    expect(ourAnswer(expression)).toBe(answer);
-  });
+  it.each(Object.entries(recorded))(
+    "evaluates %s to the same result as our evaluator",
+    (expression, answer) => {
+      expect(ourAnswer(expression)).toBe(answer);
+    },
+  );
 });

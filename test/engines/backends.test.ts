@@ -1,6 +1,6 @@
 /**
- * A state that is elsewhere is everybody's: this engine and the others take turns on it, with no difference in the next
- * plan, and keep each other out.
+ * Tests that the embedded and external engines can share a remote state. Switching engines must not change the next
+ * plan, and each engine must respect the other's locks.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,13 +16,13 @@ import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, titled } from "./engine.ts";
 
-/** Something that keeps a state, running. */
+/** A running server that stores a state. */
 interface Keeper {
-  /** Lines of its block, without what is secret. */
+  /** The non-secret arguments of the backend block. */
   readonly settings: string;
-  /** What `-backend-config` gives: a secret. */
+  /** The secret argument, which is passed with `-backend-config`. */
   readonly secret: string;
-  /** For looking and locking from outside of any program. */
+  /** Opens the backend in the test process, to read or lock the state directly. */
   backend(): ReturnType<typeof createHttpBackend>;
   close(): Promise<void>;
 }
@@ -62,14 +62,14 @@ const backends = [
   ...(postgres === undefined ? [] : [{ type: "pg", start: () => pgKeeper(postgres) }]),
 ];
 
-/** A dozen commands each, on a busy machine. */
+/** Each test runs about a dozen commands, possibly on a busy machine. */
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
 
 let program: Program;
 let site: Site;
 let keeper: Keeper;
 
-/** Where this process keeps what it needs for the locks that it takes by itself. */
+/** The working directory for the local files of the locks that the test process acquires. */
 const folder = mkdtempSync(join(tmpdir(), "conn3x-backends-"));
 const before = process.cwd();
 
@@ -106,7 +106,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     return said;
   };
 
-  test("is used only after init, whose settings nobody else can read and nothing shows", async () => {
+  test("requires init, which stores the settings privately and never prints them", async () => {
     const early = await conn3x("plan");
     expect(early.status).toBe(1);
     expect(early.stderr).toContain("Backend initialization required");
@@ -136,7 +136,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     expect(JSON.parse((await conn3x("state", "pull")).stdout).serial).toBe(99);
   });
 
-  test("what is locked by somebody is left alone, by every command that writes", async () => {
+  test("makes every command that writes the state fail while another process holds the lock", async () => {
     await init();
     await conn3x("apply", "-auto-approve");
     const other = keeper.backend();
@@ -147,7 +147,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
         expect(said.status).toBe(1);
         expect(said.stderr).toContain("Error acquiring the state lock");
       }
-      // Who only looks does not lock.
+      // The drift command only reads the state, so it needs no lock.
       expect((await conn3x("drift")).status).toBe(0);
     } finally {
       await lock!.release();
@@ -156,7 +156,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     expect((await conn3x("plan", "-lock-timeout=5s")).status).toBe(0);
   });
 
-  test("a state that was in a file is copied there when that is asked for, and back", async () => {
+  test("migrates a local state to the backend and back with -migrate-state", async () => {
     rmSync(join(site.directory, "backend.tf"));
     await conn3x("apply", "-auto-approve");
     writeFileSync(join(site.directory, "backend.tf"), block(keeper.settings));
@@ -175,7 +175,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
   });
 
   describe.each(titled(findEngines()))("shared with %s", (_, engine) => {
-    /** The engine by itself. */
+    /** Runs the engine directly, without Conn3x. */
     const alone = (...args: readonly string[]) =>
       program.spawn(engine.program, args, {
         cwd: site.directory,
@@ -184,7 +184,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     const driven = (command: string, ...args: readonly string[]) =>
       conn3x(command, `-engine=${engine.program}`, ...args);
 
-    test("each goes on where the other stopped, without a difference", async () => {
+    test("each engine plans no changes after the other has applied", async () => {
       await init();
       expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0, stderr: "" });
       const theirs = await driven("init", `-backend-config=${keeper.secret}`);
@@ -204,7 +204,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
       expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 2 });
     });
 
-    test("a lock that was left is ended by it, in its own words", async () => {
+    test("force-unlock releases a stale lock through the engine and prints its message", async () => {
       await init();
       await driven("init", `-backend-config=${keeper.secret}`);
       const ours = keeper.backend();
@@ -212,7 +212,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
       try {
         const ended = await driven("force-unlock", "-force", lock!.info.ID);
         expect(ended, ended.stderr).toMatchObject({ status: 0, stdout: expect.stringContaining("unlocked") });
-        // With PostgreSQL a lock is its connection's, and goes with that alone.
+        // A PostgreSQL lock belongs to a connection and is released only when that connection closes.
         if (type === "pg") return;
         expect((await alone("state", "pull")).status).toBe(0);
         expect((await driven("plan")).status).toBe(0);
@@ -222,7 +222,7 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
       }
     });
 
-    test("our lock keeps it out", async () => {
+    test("the engine respects a lock held by Conn3x", async () => {
       await init();
       await conn3x("apply", "-auto-approve");
       await driven("init", `-backend-config=${keeper.secret}`);

@@ -1,6 +1,4 @@
-/**
- * What a person reads of modules in circuits with `-engine`. The host is a directory of this machine.
- */
+/** Tests the CLI output for circuit modules with `-engine`. A local directory acts as the host. */
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -49,7 +47,7 @@ describe.each(titled(findEngines()))(
       return stdout + stderr;
     }
 
-    test("imports by command and by block, shows what is lost, and ignores what it is told to", async () => {
+    test("imports with a command and a block, shows overwritten content, and respects ignore_changes", async () => {
       for (const name of ["one", "two", "copy", "site/index", "site/stray"])
         write(`host/${name}`, `old ${name}\n`);
       write("site/index", "new\n");
@@ -72,7 +70,7 @@ describe.each(titled(findEngines()))(
       await exits(0, "plan", "-detailed-exitcode");
     });
 
-    test("the rows of a fetched module are in the order of its steps", async () => {
+    test("lists the steps of a fetched module in source order", async () => {
       role(file("z"), file("b"));
       expect(await program.run(["compile"], { cwd: join(root, "m") })).toMatchObject({ status: 0 });
       main(file("start") + call("", "ROOT/m") + file("end"));
@@ -83,7 +81,7 @@ describe.each(titled(findEngines()))(
     test.each([
       ["host.facts.os.family == host.vars.nosuch", "nosuch"],
       ["tonumber(host.facts.os.family) > 1", 'Failed to evaluate "when" of a module'],
-    ])("when = %s fails where it is written, once", async (condition, words) => {
+    ])("reports a single error at the source location of when = %s", async (condition, words) => {
       role(file("one"), file("two"));
       main(call(`when = ${condition}`));
       const shown = await exits(1, "plan");

@@ -7,7 +7,10 @@ import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { hasErrors } from "../../src/diagnostics/diagnostic.ts";
 import { kinds } from "../../src/resources/index.ts";
 
-/** @throws Error for a configuration with errors */
+/**
+ * Compiles the circuits in a directory and writes the generated files next to them.
+ * @throws Error if the configuration has errors
+ */
 export async function compileDirectory(directory: string): Promise<void> {
   const configuration = await loadConfiguration(directory, { kinds });
   const { diagnostics } = await writeOutputs(directory, emitHcl(configuration));

@@ -1,6 +1,6 @@
 /**
- * Every kind's life with the real engines, which hold the provider's answers to all their rules: a row of the contract
- * table is all that a kind needs. The host is one of this process; each engine is skipped where it is missing.
+ * Tests the lifecycle of every kind with real engines, which validate all provider responses. A kind only needs a row
+ * in the contract table to be covered. The host runs in this process. Engines that are not installed are skipped.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -43,13 +43,13 @@ interface Instance<R extends LifecycleCase = LifecycleCase> {
   readonly root: string;
 }
 
-/** One instance for every row, each in a directory of its own. */
+/** Creates one instance per row, each with its own directory. */
 const instancesOf = <R extends LifecycleCase>(rows: readonly R[]): readonly Instance<R>[] =>
   rows.map((row, i) => {
     const name = `row${i}`;
     return { row, name, address: `${row.type}.${name}`, root: mkdtempSync(join(host.root, "case-")) };
   });
-/** An object that has everything: it drifts, vanishes, and goes when it is removed. */
+/** A test case that covers the full lifecycle: edits, drift, external deletion and removal. */
 type ContractCase = LifecycleCase & Required<Pick<LifecycleCase, "edited" | "drift" | "proof" | "vanish">>;
 const isBasic = (row: LifecycleCase): row is ContractCase =>
   /^conn3x_(file|directory|link|line)$/.test(row.type) && row.title === undefined;
@@ -57,14 +57,15 @@ const contractCases = lifeCases.filter(isBasic);
 
 const instances = (): readonly Instance<ContractCase>[] => instancesOf(contractCases);
 
-/** Exit status of POSIX sh on the host, which is this machine. */
+/** Runs a script with POSIX sh on the host, which is this machine, and returns the exit status. */
 const shell = (script: string): number => spawnSync("/bin/sh", ["-c", script]).status ?? 128;
 
 type Which = "settings" | "edited" | "another";
 
 /**
- * @param later whether the settings come from another resource of the same plan, so that none of them is known in it but
- *   what must be
+ * Returns a JSON configuration for the instances.
+ *
+ * @param later whether the settings come from another resource, which makes them unknown during the plan
  */
 function configuration(all: readonly Instance[], which: Which, later = false): string {
   const ssh = {
@@ -99,7 +100,7 @@ const each = (all: readonly Instance[], action: string) =>
 const proofs = (all: readonly Instance<ContractCase>[]) =>
   all.map(({ row, root }) => shell(row.proof(root)) === 0);
 
-/** Top-level attributes that a read found different. */
+/** Returns the top-level attributes of an instance that have drifted. */
 function driftOf(plan: PlanJson | undefined, address: string): readonly string[] {
   const change = plan?.resource_drift?.find((drifted) => drifted.address === address)?.change;
   const [before, after] = [attributes(change?.before), attributes(change?.after)];
@@ -109,7 +110,7 @@ function driftOf(plan: PlanJson | undefined, address: string): readonly string[]
 const attributes = (value: Json<number> | undefined): Readonly<Record<string, Json<number>>> =>
   Object.fromEntries(typeof value === "object" && value !== null ? Object.entries(value) : []);
 
-it.skipIf(engines.length === 0)("there are kinds to test", () => {
+it.skipIf(engines.length === 0)("the contract table contains basic kinds", () => {
   expect(contractCases.length).toBeGreaterThan(1);
 });
 
@@ -123,7 +124,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(status, stdout + stderr).toBe(0);
   };
 
-  it("creates, sees drift and puts it back, edits, makes again what vanished, destroys", async () => {
+  it("creates, reverts drift, updates, recreates deleted objects and destroys", async () => {
     const all = instances();
     const { plan, write, destroy } = open(engine, all);
     expect(actions(all, (await plan()).plan)).toEqual(each(all, "create"));
@@ -161,7 +162,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
 });
 
 describe.each(titled(engines))("%s", (_, engine) => {
-  it("creates, edits, replaces and destroys what has no whole life, and finds nothing to do in between", {
+  it("creates, updates, replaces and destroys the remaining kinds, with an empty plan after each apply", {
     tags: ["exhaustive"],
   }, async () => {
     const all = instancesOf(lifeCases.filter((row) => !isBasic(row)));
@@ -183,8 +184,8 @@ describe.each(titled(engines))("%s", (_, engine) => {
   });
 });
 
-describe.skipIf(engines.length < 2)("one state, two engines", () => {
-  it("each finds nothing to do in what the other made, and can destroy it", async () => {
+describe.skipIf(engines.length < 2)("two engines that share a state", () => {
+  it("each engine plans no changes after the other's apply, and can destroy its resources", async () => {
     const all = instances();
     const [first, second] = engines;
     const made = open(first!, all);

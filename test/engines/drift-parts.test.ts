@@ -1,4 +1,4 @@
-/** Drift of a part of the configuration is the same part with every engine. */
+/** Checks that the selection options of `conn3x drift` select the same instances with every engine. */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -22,7 +22,7 @@ beforeAll(async () => {
   handler`;
   expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0, stderr: "" });
   for (const name of ["page", "token"]) writeFileSync(site.path(`srv/site/${name}`), "by hand");
-  // Configured, and not applied yet.
+  // Adds a step that has not been applied yet.
   site.write(site.circuit.replace("  handler", other));
 });
 afterAll(async () => {
@@ -38,7 +38,7 @@ const engines: readonly (readonly [string, readonly string[]])[] = [
 ];
 
 describe.each(engines)("%s", (_, engine) => {
-  /** Exit status, the steps that drifted, and what went wrong. */
+  /** Runs `conn3x drift` and returns the exit status, the drifted steps and the diagnostic summaries. */
   const drift = async (...args: readonly string[]) => {
     const { status, stdout } = await conn3x("drift", "-json", ...engine, ...args);
     const { drift, diagnostics } = JSON.parse(stdout);
@@ -61,12 +61,12 @@ describe.each(engines)("%s", (_, engine) => {
     expect(await drift(option)).toEqual([status, steps, []]);
   });
 
-  test("names that nothing has", async () => {
+  test("rejects step and host names that match nothing", async () => {
     expect(await drift("-step=pgae")).toEqual([1, [], ["Unknown step or handler pgae"]]);
     expect(await drift("-limit=db*")).toEqual([1, [], ["Unknown host db*"]]);
   });
 
-  test("takes no lock and stores nothing", async () => {
+  test("runs while the state is locked", async () => {
     const lock = join(site.directory, ".terraform.tfstate.lock.info");
     const info = {
       ID: "an-id",

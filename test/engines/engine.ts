@@ -1,6 +1,4 @@
-/**
- * @module The engines that tests drive with our provider: OpenTofu and Terraform, where this machine has them.
- */
+/** @module Finds the installed engines, OpenTofu and Terraform, that tests run with the Conn3x provider. */
 import { spawnSync } from "node:child_process";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -8,25 +6,24 @@ import { join } from "node:path";
 export interface Engine {
   readonly name: "tofu" | "terraform";
   readonly program: string;
-  /** `1.12.6` */
+  /** The version number, such as `1.12.6`. */
   readonly version: string;
 }
 
-/** Where `scripts/tofu/build.mjs` puts the OpenTofu that it builds. */
+/** The path of the OpenTofu binary that `scripts/tofu/build.mjs` builds. */
 const builtTofu = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "tofu-1.12.6/tofu");
 
 /**
- * What there is: `tofu` from the PATH or the one that was built, and `terraform` from the PATH. Says on stderr what is
- * missing, so that a run of the tests without it is seen to have tested less. `CONN3X_TEST_ENGINE=tofu` asks for
- * OpenTofu alone.
+ * Returns the available engines: `tofu` from the PATH or the build cache, and `terraform` from the PATH. It warns on
+ * stderr about each missing engine, so that skipped tests are noticed. `CONN3X_TEST_ENGINE=tofu` selects only OpenTofu.
  */
 export function findEngines(): readonly Engine[] {
   const tofu = identify("tofu", "tofu") ?? identify("tofu", builtTofu);
   if (process.env.CONN3X_TEST_ENGINE === "tofu" && tofu !== undefined) return [tofu];
   const terraform = identify("terraform", "terraform");
   if (tofu === undefined)
-    console.warn("no OpenTofu here: its tests are skipped (scripts/tofu/build.mjs makes one)");
-  if (terraform === undefined) console.warn("no Terraform here: its tests are skipped");
+    console.warn("OpenTofu was not found, so its tests are skipped. Run scripts/tofu/build.mjs to build it.");
+  if (terraform === undefined) console.warn("Terraform was not found, so its tests are skipped.");
   return [tofu, terraform].filter((engine) => engine !== undefined);
 }
 
@@ -40,6 +37,6 @@ function identify(name: Engine["name"], program: string): Engine | undefined {
   return { name, program, version };
 }
 
-/** Engines with their titles, as `describe.each(titled(engines))("%s", (_, engine) => …)` takes them. */
+/** Pairs each engine with a test title, for use in `describe.each(titled(engines))("%s", (_, engine) => …)`. */
 export const titled = (engines: readonly Engine[]): readonly (readonly [title: string, engine: Engine])[] =>
   engines.map((engine) => [`${engine.name} ${engine.version}`, engine]);

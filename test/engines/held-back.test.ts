@@ -1,6 +1,6 @@
 /**
- * What hosts answer about objects with sensitive values is not shown under other engines either, where `conn3x` drives
- * them: the engine's plan says which values those are.
+ * Checks that `conn3x -engine` hides host output for objects with sensitive values. The engine's plan identifies those
+ * values.
  */
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openSite, type Site } from "../integration/cli/site.ts";
@@ -35,14 +35,14 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     }
   }`;
 
-  test("a command's answer", async () => {
+  test("hides the output of a command that uses a sensitive value", async () => {
     expect(await apply(command('"plain"'))).toContain("answer-plain");
     const said = await apply(command("var.secret"));
     expect(said).not.toContain("s3cret");
-    expect(said).toContain("not shown");
+    expect(said).toContain("output hidden because");
   });
 
-  test("what the validation of a file says", async () => {
+  test("hides the validation output of a file with sensitive content", async () => {
     const said = await apply(`step "checked" {
     file {
       path     = "${site.host.root}/srv/checked"
@@ -51,6 +51,6 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     }
   }`);
     expect(said).not.toContain("s3cret");
-    expect(said).toContain("not shown");
+    expect(said).toContain("output of the validation command is hidden");
   });
 });

@@ -1,6 +1,7 @@
 /**
- * The everyday changes of hosts under the engines by themselves: a host is added, removed, renamed, all go, the circuit goes, the
- * form changes, the secret moves. Each is applied after the one before, and leaves what it should on the hosts.
+ * Tests common changes to a circuit's hosts by running the engines directly: adding, removing or renaming a host,
+ * removing all hosts or the circuit, changing how hosts are declared, and moving a secret. The changes are applied in
+ * sequence, and the hosts are checked after each.
  *
  * @module-tag exhaustive
  */
@@ -30,15 +31,18 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
 
-/** From two hosts on; a host whose own secret goes with it can only refuse, and has no row here. */
+/**
+ * The combinations to test, each starting with two hosts. Per-host secrets are omitted, because removing such a host
+ * always fails.
+ */
 const cells: readonly (readonly [Form, Secret])[] = [
   ["iterated", "none"],
   ["resource", "none"],
 ];
 
 describe.each(titled(findEngines()))("%s", (_, engine) => {
-  test.each(cells)("hosts as %s, secret of %s", async (form, secret) => {
-    // Every simulated host is this machine: each has a directory of its own.
+  test.each(cells)("applies host changes (host form: %s, secret: %s)", async (form, secret) => {
+    // All simulated hosts are this machine, so each one needs its own directory.
     const root = mkdtempSync(join(tmpdir(), "conn3x-hosts-"));
     const stage: Stage = {
       password: "S3CRET",
@@ -55,7 +59,7 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     const write = async (edited: Edited) => {
       for (const [name, text] of Object.entries(filesOf(edited, stage))) workspace.write(name, text);
       await compileDirectory(workspace.directory);
-      // Modules and the engine's own resources are found without a network.
+      // Local modules and built-in resources need no network access.
       const got = await workspace.run(["get"]);
       expect(got.status, got.stderr).toBe(0);
     };

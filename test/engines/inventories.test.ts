@@ -1,5 +1,6 @@
 /**
- * The provider's functions give the same hosts in every engine, and circuits run on them.
+ * Checks that the provider's inventory functions return the same hosts in every engine, and that circuits run on those
+ * hosts.
  */
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

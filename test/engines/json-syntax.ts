@@ -1,19 +1,17 @@
-/**
- * @module Configurations as data, in the JSON syntax that both engines read (`main.tf.json`).
- */
+/** @module Builds configurations in the JSON syntax that both engines read (`main.tf.json`). */
 import { providerAddress } from "../../provider/handshake.ts";
 import type { Plain, PlainObject } from "../../src/values/plain.ts";
 
 export interface ResourceBlock {
   readonly type: string;
   readonly name: string;
-  /** Blocks are objects, as attributes are. */
+  /** The resource's arguments. Nested blocks are written as objects. */
   readonly settings: PlainObject;
-  /** Settings that come from another resource, and are known when that has been made. */
+  /** The names of the settings that come from another resource, and are therefore unknown until apply. */
   readonly later?: readonly string[];
 }
 
-/** The text of a file with the provider's requirement and the resources. */
+/** Returns the content of a JSON configuration file with the provider requirement and the given resources. */
 export function jsonConfiguration(resources: readonly ResourceBlock[]): string {
   const byType: Record<string, Record<string, unknown>> = {};
   const source = "terraform_data";
@@ -28,10 +26,11 @@ export function jsonConfiguration(resources: readonly ResourceBlock[]): string {
   return JSON.stringify({ terraform: { required_providers: { conn3x } }, resource: byType }, null, 2);
 }
 
-/** In JSON syntax every string is a template, so what begins a sequence is written twice. */
+/** Escapes `${` and `%{` in all strings, because the JSON syntax treats every string as a template. */
 function literal(plain: Plain): unknown {
   if (typeof plain === "string") return plain.replaceAll(/[$%](?=\{)/g, "$&$&");
-  if (typeof plain === "bigint") throw new RangeError("JSON syntax has no integers beyond 2^53");
+  if (typeof plain === "bigint")
+    throw new RangeError("Integers beyond 2^53 are not supported in JSON configurations.");
   if (Array.isArray(plain)) return plain.map(literal);
   if (typeof plain !== "object" || plain === null) return plain;
   return Object.fromEntries(Object.entries(plain).map(([name, value]) => [name, literal(value)]));

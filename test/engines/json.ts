@@ -1,5 +1,5 @@
 /**
- * @module As much of the engines' JSON output as tests look at (OpenTofu's documentation, "JSON Output Format").
+ * @module The parts of the engines' JSON output that tests read. See "JSON Output Format" in OpenTofu's documentation.
  */
 import type { Json } from "../../src/values/json/json-tree.ts";
 
@@ -43,12 +43,14 @@ export interface ResourceJson {
   readonly depends_on?: readonly string[];
 }
 
-/** What a plan does to an address: its actions, joined by commas. Undefined when the plan does not name it. */
+/**
+ * Returns the planned actions for an address, joined by commas, or undefined if the plan does not contain the address.
+ */
 export function actionOf(plan: PlanJson | undefined, address: string): string | undefined {
   return plan?.resource_changes?.find((change) => change.address === address)?.change.actions.join(",");
 }
 
-/** A stored instance of the root module. */
+/** Finds an instance of the root module in the state by its address. */
 export function instanceOf(state: StateJson, address: string): ResourceJson | undefined {
   return state.values?.root_module.resources?.find((resource) => resource.address === address);
 }

@@ -1,17 +1,15 @@
-/**
- * @module A directory with a circuit of many instances, and with what it does to simulated hosts.
- */
+/** @module Creates a directory with a large circuit and a subdirectory for each of its simulated hosts. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 export interface Size {
   readonly hosts: number;
   readonly steps: number;
-  /** Of the content of each file. */
+  /** The size of each managed file in bytes. */
   readonly bytes: number;
 }
 
-/** @param directory that is there, and empty */
+/** Writes the circuit and the host directories to `directory`, which must exist and be empty. */
 export function layOut(directory: string, size: Size): void {
   for (let host = 0; host < size.hosts; host++)
     mkdirSync(join(directory, "hosts", `h${host}`), { recursive: true });

@@ -1,11 +1,11 @@
 /**
- * @module A circuit of many instances on simulated hosts, planned and applied in this process, with what that takes.
+ * @module Plans and applies a large circuit on simulated hosts in this process, and measures time and memory.
  *
  *     node large-run.cjs PHASE ENGINE DIRECTORY
  *
- * PHASE is `first`, a plan and its apply, or `second`, a plan that must be empty. ENGINE is `embedded` or a program. Works in
- * the directory, which {@link layOut} has filled, and prints a {@link Measured} as JSON. With an engine this process is the
- * attached provider and the command in one.
+ * PHASE is `first` for a plan and an apply, or `second` for a plan that must be empty. ENGINE is `embedded` or the path
+ * of an engine. DIRECTORY must have been prepared by {@link layOut}. The program prints a {@link Measured} as JSON.
+ * With an external engine, this process acts as both the CLI and the attached provider.
  */
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
@@ -19,13 +19,13 @@ import { peakMemory } from "./peak-memory.ts";
 
 export interface Measured {
   readonly instances: number;
-  /** Milliseconds. */
+  /** The duration of the plan in milliseconds. */
   readonly plan: number;
-  /** Milliseconds; of the first phase. */
+  /** The duration of the apply in milliseconds. It is only set in the first phase. */
   readonly apply?: number;
-  /** Of the plan, over all hosts. */
+  /** The total number of round trips to all hosts during the plan. */
   readonly roundTrips: number;
-  /** Of this process, in MiB. */
+  /** The peak memory of this process in MiB. */
   readonly peakMemory: number;
 }
 

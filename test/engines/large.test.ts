@@ -1,7 +1,7 @@
 /**
- * Many instances, and large ones, under each engine that is here, on simulated hosts: with the attached provider, and with
- * one that the engine takes from a mirror and starts by itself. The number of instances is `CONN3X_LARGE` (default 200; the
- * product's promise is about 2,000).
+ * Tests many instances and large instances on simulated hosts with every installed engine. It covers both the attached
+ * provider and a provider that the engine installs from a mirror. `CONN3X_LARGE` sets the number of instances. The
+ * default is 200, and Conn3x is designed for about 2,000.
  *
  * @module-tag exhaustive
  */
@@ -19,7 +19,9 @@ import { mirrorOf, openWorkspace } from "./workspace.ts";
 
 const instances = Number(process.env.CONN3X_LARGE ?? 200);
 const hosts = 20;
-/** MiB, for up to 2,000 instances: of the provider, also where the command is in the same process. */
+/**
+ * The provider's memory budget in MiB for up to 2,000 instances. It also applies if the CLI runs in the same process.
+ */
 const most = 150;
 
 let run: { readonly directory: string; readonly program: string };
@@ -38,7 +40,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** @throws Error with what the run said when it fails */
+/** Runs one phase in a child process and returns its measurements. Rejects with the process's stderr if it fails. */
 function measure(phase: "first" | "second", engine: string): Promise<Measured> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [run.program, phase, engine, directory]);
@@ -61,7 +63,7 @@ const reported = (what: string, figures: object) => console.log(`${what}: ${JSON
 describe.each([["embedded", { name: "embedded", program: "embedded" }] as const, ...titled(findEngines())])(
   "%s",
   (_, { program, name }) => {
-    test("many instances: a question for each host, in little memory", { timeout: 1_800_000 }, async () => {
+    test("plans in one round trip per host and little memory", { timeout: 1_800_000 }, async () => {
       layOut(directory, { hosts, steps: instances / hosts, bytes: 1 });
       const first = await measure("first", program);
       const second = await measure("second", program);
@@ -72,7 +74,7 @@ describe.each([["embedded", { name: "embedded", program: "embedded" }] as const,
         expect(Math.max(first.peakMemory, second.peakMemory)).toBeLessThanOrEqual(most);
     });
 
-    test("contents of five megabytes", { timeout: 300_000 }, async () => {
+    test("handles file contents of five megabytes", { timeout: 300_000 }, async () => {
       layOut(directory, { hosts: 2, steps: 1, bytes: 5_000_000 });
       expect((await measure("first", program)).instances).toBe(2);
       expect((await measure("second", program)).instances).toBe(2);
@@ -81,7 +83,7 @@ describe.each([["embedded", { name: "embedded", program: "embedded" }] as const,
 );
 
 describe.each(titled(findEngines()))("%s, which starts the provider", (_, engine) => {
-  test("many instances, in little memory", { timeout: 1_800_000 }, async () => {
+  test("handles many instances within the memory budget", { timeout: 1_800_000 }, async () => {
     layOut(directory, { hosts, steps: instances / hosts, bytes: 1 });
     await compileDirectory(directory);
     const mirror = mirrorOf(join(directory, "mirror"), provider.program);

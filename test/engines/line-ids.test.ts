@@ -1,6 +1,6 @@
 /**
- * Engines print the ids of what they work on. That of a line does not tell it; and what was stored when it did is the same
- * line to every engine.
+ * Engines print instance IDs, so the ID of a `line` must not reveal its text. Every engine must also accept an older
+ * state, in which the ID did contain the text.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ const idOf = () => {
   return [line.schema_version, line.attributes.id];
 };
 
-/** Stored as the line's text was its id. */
+/** Downgrades the state to schema version 0, in which the ID contains the line's text. Returns the current ID. */
 function age(): string {
   const state = JSON.parse(readFileSync(statePath(), "utf8"));
   const { instances } = state.resources.find(({ type }: { type: string }) => type === "conn3x_line");
@@ -49,7 +49,7 @@ function age(): string {
 }
 
 describe.each(titled(findEngines()))("%s", (_, engine) => {
-  test("prints no line, and takes a state of before without a difference", async () => {
+  test("keeps the line's text out of its ID, and upgrades an older state without planning changes", async () => {
     const path = `${site.host.root}/srv/site/app`;
     const line = `  step "entry" {
     line {

@@ -1,6 +1,6 @@
 /**
- * @module The provider as an engine starts it, on simulated hosts. At its end each of the processes adds the most memory
- * that it had, in MiB, as a line to the file that `CONN3X_PEAK` names.
+ * @module A provider executable that uses simulated hosts. On exit, each process appends its peak memory in MiB to the
+ * file named by `CONN3X_PEAK`.
  */
 import { appendFileSync } from "node:fs";
 import { runProviderProcess } from "../../provider/process.ts";

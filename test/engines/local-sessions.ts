@@ -1,6 +1,6 @@
 /**
- * @module Simulated hosts: this machine's own shell in place of a connection, everything above it as it is. Which host a
- * session is with makes no difference, so that each has to be given paths of its own.
+ * @module Simulates hosts by replacing the SSH transport with a local shell. All higher layers are the real ones. Every
+ * host is this machine, so each host must use different paths.
  */
 import { spawn } from "node:child_process";
 import type { Session, SessionPool } from "../../src/host/ssh/session.ts";
@@ -8,7 +8,7 @@ import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import type { Connection, Transport } from "../../src/host/ssh/transport/transport.ts";
 
 export interface LocalSessions extends SessionPool {
-  /** Times that questions were sent, over all hosts: each is a round trip. */
+  /** Returns the number of query batches sent to all hosts. Each batch is one round trip. */
   readonly flushes: () => number;
 }
 

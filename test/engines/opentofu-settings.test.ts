@@ -1,6 +1,4 @@
-/**
- * Version constraints and state encryption, with OpenTofu as the reference.
- */
+/** Tests version constraints and state encryption, using OpenTofu as the reference. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";

@@ -1,6 +1,4 @@
-/**
- * A plan file with our entry in it is still the engine's plan: it shows the same, and applies.
- */
+/** Checks that an engine can still show and apply its plan file after Conn3x has added an entry to it. */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -36,7 +34,7 @@ describe.each(titled(findEngines()))("%s", (_, { program }) => {
     return stdout;
   };
 
-  test("is shown and applied with what we added", async () => {
+  test("shows and applies a plan file that contains Conn3x's entry", async () => {
     writeFileSync(join(directory, "main.tf"), configuration);
     engine("init", "-no-color");
     engine("plan", "-no-color", "-out=theirs");

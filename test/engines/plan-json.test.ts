@@ -1,6 +1,6 @@
 /**
- * `-plan-json` of a plan that another engine made: what the engine's own JSON has beside the changes, and names in the
- * engine's workspace.
+ * Tests `-plan-json` with external engines: the fields other than the resource changes, and URNs in the engine's
+ * workspace.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -51,7 +51,7 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
   const dependencies = ({ prior_state }: PlanJson) =>
     prior_state.values.root_module.resources.find(({ address }) => address === page)?.depends_on;
 
-  test("is as the built-in engine's", async () => {
+  test("includes variables and a timestamp, and the same dependencies and URNs as the embedded engine", async () => {
     await run(["apply", "-auto-approve"]);
     const ours = await plan([]);
     const began = Date.now();
@@ -64,7 +64,7 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     expect(urns(theirs)).toEqual(urns(ours));
   });
 
-  test("names what is in another workspace by that", async () => {
+  test("includes the selected workspace in URNs", async () => {
     const { resource_changes } = await plan([here], "staging");
     expect(resource_changes.find(({ address }) => address === page)?.urn).toBe(
       "urn:conn3x:staging::.::conn3x_file::web__page@web1",

@@ -1,6 +1,6 @@
 /**
- * A kind in a package of its own, as somebody else writes it: built and tested against the packed tarball alone, then used by
- * every engine.
+ * Tests a third-party kind in its own package. It is built and tested against only the packed tarball, and then used
+ * with every engine.
  */
 import { execFile } from "node:child_process";
 import {
@@ -28,7 +28,7 @@ const allowed = { CONN3X_PLUGINS: "allow" };
 let directory: string;
 let host: DemoHost;
 
-/** Not waiting in between: the host is in this process. */
+/** Runs a program asynchronously. A blocking call would stall the demo host, which runs in this process. */
 const run = (program: string, args: readonly string[], cwd = directory, environment = {}) =>
   new Promise<{ readonly status: number; readonly text: string }>((resolve) => {
     const env = { ...process.env, ...environment };
@@ -36,7 +36,7 @@ const run = (program: string, args: readonly string[], cwd = directory, environm
       resolve({ status: error === null ? 0 : Number(error.code), text: `${stdout}${stderr}` }),
     );
   });
-/** The program of the installed package. */
+/** Runs the CLI of the installed package. */
 const conn3x = (args: readonly string[], environment = {}) =>
   run(
     process.execPath,
@@ -64,7 +64,7 @@ beforeAll(async () => {
     "./conn3x-0.1.0.tgz",
   ]);
   expect(installed.status, installed.text).toBe(0);
-  // What its developer has besides: the compiler, types of Node, vitest with all that it needs.
+  // Links the plug-in's development dependencies: TypeScript, the Node.js types and Vitest.
   for (const name of ["typescript", "vitest", "@types"])
     symlinkSync(join(root, "node_modules", name), join(directory, "node_modules", name));
   writeFileSync(join(directory, "key"), host.privateKey, { mode: 0o600 });
@@ -110,7 +110,7 @@ test("npx conn3x demo works from the tarball", async () => {
   expect(text).toContain("the handler restarted the service");
 });
 
-test("the package brings nothing along, and leaves the tools of the project out", async () => {
+test("the package has no dependencies and excludes the development tools", async () => {
   const { dependencies } = JSON.parse(
     readFileSync(join(directory, "node_modules/conn3x/package.json"), "utf8"),
   );
@@ -130,7 +130,7 @@ test("the package brings nothing along, and leaves the tools of the project out"
   });
 });
 
-test("a program compiles, plans and applies with it", async () => {
+test("a program can compile, plan and apply through the package's API", async () => {
   writeFileSync(
     join(directory, "program.mjs"),
     `import { compile, isComplete, openPlan, planHasChanges } from "conn3x";
@@ -163,7 +163,7 @@ console.log(JSON.stringify({ files: [...files.keys()], diagnostics, had, done: i
   expect(readFileSync(written(), "utf8")).toBe("export EDITOR=vim\n");
 });
 
-test("the example of a program shows what it plans and does", async () => {
+test("the example program prints its plan and its progress", async () => {
   cpSync(join(root, "examples/program/deploy.mjs"), join(directory, "deploy.mjs"));
   writeFileSync(written(), "export EDITOR=ed\n");
   expect(await run(process.execPath, ["deploy.mjs"], directory, allowed)).toEqual({
@@ -176,7 +176,7 @@ done: editor on web1
   expect(readFileSync(written(), "utf8")).toBe("export EDITOR=vim\n");
 });
 
-test("its own tests pass against the package", async () => {
+test("the example plug-in's tests pass against the package", async () => {
   const tested = await run(
     process.execPath,
     [join(root, "node_modules/vitest/vitest.mjs"), "run", "--root", "."],
@@ -274,7 +274,7 @@ exports.kinds = [defineStep({
   expect((await plan("")).text).toMatch(/setting "when"\s+of\s+the\s+kind/);
 });
 
-test("the embedded engine finds and reverts drift, where plug-ins are allowed", async () => {
+test("the embedded engine detects and reverts drift if plug-ins are allowed", async () => {
   const refused = await conn3x(["plan"]);
   expect(refused).toMatchObject({ status: 1, text: expect.stringContaining("CONN3X_PLUGINS=allow") });
   expect(await conn3x(["plan", "-no-exec"], allowed)).toMatchObject({
@@ -290,7 +290,7 @@ test("the embedded engine finds and reverts drift, where plug-ins are allowed", 
 });
 
 describe.each(titled(findEngines()))("%s", (_, engine) => {
-  test("has the kind from the provider that it starts", async () => {
+  test("uses the plug-in's kind through the provider that it starts", async () => {
     expect(await conn3x(["compile"], allowed)).toMatchObject({ status: 0 });
     const alone = openWorkspace({
       engine,

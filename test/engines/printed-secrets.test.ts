@@ -1,6 +1,6 @@
 /**
- * Programs print what they were handed, and engines print what a provider reports as it is, in their own log as well: no
- * secret that the provider knows is in that, whichever program, and whichever object, it was given to.
+ * Programs may echo their input, and engines print and log provider diagnostics verbatim. These tests check that the
+ * provider masks every secret it has received, regardless of which program or resource the secret was passed to.
  */
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -33,7 +33,9 @@ const password = "password-HUSH-4712";
 const variable = "variable-HUSH-4713";
 const input = "input-HUSH-4714";
 
-/** Each resource makes a program print secrets: its own, and one that another resource was handed. */
+/**
+ * Returns a configuration in which each resource makes a program print its own secrets or those of another resource.
+ */
 function main(): string {
   const ssh = (more = "") => `ssh {
     address          = "${host.address}"
@@ -93,7 +95,7 @@ resource "conn3x_command" "proxy" {
 }
 
 describe.each(titled(findEngines()))("%s", (_, engine) => {
-  test("what programs print has no secret, in an engine's output and log", async () => {
+  test("masks secrets from program output in the engine's output and log", async () => {
     writeFileSync(join(host.root, "spilled"), `${content}\n${password} ${variable} ${input}\n`);
     const files = { "main.tf": main(), key: host.privateKey };
     workspace = openWorkspace({
@@ -106,7 +108,7 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     const { status, stdout, stderr } = await workspace.apply();
     const shown = stdout + stderr;
     expect(status, shown).toBe(1);
-    // Each of them did print, and failed for that.
+    // Confirms that the programs ran and that their failures were reported.
     for (const part of ["status 5", "status 6", "did not pass", "proxy-says-so"])
       expect(shown).toContain(part);
     const log = readFileSync(join(workspace.directory, "engine.log"), "utf8");

@@ -1,6 +1,4 @@
-/**
- * @module Workspaces for the tests of a file, with the provider bundled once for all of them.
- */
+/** @module Provides engine workspaces for a test file, and bundles the provider once for all of its tests. */
 import { rmSync } from "node:fs";
 import { afterAll, afterEach, beforeAll } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
@@ -8,10 +6,10 @@ import type { Engine } from "./engine.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 
 /**
- * To be called at the top of a file or of a `describe`. What it gives opens workspaces, in tests only; each goes after its
- * test.
+ * Returns a function that opens a workspace inside a test. Each workspace is removed after its test. Call this function
+ * at the top level of a file or `describe` block.
  *
- * @param entry the provider's program
+ * @param entry the provider's entry point
  */
 export function providerWorkspaces(
   entry = "provider/main.ts",

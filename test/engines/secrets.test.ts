@@ -1,6 +1,6 @@
 /**
- * X11 with OpenTofu and Terraform driven by `conn3x`: secrets in every place that can hold one, and everything that is
- * printed searched for them, logs of the engine's provider and what is compiled included.
+ * Tests rule X11 with OpenTofu and Terraform run by `conn3x`. It puts secrets in every setting that can hold one, and
+ * searches all output for them, including the provider logs and the compiled files.
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -44,7 +44,7 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     return outcome;
   };
 
-  test("X11: nothing that is printed has a secret, and no state a login's", async () => {
+  test("X11: no output contains a secret, and no state contains a login secret", async () => {
     site.write(circuit(site));
     await silent(0, "init");
     await silent(0, "plan");
@@ -58,12 +58,12 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
       '  step "fails" {\n    command {\n      run = "echo ${var.command} >&2; exit 3"\n    }\n  }\n';
     site.write(circuit(site, failing));
     const failed = await silent(1, "apply", "-auto-approve");
-    expect(failed.stdout + failed.stderr).toContain("not shown");
+    expect(failed.stdout + failed.stderr).toContain("output hidden");
     for (const { name, parentPath } of filesIn(site.directory)) {
       const text = readFileSync(join(parentPath, name), "latin1");
       const secrets = name.startsWith("terraform.tfstate") ? logins : all;
       for (const value of Object.values(secrets))
-        expect(text.includes(value), `${name} has ${value}`).toBe(false);
+        expect(text.includes(value), `${name} contains ${value}`).toBe(false);
     }
     site.write(circuit(site));
     await silent(0, "destroy", "-auto-approve");

@@ -1,6 +1,6 @@
 /**
- * Circuits in modules are chosen with an engine as without one: by circuit, step, host and address, in a module, in one of
- * several instances of a module, and in a module of a module.
+ * Checks that external engines and the embedded engine select the same instances by circuit, step, host and address. It
+ * covers circuits in a module, in one instance of a `for_each` module and in a nested module.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -42,7 +42,7 @@ const circuit = (name: string, path: string, hosts = "h1") => `circuit "${name}"
 `;
 const variable = 'variable "name" {\n  type = string\n}\n';
 
-/** What is made, by the file's name: where it is. */
+/** The names of the files that the circuits create. Each name identifies the circuit's location. */
 const made = ["root", "one", "one-other", "east", "west", "inner"];
 
 const choices: readonly (readonly string[])[] = [
@@ -62,7 +62,7 @@ const choices: readonly (readonly string[])[] = [
   ["-circuit=site", "-refresh-only"],
 ];
 
-/** Instances have the order of the plan, or of the state. */
+/** Normalizes output for comparison. Lines are sorted because instances may appear in plan order or state order. */
 const inAnyOrder = ({ stdout, ...rest }: Outcome) => ({
   ...rest,
   lines: stdout
@@ -71,14 +71,14 @@ const inAnyOrder = ({ stdout, ...rest }: Outcome) => ({
     .sort(),
 });
 
-/** What comes of each choice without an engine: the same for all. */
+/** Caches the embedded engine's result for each selection, since all external engines are compared with it. */
 const embedded = new Map<readonly string[], ReturnType<typeof inAnyOrder>>();
 
 describe.each(titled(findEngines()))("%s", (_, { program: engine }) => {
   const run = (where: string, ...args: readonly string[]) =>
     program.run(args, { cwd: where, env: { TF_CLI_CONFIG_FILE: "/dev/null" } });
 
-  test("the same part with and without the engine", async () => {
+  test("selects the same instances as the embedded engine", async () => {
     write("main.circuit.hcl", circuit("top", file("root")));
     write(
       "modules.tf",
@@ -124,7 +124,7 @@ module "outer" {
       for (let next = rest.shift(); next !== undefined; next = rest.shift()) await compare(next);
     };
     await Promise.all([worker(), worker(), worker()]);
-    // All of them find something to put back, but where nothing fits both names, or a name.
+    // Every selection finds drift, unless a name or a combination of names matches no instance.
     const nothing = choices.map((choice) => choice.join(" ")).filter((choice) => !differing.includes(choice));
     expect(nothing).toEqual(["-circuit=site -limit=h2", "-circuit=top -limit=h2", "-circuit=nosuch"]);
     const drift = await run(directory, "drift", "-circuit=site", `-engine=${engine}`);

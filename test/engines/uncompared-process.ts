@@ -1,6 +1,6 @@
 /**
- * @module The provider as an engine starts it, without comparing instances with each other: for circuits that are made up
- * to be compiled, whose instances may well want one object differently.
+ * @module A provider executable that skips conflict detection between instances. It is used for the compiler's fixture
+ * circuits, whose instances may declare conflicting settings for one object.
  */
 import { runProviderProcess } from "../../provider/process.ts";
 import { createProvider } from "../../src/core/create-provider.ts";

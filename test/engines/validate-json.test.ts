@@ -1,5 +1,5 @@
 /**
- * `validate -json` has a real engine's members, and where both find the same mistake they point to the same place.
+ * Checks that `validate -json` has the same fields as a real engine's output, and reports errors at the same locations.
  */
 import { describe, expect, it } from "vitest";
 import { providerSource } from "../../src/compiler/emit/hcl.ts";
@@ -17,18 +17,17 @@ const versions = `terraform {\n  required_providers {\n    conn3x = {\n      sou
 
 const ephemeral = 'variable "e" {\n  default   = "s"\n  ephemeral = true\n}\n';
 
-/** Each has one mistake, which both find at the same place. */
+/** Configurations with exactly one error each, by test label. */
 const mistakes: Readonly<Record<string, string>> = {
   "an unknown argument": 'output "o" {\n  value = 1\n  valu  = 3\n}\n',
   "a default of the wrong type": 'variable "ü" {\n  type    = number\n  default = "mäny"\n}\n',
-  "a reference to nothing, after letters of several bytes":
-    'locals {\n  ünï = "é 👩‍👩‍👧 ${local.nope} x"\n}\n',
+  "an undefined reference after multi-byte characters": 'locals {\n  ünï = "é 👩‍👩‍👧 ${local.nope} x"\n}\n',
   "an unknown setting": `${versions}resource "conn3x_directory" "a" {\n  path = "/x"\n  mod  = "0755"\n}\n`,
   "an ephemeral value in an output": `${ephemeral}output "o" {\n  value = "x${"$"}{var.e}"\n}\n`,
   "an ephemeral value that is stored": `${versions}${ephemeral}resource "conn3x_directory" "a" {\n  path = "/x"\n  mode = local.m\n}\nlocals {\n  m = var.e\n}\n`,
-  "an ephemeral value that counts": `${versions}${ephemeral}resource "conn3x_directory" "a" {\n  count = length(var.e)\n  path  = "/x"\n}\n`,
-  "ephemeral keys": `${versions}${ephemeral}resource "conn3x_directory" "a" {\n  for_each = toset([var.e])\n  path     = "/x"\n}\n`,
-  "lines that end as on Windows": 'output "o" {\r\n  value = var.missing\r\n}\r\n',
+  "an ephemeral value in count": `${versions}${ephemeral}resource "conn3x_directory" "a" {\n  count = length(var.e)\n  path  = "/x"\n}\n`,
+  "an ephemeral value in for_each": `${versions}${ephemeral}resource "conn3x_directory" "a" {\n  for_each = toset([var.e])\n  path     = "/x"\n}\n`,
+  "Windows line endings": 'output "o" {\r\n  value = var.missing\r\n}\r\n',
 };
 
 function ours(text: string): ValidateJson {
@@ -41,23 +40,23 @@ function ours(text: string): ValidateJson {
 const withoutWords = ({ diagnostics, ...rest }: ValidateJson) => ({
   ...rest,
   warning_count: 0,
-  // Of a provider that is taken from a directory an engine warns.
+  // Warnings are ignored because the engine warns about the provider's development override.
   diagnostics: diagnostics
     .filter(({ severity }) => severity === "error")
-    // Engines add whose place it is, and what they know of the values there.
+    // Engines add the values of the expression to the snippet, so those are ignored.
     .map(({ severity, range, snippet }) => ({ severity, range, snippet: { ...snippet, values: [] } })),
 });
 
 const engines = findEngines();
 
-it.skipIf(engines.length > 0)("has no engine here to compare with", () => {
+it.skipIf(engines.length > 0)("no engine is installed to compare with", () => {
   expect(engines).toEqual([]);
 });
 
 describe.each(titled(engines))("%s", (_, engine) => {
   const open = providerWorkspaces();
 
-  it.each(Object.entries(mistakes))("points where we do: %s", async (_, text) => {
+  it.each(Object.entries(mistakes))("reports the same location as Conn3x for %s", async (_, text) => {
     const workspace = open(engine, { "main.tf": text });
     const { stdout } = await workspace.run(["validate", "-json"]);
     expect(withoutWords(ours(text))).toEqual(withoutWords(JSON.parse(stdout) as ValidateJson));

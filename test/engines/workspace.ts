@@ -1,6 +1,4 @@
-/**
- * @module A configuration directory of its own, and a real engine working in it with our provider.
- */
+/** @module Runs a real engine with the Conn3x provider in a temporary configuration directory. */
 import { spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,18 +9,18 @@ import type { PlanJson, StateJson } from "./json.ts";
 
 export interface WorkspaceOptions {
   readonly engine: Engine;
-  /** Name → text. */
+  /** The contents of the initial files, by file name. */
   readonly files: Readonly<Record<string, string>>;
   /**
-   * A directory with the program `terraform-provider-conn3x`, a mirror that has it, for which `init` comes first, or the
-   * value of `TF_REATTACH_PROVIDERS`.
+   * The source of the provider: a directory that contains `terraform-provider-conn3x`, a mirror (which requires
+   * `init`), or the value of `TF_REATTACH_PROVIDERS`.
    */
   readonly provider:
     | { readonly directory: string }
     | { readonly mirror: string }
     | { readonly reattach: string };
   readonly environment?: NodeJS.ProcessEnv;
-  /** A directory that is there already, and stays; a new one when it is not given. */
+  /** An existing directory to use, which is never removed. By default, a temporary directory is created. */
   readonly directory?: string;
 }
 
@@ -33,35 +31,38 @@ export interface RunResult {
 }
 
 export interface PlanResult extends RunResult {
-  /** Absent when the plan failed. */
+  /** The plan in JSON format. It is absent if planning failed. */
   readonly plan?: PlanJson;
 }
 
 export interface Workspace {
   readonly directory: string;
-  /** Writes another file, or one anew. */
+  /** Creates or overwrites a file in the workspace. */
   write(name: string, text: string): void;
-  /** Runs a command of the engine. Never rejects for a failing one. Killed after `limit` milliseconds. */
+  /**
+   * Runs an engine command, and kills it after `limit` milliseconds. A non-zero exit status does not reject the
+   * promise.
+   */
   run(args: readonly string[], limit?: number): Promise<RunResult>;
   /** Starts a command without waiting for it. */
   start(
     args: readonly string[],
     limit?: number,
   ): { readonly pid: number; readonly result: Promise<RunResult> };
-  /** Plans, and reads the plan as JSON. Status 2 says that something changes. */
+  /** Creates a plan and reads it as JSON. Exit status 2 means that the plan has changes. */
   plan(...args: readonly string[]): Promise<PlanResult>;
-  /** Applies without asking; with the name of a plan that {@link Workspace.plan} made, just that (`tfplan`). */
+  /** Applies without a prompt. Pass `tfplan` to apply the plan that {@link Workspace.plan} saved. */
   apply(...args: readonly string[]): Promise<RunResult>;
   destroy(...args: readonly string[]): Promise<RunResult>;
-  /** @throws Error when the engine cannot show it */
+  /** Reads the state as JSON. Throws if `show` fails. */
   state(): Promise<StateJson>;
   remove(): void;
 }
 
-/** Milliseconds that a command gets. */
+/** The default timeout of a command in milliseconds. */
 const usualLimit = 180_000;
 
-/** A workspace writes the given files, and the engine's own configuration, into its directory. */
+/** Opens a workspace, and writes the given files and the engine's CLI configuration to its directory. */
 export function openWorkspace(options: WorkspaceOptions): Workspace {
   const directory = options.directory ?? mkdtempSync(join(tmpdir(), "conn3x-engine-"));
   const write = (name: string, text: string): void => {
@@ -125,7 +126,10 @@ export function openWorkspace(options: WorkspaceOptions): Workspace {
   };
 }
 
-/** With an override the provider is taken from a directory, without `init`, a registry or a lock file; never from a network. */
+/**
+ * Returns a CLI configuration that installs the provider offline. A development override also avoids `init` and the
+ * lock file.
+ */
 function cliConfiguration({ provider }: WorkspaceOptions): string {
   if ("reattach" in provider) return "";
   if ("mirror" in provider) {
@@ -137,10 +141,10 @@ function cliConfiguration({ provider }: WorkspaceOptions): string {
 }
 
 /**
- * Lays a mirror out that has a program as the provider.
+ * Creates a filesystem mirror that contains `program` as the provider.
  *
- * @param directory is made
- * @returns the directory
+ * @param directory the mirror's directory, which is created if necessary
+ * @returns `directory`
  */
 export function mirrorOf(directory: string, program: string): string {
   const architecture = process.arch === "x64" ? "amd64" : process.arch;
@@ -150,7 +154,7 @@ export function mirrorOf(directory: string, program: string): string {
   return directory;
 }
 
-/** Nothing that the user has set for an engine of their own. */
+/** Returns the engine's environment, without the user's own `TF_*` variables. */
 function engineEnvironment({ provider, environment }: WorkspaceOptions, cliFile: string): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(([name]) => !name.startsWith("TF_"));
   return {

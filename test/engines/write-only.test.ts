@@ -1,6 +1,6 @@
 /**
- * What is write-only, with OpenTofu and Terraform: an ephemeral variable goes to the host, and neither a plan nor a state
- * of theirs has it. What they stored, the built-in engine takes, and the other way round.
+ * Tests write-only settings with OpenTofu and Terraform. An ephemeral variable must reach the host without appearing in
+ * a plan or state. The resulting state must be interchangeable with the embedded engine's.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -38,7 +38,7 @@ afterEach(async () => {
   await site?.remove();
 });
 
-/** @param variable `ephemeral = true`, or nothing */
+/** Returns the site's circuit with write-only file content. `variable` is `ephemeral = true` or an empty string. */
 const circuit = ({ circuit: text }: Site, variable: string): string =>
   text
     .replace('  default   = "s3cret"\n  sensitive = true\n', `  sensitive = true\n  ${variable}\n`)
@@ -49,11 +49,11 @@ const onHost = () => readFileSync(site.path("srv/site/token"), "utf8");
 const token = 'conn3x_file.web__token["web1"]';
 
 function expectNoTrace(what: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${what} has ${trace}`).toBe(false);
+  for (const trace of traces) expect(text.includes(trace), `${what} contains ${trace}`).toBe(false);
 }
 
 describe.each(titled(findEngines()))("%s", (_, engine) => {
-  test("an ephemeral value reaches the host, and is stored nowhere", { tags: ["exhaustive"] }, async () => {
+  test("writes an ephemeral value to the host without storing it", { tags: ["exhaustive"] }, async () => {
     site.write(circuit(site, "ephemeral = true"));
     const compiled = await program.run(["compile"], { cwd: site.directory });
     expect([compiled.status, compiled.stderr]).toEqual([0, ""]);
@@ -92,7 +92,7 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
         ?.filter(({ change }) => change.actions[0] !== "no-op")
         .map((c) => c.address),
     ).toEqual([token]);
-    // A value that has become another between plan and apply is written as it is then.
+    // If the value changes between plan and apply, the value at apply time is written.
     expect((await later.apply()).status).toBe(0);
     expect(onHost()).toBe(secrets[1]);
     stored();
@@ -101,7 +101,7 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     expect(() => onHost()).toThrow();
   });
 
-  test("conn3x hands an ephemeral value to it a second time, for the apply", async () => {
+  test("receives an ephemeral value from conn3x again for the apply", async () => {
     site.write(circuit(site, "ephemeral = true"));
     const file = join(site.directory, "values.tfvars");
     for (const [index, secret] of secrets.entries()) {
@@ -128,34 +128,31 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     }
   });
 
-  test.each(["", "ephemeral = true"])(
-    "a state goes from one engine to the other and nothing is to be done (%s)",
-    async (variable) => {
-      site.write(circuit(site, variable));
-      const run = async (...args: string[]) => {
-        const { status, stdout, stderr } = await program.run(args, {
-          cwd: site.directory,
-          env: { TF_CLI_CONFIG_FILE: "/dev/null", TF_VAR_secret: secrets[0] },
-        });
-        expectNoTrace(args.join(" "), stdout + stderr);
-        expect([args, stderr]).toEqual([args, expect.not.stringContaining("Error")]);
-        return { status, stdout };
-      };
-      const other = `-engine=${engine.program}`;
-      await run("apply", "-auto-approve");
-      expect(onHost()).toBe(secrets[0]);
-      expect((await run("plan", "-detailed-exitcode", other)).status).toBe(0);
-      writeFileSync(site.path("srv/site/token"), "by hand");
-      const drift = await run("drift", other);
-      expect([drift.status, drift.stdout]).toEqual([
-        2,
-        expect.stringContaining("secret_content (sensitive) differs on the host"),
-      ]);
-      await run("apply", "-auto-approve", other);
-      expect(onHost()).toBe(secrets[0]);
-      expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
-      const edited = await run("plan", "-var", "secret=x", other);
-      expect(edited.stdout).toContain("its secret_content changed in the configuration");
-    },
-  );
+  test.each(["", "ephemeral = true"])("plans no changes after switching engines (%s)", async (variable) => {
+    site.write(circuit(site, variable));
+    const run = async (...args: string[]) => {
+      const { status, stdout, stderr } = await program.run(args, {
+        cwd: site.directory,
+        env: { TF_CLI_CONFIG_FILE: "/dev/null", TF_VAR_secret: secrets[0] },
+      });
+      expectNoTrace(args.join(" "), stdout + stderr);
+      expect([args, stderr]).toEqual([args, expect.not.stringContaining("Error")]);
+      return { status, stdout };
+    };
+    const other = `-engine=${engine.program}`;
+    await run("apply", "-auto-approve");
+    expect(onHost()).toBe(secrets[0]);
+    expect((await run("plan", "-detailed-exitcode", other)).status).toBe(0);
+    writeFileSync(site.path("srv/site/token"), "by hand");
+    const drift = await run("drift", other);
+    expect([drift.status, drift.stdout]).toEqual([
+      2,
+      expect.stringContaining("secret_content (sensitive) differs on the host"),
+    ]);
+    await run("apply", "-auto-approve", other);
+    expect(onHost()).toBe(secrets[0]);
+    expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
+    const edited = await run("plan", "-var", "secret=x", other);
+    expect(edited.stdout).toContain("its secret_content changed in the configuration");
+  });
 });

@@ -1,4 +1,4 @@
-/** The figures in the documentation are those of the raw results. */
+/** Checks that the benchmark numbers in the documentation match the raw results. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -7,7 +7,7 @@ import { counterpart, medians, type Results, withResults } from "../bench/peers/
 const read = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
 const results = JSON.parse(read("test/bench/peers/results.json")) as Results;
 
-test("the tables of docs/benchmarks.md are made from them", () => {
+test("the tables in docs/benchmarks.md match the raw results", () => {
   const page = read("docs/benchmarks.md");
   expect(page).toContain("\n## Results\n");
   expect(page).toBe(withResults(page, results));

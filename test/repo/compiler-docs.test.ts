@@ -48,7 +48,7 @@ describe("names in docs/reference/language.md", () => {
     return [...section.matchAll(/^\| `([a-z_]+)/gm)].map(([, name]) => name!);
   };
 
-  it("are all settings of a login", () => {
+  it("include every login setting", () => {
     const { ssh } = kinds.get("conn3x_file")!.schema.blocks;
     const settings = Object.keys(ssh!.attributes).filter((name) => name !== "address" && name !== "login");
     expect([...namesUnder("`ssh`")].sort()).toEqual([...settings].sort());

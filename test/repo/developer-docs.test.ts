@@ -1,5 +1,5 @@
 /**
- * Holds `docs/dev` to the code: the rules that comments cite are defined, and the files that the pages name exist.
+ * Checks `docs/dev` against the code. Every cited rule must be defined, and every file that a page mentions must exist.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,10 @@ const filesIn = (folder: string, ending: string): readonly string[] =>
 
 const defined = [...read("docs/dev/rules.md").matchAll(/^\| ([A-Z]\d+) \|/gm)].map(([, code]) => code!);
 
-/** `(C3)`, `(C1–C4)`, `(C9, C10)`, `(A1 to A3)` in comments, and `"E10, E11: …"` in the titles of tests. */
+/**
+ * Finds rule citations such as `(C3)`, `(C1–C4)`, `(C9, C10)` and `(A1 to A3)` in comments, and `"E10, E11: …"` in test
+ * titles.
+ */
 function citationsIn(text: string): readonly string[] {
   const code = String.raw`[CXDPUARE]\d{1,2}`;
   const codes = `${code}(?:(?:–|, | to | and )${code})*`;
@@ -33,7 +36,7 @@ test("rules are defined once", () => {
   expect(defined.filter((code, i) => defined.indexOf(code) !== i)).toEqual([]);
 });
 
-test.each([...filesIn("docs/dev", ".md"), "CONTRIBUTING.md"])("the files that %s names exist", (page) => {
+test.each([...filesIn("docs/dev", ".md"), "CONTRIBUTING.md"])("every file mentioned in %s exists", (page) => {
   const named = [
     ...read(page).matchAll(/`((?:src|provider|test|scripts|docs|examples|circuits)\/[\w./-]+)`/g),
   ];

@@ -1,6 +1,6 @@
 /**
- * What the code exports is used by another file: what only tests want belongs to the tests. Values only; types name what
- * they are about.
+ * Checks that every exported value is used by another production file. Code that only tests need belongs with the
+ * tests. Types are not checked.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,10 @@ import { expect, test } from "vitest";
 
 const root = join(import.meta.dirname, "../..");
 
-/** Tests look at these from outside, where that says more than a detour. */
+/**
+ * The values that are exported only for tests, because testing them directly is clearer than testing them through a
+ * caller.
+ */
 const forTests = [
   "openOutput",
   "foldWarnings",

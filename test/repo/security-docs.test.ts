@@ -1,4 +1,4 @@
-/** Each claim of docs/security.md names a test that is there. */
+/** Checks that each claim in docs/security.md cites an existing test. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 const root = join(import.meta.dirname, "../..");
 const page = readFileSync(join(root, "docs/security.md"), "utf8");
 
-/** The claims: items of lists, each on one line. */
+/** The list items of the page, each joined into one line. Every item is a claim. */
 const claims = page
   .split(/\n(?=- |\n)/)
   .filter((part) => part.startsWith("- "))
@@ -21,16 +21,16 @@ test.each(claims)("%s", (claim) => {
   }
 });
 
-test("there are claims in each part", () => {
+test("finds the claims on the page", () => {
   expect(claims.length).toBeGreaterThan(15);
 });
 
-test("no script of a package is run", () => {
+test("npm runs no lifecycle scripts", () => {
   expect(readFileSync(join(root, ".npmrc"), "utf8")).toMatch(/^ignore-scripts=true$/m);
   const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
     readonly scripts: Readonly<Record<string, string>>;
   };
-  // npm runs neither of these then: what needs the build starts it itself.
+  // With ignore-scripts, npm also skips pre and post scripts, so a script that needs the build must run it explicitly.
   for (const name of Object.keys(scripts)) expect(name).not.toMatch(/^(?:pre|post)(?!pare$)/);
   for (const name of ["demo", "test:lab"]) expect(scripts[name]).toMatch(/^node scripts\/build\.mjs && /);
 });

@@ -1,6 +1,7 @@
 /**
- * @module Programs that are bundled from the present sources once for all files of a test run: a test never runs yesterday's
- * program, and no build replaces one while it runs. This file is also vitest's global setup.
+ * @module Bundles programs from the current sources once per test run and shares them between test files. Tests
+ * therefore never run a stale build, and a concurrent build cannot replace a running program. This file is also a
+ * Vitest global setup.
  */
 import { chmodSync, existsSync, mkdtempSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -10,7 +11,7 @@ import type { TestProject } from "vitest/node";
 export function setup(project: TestProject): () => void {
   const open = (): void => {
     process.env.CONN3X_TEST_BUNDLES = publicDirectory(join(tmpdir(), "conn3x-bundles-"));
-    // Beside the directory of a bundle, as in the package.
+    // The circuits must be next to a bundle's directory, as they are in the package.
     symlinkSync(
       join(import.meta.dirname, "../../circuits"),
       join(process.env.CONN3X_TEST_BUNDLES, "circuits"),
@@ -25,7 +26,10 @@ export function setup(project: TestProject): () => void {
   return remove;
 }
 
-/** @returns the directory that `build` has filled, in this test file or in another */
+/**
+ * Returns the directory of the named bundle. It calls `build` to fill the directory, unless another test file has
+ * already done so.
+ */
 export async function sharedBundle(
   name: string,
   build: (directory: string) => Promise<void>,
@@ -37,13 +41,13 @@ export async function sharedBundle(
   try {
     renameSync(own, directory);
   } catch (error) {
-    // Another worker was faster.
+    // The rename fails harmlessly if another worker has finished the same bundle first.
     if (!existsSync(directory)) throw error;
   }
   return directory;
 }
 
-/** Some tests run a program as another user. */
+/** Creates a world-readable temporary directory, because some tests run a program as another user. */
 function publicDirectory(prefix: string): string {
   const directory = mkdtempSync(prefix);
   chmodSync(directory, 0o755);

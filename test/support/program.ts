@@ -1,6 +1,4 @@
-/**
- * @module The program as users get it, bundled anew from the present sources, and runs of it without a terminal.
- */
+/** @module Bundles the CLI from the current sources, in the form that users install, and runs it without a terminal. */
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +7,7 @@ import { buildCli } from "../../scripts/bundle.mjs";
 import { sharedBundle } from "./bundles.ts";
 
 export interface Outcome {
-  /** Exit code; undefined when a signal ended it. */
+  /** The exit code, or undefined if the program was terminated by a signal. */
   readonly status: number | undefined;
   readonly stdout: string;
   readonly stderr: string;
@@ -18,23 +16,23 @@ export interface Outcome {
 export interface RunOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** Called with what came on standard output so far; sends a signal to the program when it returns one. */
+  /** Called with the standard output received so far. If it returns a signal, that signal is sent to the program. */
   readonly watch?: (stdout: string) => NodeJS.Signals | undefined;
-  /** What the program reads on its standard input; nothing when absent. */
+  /** The program's standard input. It is empty by default. */
   readonly input?: string;
-  /** Written to the program when its output has this text. */
+  /** Writes `input` to the program's standard input as soon as its output contains `text`. */
   readonly inputOn?: { readonly text: string; readonly input: string };
-  /** Called as `watch` is; the program's output is closed when it returns true. */
+  /** Called with the standard output received so far. If it returns true, the output pipe is closed. */
   readonly close?: (stdout: string) => boolean;
-  /** A file that takes the program's output. */
+  /** The path of a file to redirect standard output to. */
   readonly stdout?: string;
 }
 
 export interface Program {
-  /** The bundle. */
+  /** The path of the bundled `conn3x.cjs`. */
   readonly file: string;
   run(args: readonly string[], options?: RunOptions): Promise<Outcome>;
-  /** Runs another program in the same way: one that runs the bundle. */
+  /** Runs another program with the same options, such as a wrapper that starts the bundle. */
   spawn(command: string, args: readonly string[], options?: RunOptions): Promise<Outcome>;
 }
 

@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { afterAll, vi } from "vitest";
 import { clearSecretRegistry } from "../../src/values/secrets/secret-registry.ts";
 
-// A secret of one file would be masked in the messages of the next.
+// Otherwise, secrets registered by one test file would be masked in the messages of the next.
 clearSecretRegistry();
 vi.useRealTimers();
 

@@ -1,12 +1,15 @@
 /**
- * @module The workload as a playbook, tuned: pipelining, ControlPersist, a fork for each host, no facts, no search for Python.
+ * @module The benchmark workload as an Ansible playbook. It is tuned with pipelining, ControlPersist and one fork per
+ * host, and it skips fact gathering and interpreter discovery.
  */
 import { connectTimeout, type Fleet, type Tool } from "./tool.ts";
 import { contentOf, notifyingFile, workload } from "./workload.ts";
 
 /**
- * @param program path of `ansible-playbook`
- * @param mitogen directory of Mitogen's strategy plug-ins, to run with it
+ * Returns the benchmark definition for Ansible.
+ *
+ * @param program the path of `ansible-playbook`
+ * @param mitogen the directory of Mitogen's strategy plug-ins. If it is set, the playbook runs with Mitogen.
  */
 export const ansible = (program: string, mitogen?: string): Tool => ({
   name: mitogen ? "Mitogen" : "Ansible",

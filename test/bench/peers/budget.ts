@@ -1,6 +1,7 @@
 /**
- * @module What a run may cost. Processor time is a multiple of the floor's in the same benchmark, so that the budget holds on
- * any machine. What can be counted exactly is in `test/e2e/budgets.test.ts`.
+ * @module The performance budgets of a run. CPU time is expressed as a multiple of the baseline ("floor") from the same
+ * benchmark, so that the budgets apply on any machine. `test/e2e/budgets.test.ts` covers the costs that can be counted
+ * exactly.
  */
 import { judge } from "../judge.ts";
 import type { Sample, SizedSetup } from "./contest.ts";
@@ -16,13 +17,13 @@ export const budgetSetups: readonly SizedSetup[] = [{ ...farHost, delay: 0 }, fa
   }),
 );
 
-/** Times are about a fifth above what was measured, round trips a tenth. */
+/** The time budgets are about 20% above the measured values, and the round trip budgets about 10%. */
 const budgets = [
   { scenario: "no-op", controller: 4, hosts: 1, trips: 11 },
   { scenario: "first", controller: 6.8, hosts: 10.2, trips: 31 },
 ] as const;
 
-/** @param samples of Conn3x and the floor in {@link budgetSetups} */
+/** Checks samples against the budgets. The samples must cover Conn3x and the baseline in {@link budgetSetups}. */
 export function judgeBudgets(samples: readonly Sample[]): void {
   const rows = medians(samples);
   const floor = counterpart(rows, { ...fleet, scenario: "no-op", tool: "floor" })!;
@@ -30,11 +31,11 @@ export function judgeBudgets(samples: readonly Sample[]): void {
     const ours = (setup: typeof fleet) => counterpart(rows, { ...setup, scenario, tool: "Conn3x" })!;
     for (const side of ["controller", "hosts"] as const)
       judge(
-        `${scenario}, processor time of the ${side}`,
+        `${scenario}, CPU time of the ${side}`,
         ours(fleet)[side] / floor[side],
         limits[side],
-        "floors",
+        "× baseline",
       );
-    judge(`${scenario}, with the login`, roundTrips(ours(farHost), rows)!, trips, "round trips");
+    judge(`${scenario}, including the login`, roundTrips(ours(farHost), rows)!, trips, "round trips");
   }
 }

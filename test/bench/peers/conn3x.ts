@@ -1,10 +1,8 @@
-/**
- * @module The workload as a circuit.
- */
+/** @module The benchmark workload as a Conn3x circuit. */
 import { connectTimeout, type Fleet, type Tool } from "./tool.ts";
 import { contentOf, notifyingFile, workload } from "./workload.ts";
 
-/** @param program path of `conn3x.cjs` */
+/** Returns the benchmark definition for Conn3x. `program` is the path of `conn3x.cjs`. */
 export const conn3x = (program: string): Tool => ({
   name: "Conn3x",
   files: (fleet, release) => ({ "main.circuit.hcl": circuit(fleet, release) }),

@@ -1,6 +1,4 @@
-/**
- * @module Lets tools take turns on the same hosts, and verifies what each run has left there.
- */
+/** @module Runs the tools one after another on the same hosts, and verifies the state of the hosts after each run. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,25 +13,25 @@ import type { Fleet, Tool } from "./tool.ts";
 import { verify } from "./workload.ts";
 
 export interface Setup {
-  /** Milliseconds that are added to each round trip. */
+  /** The latency added to each round trip, in milliseconds. */
   readonly delay: number;
-  /** Those after the first apply, which every turn begins with. */
+  /** The scenarios to run after the first apply, which starts every round. */
   readonly scenarios: readonly ScenarioName[];
-  /** Names of the tools that get no turn. */
+  /** The names of the tools to skip. */
   readonly without?: readonly string[];
 }
 
-/** With its number of hosts. */
+/** A benchmark setup together with its number of hosts. */
 export type SizedSetup = Setup & { readonly size: number };
 
 export interface Contest {
   readonly lab: Lab;
-  /** The first is ours. */
+  /** The tools to compare. Conn3x must be first. */
   readonly tools: readonly Tool[];
-  /** Each runs after our runs in its scenario. */
+  /** The baseline for each scenario. It runs after each Conn3x run of that scenario. */
   readonly floors: Floors;
   readonly rounds: number;
-  /** Seconds of one setup after which a tool gets no further turn. */
+  /** The time limit per tool and setup, in seconds. A tool that exceeds it skips the remaining rounds. */
   readonly patience: number;
 }
 
@@ -44,7 +42,11 @@ export interface Sample extends Cost {
   readonly tool: string;
 }
 
-/** @throws Error when a run ends otherwise than its scenario says, or leaves a host in another state */
+/**
+ * Runs all rounds of one setup and yields a sample for each run.
+ *
+ * @throws Error if a run has an unexpected exit status or leaves a host in the wrong state
+ */
 export async function* runContest(
   contest: Contest,
   setup: Setup,
@@ -110,7 +112,7 @@ async function* takeTurn(stage: Stage, tool: Tool): AsyncGenerator<Sample> {
   }
 }
 
-/** Milliseconds in which a service that a tool has not waited for reads its configuration. */
+/** The time in milliseconds that a service needs to read its configuration, in case the tool did not wait for it. */
 const serviceStart = 200;
 
 async function verifiedRun(
@@ -130,6 +132,6 @@ async function verifiedRun(
   if (scenario.restarts > 0) await sleep(serviceStart);
   const restarted = await Promise.all(hosts.map((host) => verify(host, release)));
   const wrong = hosts.find((_, n) => restarted[n] !== n < scenario.restarts);
-  if (wrong) throw failure(`a restart is missing or needless on ${wrong.name}`);
+  if (wrong) throw failure(`missing or unnecessary restart on ${wrong.name}`);
   return cost;
 }

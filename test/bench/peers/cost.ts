@@ -1,6 +1,4 @@
-/**
- * @module What one run of a command costs the controller and the hosts, by the kernel's accounts of their control groups.
- */
+/** @module Measures the resources that a command uses on the controller and the hosts, using cgroup accounting. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { allMembers, groupDirectories, makeGroup } from "../../support/lab/cgroup.ts";
@@ -9,20 +7,21 @@ import { signal } from "../../support/lab/processes.ts";
 import { run } from "../../support/lab/run.ts";
 import type { Command } from "../measure.ts";
 
-/** Times are milliseconds. */
+/** The resources that one run used. All times are in milliseconds. */
 export interface Cost {
   readonly elapsed: number;
-  /** Processor time of the command and of all that it started. */
+  /** The CPU time of the command and all its child processes. */
   readonly controller: number;
-  /** Processor time of all hosts together. */
+  /** The combined CPU time of all hosts. */
   readonly hosts: number;
-  /** Peak megabytes of the controller's largest process. */
+  /** The peak memory of the largest process on the controller, in megabytes. */
   readonly memory: number;
 }
 
 /**
- * Ends what the command leaves running, such as ssh's masters: every run logs in. Needs GNU time.
- * @param directory the working directory and the home of the command
+ * Runs a command and measures its cost, which requires GNU time. Leftover processes such as SSH control masters are
+ * terminated, so that every run has to log in.
+ * @param directory the command's working directory and home directory
  */
 export async function costOf(lab: Lab, command: Command, directory: string) {
   const all = accounted(groupDirectories(lab.names.cgroup));
@@ -44,7 +43,7 @@ export async function costOf(lab: Lab, command: Command, directory: string) {
 
 function accounted(directories: readonly string[]): string {
   const found = directories.find((directory) => existsSync(join(directory, "cpu.stat")));
-  if (found === undefined) throw new Error("the benchmark needs control groups of version 2");
+  if (found === undefined) throw new Error("The benchmark requires cgroup v2.");
   return found;
 }
 

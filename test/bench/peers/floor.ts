@@ -1,6 +1,6 @@
 /**
- * @module The floor: a bare `ssh2` program that logs in to each host and runs one script, with the workload's checks or with its
- * changes. It checks no host key, and has no configuration and no state to read.
+ * @module The baseline ("floor") of the benchmark: a minimal `ssh2` program that logs in to each host and runs one
+ * script with the workload's checks or changes. It does not verify host keys, and it reads no configuration or state.
  */
 import type { ScenarioName } from "./scenarios.ts";
 import type { Tool } from "./tool.ts";
@@ -8,7 +8,7 @@ import { changes, checks } from "./workload.ts";
 
 export type Floors = Readonly<Partial<Record<ScenarioName, Tool>>>;
 
-/** @param ssh2 directory of that package */
+/** Returns the baseline program for each scenario that has one. `ssh2` is the directory of the ssh2 package. */
 export const floors = (ssh2: string): Floors => ({
   first: floor(ssh2, changes),
   "no-op": floor(ssh2, checks),

@@ -1,5 +1,6 @@
 /**
- * @module Installs the peers, each in a Python environment of its own in a cache outside the repository.
+ * @module Installs the tools that Conn3x is compared with. Each has its own Python virtual environment, cached outside
+ * the repository.
  */
 import { existsSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
@@ -10,7 +11,7 @@ import { pyinfra } from "./pyinfra.ts";
 import type { Tool } from "./tool.ts";
 
 interface Peer {
-  /** As pip takes them. */
+  /** The requirement specifiers for `pip install`. */
   readonly requirements: readonly string[];
   tool(bin: string): Promise<Tool>;
 }
@@ -37,12 +38,12 @@ const peers: Readonly<Record<string, Peer>> = {
 export const peerNames = Object.keys(peers);
 
 /**
- * `$PYTHON` names the interpreter, `python3` when unset; ansible-core needs 3.13 or newer.
- * @returns the tool and its versions; or, without a tool, why it is missing
+ * Installs a tool with the interpreter in `$PYTHON` (default `python3`). ansible-core requires Python 3.13 or newer.
+ * @returns the tool and its version. If the installation fails, `tool` is absent and `version` describes the failure.
  */
 export async function installPeer(name: string): Promise<{ readonly tool?: Tool; readonly version: string }> {
   const peer = peers[name];
-  if (peer === undefined) throw new Error(`there is no peer ${name}, only ${peerNames.join(", ")}`);
+  if (peer === undefined) throw new Error(`Unknown tool "${name}". Valid names are ${peerNames.join(", ")}.`);
   const cache = process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x");
   const directory = join(cache, "peers", peer.requirements.join("-").replaceAll("==", "-"));
   const complete = join(directory, "complete");
@@ -63,6 +64,8 @@ export async function installPeer(name: string): Promise<{ readonly tool?: Tool;
     return { tool: await peer.tool(join(directory, "bin")), version };
   } catch (error) {
     console.error((error as Error).message);
-    return { version: `${name} is missing: it could not be installed (PYTHON names another interpreter)` };
+    return {
+      version: `${name} was skipped because it could not be installed (set PYTHON to use another interpreter)`,
+    };
   }
 }

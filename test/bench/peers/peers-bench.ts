@@ -20,11 +20,11 @@ import type { Tool } from "./tool.ts";
 const inCheckout = (path: string): string => join(checkoutDirectory(), path);
 const laterScenarios = Object.keys(scenarios).slice(1) as ScenarioName[];
 
-/** One thing varies at a time: every combination would take Ansible hours. */
+/** The default setups vary one parameter at a time, because Ansible would need hours for all combinations. */
 const standardSetups: readonly SizedSetup[] = [
   ...[0, 10, 50, 100].map((delay): SizedSetup => ({ size: 1, delay, scenarios: ["no-op"] })),
   { size: 8, delay: 0, scenarios: laterScenarios },
-  // With forty forks on the hosts' own cores Mitogen's logins time out, and Ansible would take ten minutes a turn.
+  // With 40 forks sharing the cores with the hosts, Mitogen's logins time out and Ansible needs ten minutes per round.
   { size: 40, delay: 0, scenarios: ["no-op"], without: ["Mitogen", "Ansible"] },
 ];
 
@@ -44,7 +44,8 @@ function setupsOf(chosen: { hosts?: string; delays?: string; scenarios?: string 
   if ((chosen.hosts ?? chosen.delays ?? chosen.scenarios) === undefined) return standardSetups;
   const names = list(chosen.scenarios ?? laterScenarios.join());
   const unknown = names.find((name) => !(name in scenarios));
-  if (unknown) throw new Error(`there is no scenario ${unknown}, only ${Object.keys(scenarios).join(", ")}`);
+  if (unknown)
+    throw new Error(`Unknown scenario "${unknown}". Valid names are ${Object.keys(scenarios).join(", ")}.`);
   const later = laterScenarios.filter((name) => names.includes(name));
   return list(chosen.hosts ?? "8").flatMap((size) =>
     list(chosen.delays ?? "0").map((delay) => ({
@@ -82,12 +83,14 @@ export async function peersBench(args: string[]): Promise<void> {
   writeFileSync(page, withResults(readFileSync(page, "utf8"), results));
 }
 
-/** Sets a failing exit status when a budget is exceeded. */
+/** Runs the budget benchmark, and sets a failing exit status if a budget is exceeded. */
 export async function budgetBench(): Promise<void> {
   judgeBudgets(await collect([], budgetSetups, { rounds: 5, patience: Infinity }));
 }
 
-/** Fills our code cache, as pip has compiled the peers' modules. */
+/**
+ * Fills Conn3x's code cache. This keeps the comparison fair, because pip precompiles the modules of the other tools.
+ */
 async function warmUp({ lab, tools }: Contest): Promise<void> {
   const alone = { lab, tools: tools.slice(0, 1), floors: {}, rounds: 2, patience: Infinity };
   for await (const _ of runContest(alone, { delay: 0, scenarios: ["no-op"] }, await lab.up(["web1"])));

@@ -1,10 +1,11 @@
 /**
- * @module The workload as a deploy of pyinfra, tuned: all hosts at once, and no pass that detects changes beforehand (`-y`).
+ * @module The benchmark workload as a pyinfra deploy. It is tuned to run on all hosts in parallel and to skip change
+ * detection (`-y`).
  */
 import { connectTimeout, type Fleet, type Tool } from "./tool.ts";
 import { contentOf, workload } from "./workload.ts";
 
-/** @param program path of `pyinfra` */
+/** Returns the benchmark definition for pyinfra. `program` is the path of the `pyinfra` executable. */
 export const pyinfra = (program: string): Tool => ({
   name: "pyinfra",
   files: (fleet, release) => ({

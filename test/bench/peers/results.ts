@@ -1,13 +1,11 @@
-/**
- * @module The raw results of a benchmark, and the tables that are made of them.
- */
+/** @module The raw benchmark results and the tables generated from them. */
 import { median } from "../measure.ts";
 import type { Sample } from "./contest.ts";
 import type { Cost } from "./cost.ts";
 import { scenarios } from "./scenarios.ts";
 
 export interface Results {
-  /** `YYYY-MM-DD` */
+  /** The date of the measurement, as `YYYY-MM-DD`. */
   readonly date: string;
   readonly machine: string;
   readonly versions: readonly string[];
@@ -36,8 +34,9 @@ export function medians(samples: readonly Sample[]): readonly Row[] {
 }
 
 /**
- * The round trips that a run waits for, login included: how much longer it takes for each millisecond of delay. That is the
- * one count which means the same for every tool. Below 50 ms of delay it would be noise.
+ * Estimates the round trips of a run, including the login, from the extra time that it takes per millisecond of
+ * latency. This is the only count that is comparable across tools. Returns undefined below 50 ms of latency, where
+ * noise dominates.
  */
 export function roundTrips(row: Row, rows: readonly Row[]): number | undefined {
   const near = counterpart(rows, { ...row, delay: 0 });
@@ -51,7 +50,7 @@ const seconds = (milliseconds: number): string =>
   (milliseconds / 1000).toFixed(milliseconds < 10_000 ? 2 : 1);
 const line = (cells: readonly unknown[]): string => `| ${cells.join(" | ")} |`;
 
-/** Markdown: the machine, the versions, and a table for each scenario that was measured. */
+/** Formats results as Markdown: the machine, the versions and a table for each measured scenario. */
 export function formatResults({ date, machine, versions, samples }: Results): string {
   const rows = medians(samples);
   const columns = Object.entries<(row: Row) => unknown>({
@@ -83,6 +82,6 @@ export function formatResults({ date, machine, versions, samples }: Results): st
 
 const heading = "## Results\n\n";
 
-/** The text of `docs/benchmarks.md` with its last section made anew. */
+/** Returns the text of `docs/benchmarks.md` with its results section regenerated. */
 export const withResults = (page: string, results: Results): string =>
   page.split(heading)[0] + heading + formatResults(results);

@@ -1,16 +1,14 @@
-/**
- * @module The situations that are measured. Each starts from what the one before has left.
- */
+/** @module The benchmark scenarios. Each starts from the state that the previous scenario left on the hosts. */
 import type { LabHost } from "../../support/lab/host.ts";
 import { notifyingFile, reset } from "./workload.ts";
 
 export interface Scenario {
   readonly title: string;
-  /** Whether the file that notifies gets new content. */
+  /** Whether the content of the file that notifies the handler changes. */
   readonly releases?: true;
-  /** Whether a tool is to report a failure. */
+  /** Whether the tool is expected to report a failure. */
   readonly fails?: true;
-  /** On how many hosts, from the first, the service is to be started. */
+  /** The number of hosts, counted from the first, on which the service must be started or restarted. */
   readonly restarts: number;
   before?(hosts: readonly LabHost[]): Promise<unknown>;
   after?(hosts: readonly LabHost[]): Promise<unknown>;

@@ -1,9 +1,7 @@
-/**
- * @module A tool as the benchmark drives it.
- */
+/** @module The interface through which the benchmark runs a tool. */
 import type { Command } from "../measure.ts";
 
-/** Hosts as a tool reaches them: as `deploy`, who becomes root with sudo. */
+/** The hosts and credentials for a tool. It logs in as `deploy` and becomes root with sudo. */
 export interface Fleet {
   readonly hosts: readonly { readonly name: string; readonly address: string; readonly port: number }[];
   readonly keyFile: string;
@@ -12,11 +10,11 @@ export interface Fleet {
 
 export interface Tool {
   readonly name: string;
-  /** The workload in the tool's language: texts by file name. */
+  /** Returns the workload in the tool's language, as file contents by file name. */
   files(fleet: Fleet, release: number): Readonly<Record<string, string>>;
-  /** Makes the hosts as declared. Runs in the directory of the files. */
+  /** The command that applies the workload. It runs in the directory that contains the files. */
   readonly command: Command;
 }
 
-/** Seconds that every tool waits for a host that does not answer. */
+/** The connection timeout of every tool, in seconds. */
 export const connectTimeout = 10;

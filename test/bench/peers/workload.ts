@@ -1,11 +1,12 @@
 /**
- * @module What every tool is to make of a host: 20 steps and a handler. It is checked by a script that no tool takes part in.
+ * @module The workload that every tool applies: 20 steps and a handler. An independent shell script verifies the
+ * result.
  */
 import type { LabHost } from "../../support/lab/host.ts";
 
 const upTo = (count: number) => [...Array(count).keys()];
 
-/** In the order of the steps. The first file notifies the handler, which restarts the service. */
+/** The managed objects in step order. The first file notifies the handler, which restarts the service. */
 export const workload = {
   package: "tree",
   directories: ["/srv/app", "/srv/app/conf"],
@@ -18,11 +19,13 @@ export const workload = {
 
 export const notifyingFile = workload.files[0];
 
-/** The one line of a file, without its end. Releases differ in the file that notifies. */
+/**
+ * Returns a file's only line, without the newline. Only the file that notifies the handler differs between releases.
+ */
 export const contentOf = (path: string, release: number): string =>
   path === notifyingFile ? `greeting=release${release}` : `content of ${path}`;
 
-/** A script that fails unless the host is as declared. It starts a process for each check. */
+/** Returns a script that fails unless the host is in the desired state. It starts one process per check. */
 export function checks(release: number): string {
   const { directories, files, lines, linesFile, link, service } = workload;
   const prints = (command: string, text: string) => `[ "$(${command})" = '${text}' ]`;
@@ -41,7 +44,9 @@ export function checks(release: number): string {
   ].join("\n");
 }
 
-/** A script that makes all changes on a host that was {@link reset}, without looking before or after. */
+/**
+ * Returns a script that makes all changes on a host after {@link reset}, without checking the state before or after.
+ */
 export function changes(release: number): string {
   const { directories, files, lines, linesFile, link, service } = workload;
   return [
@@ -57,9 +62,9 @@ export function changes(release: number): string {
 }
 
 /**
- * Checks the end state, and that the service serves this release.
+ * Verifies that a host is in the desired state and that the service serves the given release.
  * @returns whether the service was started since the last call
- * @throws LabError when the host is not as declared
+ * @throws LabError if the host is not in the desired state
  */
 export async function verify(host: LabHost, release: number): Promise<boolean> {
   const log = await host.must(`set -x

@@ -1,6 +1,7 @@
 /**
- * @module What is known of a call: how it is shown, and whether something in it is secret. The console shows "(known after
- * apply)" for what is unknown, secret or not; a search beside it finds "@", and its answer is as secret as the value.
+ * @module Represents the result of a call as its console output and its sensitivity. The console prints "(known after
+ * apply)" for any unknown value, even a sensitive one. To detect sensitivity, the value is passed to a `contains` call
+ * that always succeeds and whose result inherits the mark.
  */
 import { readFileSync } from "node:fs";
 import { literalCall, variantsOf } from "./variants.ts";
@@ -10,7 +11,7 @@ export interface Answer {
   readonly isSecret: boolean;
 }
 
-/** Marks the text of a secret one in the list of recorded answers. */
+/** The prefix of a sensitive result in the recorded results. */
 const mark = "secret: ";
 
 export const writeAnswer = ({ shown, isSecret }: Answer): string => (isSecret ? mark : "") + shown;
@@ -24,14 +25,17 @@ export const secrecy = (expression: string): string => `contains(["@", ${express
 
 export const isSecret = (answer: string): boolean => answer === "(sensitive value)";
 
-/** One call of each way in which a function works, all of its arguments literals. */
+/** One call for each mode of each function. All arguments are literals. */
 export const calls = readFileSync(new URL("calls.txt", import.meta.url), "utf8")
   .trimEnd()
   .split("\n");
 
-/** The call and what is made of it. @throws Error for a call that is none of literals */
+/**
+ * Returns a call followed by its variants with sensitive and unknown arguments.
+ * @throws Error if an argument is not a literal
+ */
 export function expressionsOf(text: string): readonly string[] {
   const call = literalCall(text);
-  if (call === undefined) throw new Error(`${text} is no call with literal arguments`);
+  if (call === undefined) throw new Error(`${text} is not a call with literal arguments`);
   return [text, ...variantsOf(call)];
 }

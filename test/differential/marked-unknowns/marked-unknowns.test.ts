@@ -1,8 +1,8 @@
 /**
- * @module Every function with secret and unknown arguments, against what OpenTofu 1.12's console answered. Where that forgets
- * that something unknown is secret, ours may remember it.
+ * @module Calls every function with sensitive and unknown arguments, and compares the results with those recorded from
+ * OpenTofu 1.12's console. Our evaluator may keep a sensitive mark on an unknown value even if OpenTofu drops it.
  *
- * With `RECORD=1` and tofu on the PATH its answers are written down.
+ * To record the results again, run with `RECORD=1` and tofu on the PATH.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, it, test } from "vitest";
@@ -14,10 +14,13 @@ import { literalCall } from "./variants.ts";
 
 const recordedFile = new URL("recorded.json", import.meta.url);
 
-/** What OpenTofu answers wrongly: with unknown elements it goes on in the first list alone, and finds nothing that is wanted. */
+/**
+ * Calls for which OpenTofu is wrong. With unknown elements, `formatlist` advances only the first list and `matchkeys`
+ * finds no match.
+ */
 const wrongThere =
   /^formatlist\("%s-%s", tolist\(\[\(local|^matchkeys\(.*local\.bool \? (\["x"\] : \["x"\]|"x" : "x")\)?\)*\]?\)$/;
-/** It gives up on a panic of its own, or has no regard for a secret null. */
+/** Calls for which OpenTofu panics internally or ignores a sensitive null. */
 const strangeThere = ['templatestring("a", sensitive({ a = "x" }))', 'merge({ a = "x" }, sensitive('];
 
 const isOdd = (expression: string): boolean =>
@@ -25,7 +28,7 @@ const isOdd = (expression: string): boolean =>
 
 if (process.env.RECORD === "1") {
   const tofu = findEngine();
-  if (tofu?.name !== "tofu") throw new Error("There is no tofu on the PATH.");
+  if (tofu?.name !== "tofu") throw new Error("Recording requires tofu on the PATH.");
   const expressions = calls.flatMap(expressionsOf);
   const fails = tofu.evaluate(
     expressions.map((expression) => `can(${expression})`),
@@ -55,16 +58,16 @@ const ours = (expression: string): Answer => ({
   isSecret: isSecret(ourAnswer(secrecy(expression))),
 });
 
-test("every function is called", () => {
+test("the test calls cover every function", () => {
   const called = new Set(calls.map((call) => literalCall(call)!.name));
   const uncalled = [...createFunctionTable({ baseDirectory: "/nonexistent" }).keys()].filter(
     (name) => !called.has(name),
   );
-  // Without arguments, or not available.
+  // These functions take no arguments or are not supported.
   expect(uncalled).toEqual(["timestamp", "plantimestamp", "uuid", "bcrypt", "rsadecrypt"]);
 });
 
-it.each(calls)("%s is as secret and as known as in OpenTofu", (call) => {
+it.each(calls)("%s propagates sensitive and unknown values like OpenTofu", (call) => {
   const expressions = expressionsOf(call);
   expect(recorded[call]?.length).toBe(expressions.length);
   const different = expressions.flatMap((expression, i) => {
@@ -72,7 +75,7 @@ it.each(calls)("%s is as secret and as known as in OpenTofu", (call) => {
     const wanted = readAnswer(recorded[call]![i]!);
     const isStricter = found.isSecret && wanted.shown.includes("(known after apply)");
     const isSame = found.shown === wanted.shown && (found.isSecret === wanted.isSecret || isStricter);
-    // Whatever is odd there: no secret is given away.
+    // Even if OpenTofu's result is wrong, ours must be sensitive whenever OpenTofu's is.
     if (isOdd(expression) ? found.isSecret || !wanted.isSecret : isSame) return [];
     return [{ expression, found, wanted }];
   });

@@ -1,12 +1,12 @@
-/**
- * @module Calls of every function with arguments that are secret, unknown, or both, made of calls with plain arguments.
- */
+/** @module Derives variants with sensitive and unknown arguments from a function call with literal arguments. */
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { parseExpression } from "../../../src/lang/hcl/parse/parse.ts";
 import type { Expression, FunctionCall } from "../../../src/lang/hcl/tree.ts";
 
-/** An unknown value of the type that the expression has. Collections must not have a known length either. */
+/**
+ * Returns an expression for an unknown value of the same type as `text`. The length of a collection is also unknown.
+ */
 function unknown(text: string): string {
   const other = text.startsWith("tolist(")
     ? `slice(${text}, 0, 0)`
@@ -19,7 +19,7 @@ function unknown(text: string): string {
 }
 const secret = (text: string): string => `sensitive(${text})`;
 
-/** The call that the text is, when all its arguments are literals. */
+/** Parses a function call. Returns undefined unless it has arguments and all of them are literals. */
 export function literalCall(text: string): FunctionCall | undefined {
   const { expression, diagnostics } = parseExpression(new SourceFile("expression", text));
   return !hasErrors(diagnostics) &&
@@ -53,7 +53,7 @@ function isLiteral(expression: Expression): boolean {
 
 const textOf = ({ file, start, end }: Expression): string => file.text.slice(start, end);
 
-/** The elements of a collection that is written out, one level down. */
+/** Returns the direct elements of a collection literal. */
 function elementsOf(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case "tuple":
@@ -67,7 +67,9 @@ function elementsOf(expression: Expression): readonly Expression[] {
   }
 }
 
-/** Each argument is secret and unknown, alone, beside others, inside; or one is secret and another one unknown. */
+/**
+ * Returns variants of a call in which arguments or their elements are sensitive, unknown or both, singly and in pairs.
+ */
 export function variantsOf(call: FunctionCall): readonly string[] {
   const { text } = call.file;
   const replaced = (edits: readonly (readonly [Expression, (text: string) => string])[]): string =>

@@ -1,11 +1,9 @@
-/**
- * @module The system's Chromium. Without it the tests of this folder are left out, except in CI.
- */
+/** @module Locates the system's Chromium. If it is missing, the browser tests are skipped, except in CI. */
 import { existsSync } from "node:fs";
 
 export const executablePath = process.env.CONN3X_CHROMIUM ?? "/usr/bin/chromium";
 export const isLeftOut = !existsSync(executablePath) && process.env.CI !== "true";
 if (isLeftOut)
   process.stdout.write(
-    `Pages are not tested: there is no ${executablePath} (CONN3X_CHROMIUM names another).\n`,
+    `Skipping the browser tests because ${executablePath} does not exist. Set CONN3X_CHROMIUM to use another path.\n`,
   );

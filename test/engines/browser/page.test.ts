@@ -1,6 +1,4 @@
-/**
- * The page of `-format=html` in the system's Chromium. No test may cause a request or an error of the page.
- */
+/** Tests the `-format=html` report in the system's Chromium. Any network request or page error fails the test. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -35,7 +33,7 @@ const htmlOf = (changes: readonly PlannedChange[], warnings: readonly Diagnostic
   reportHtml(planReport(plan(changes)), warnings, new Date(0));
 const hostsIn = (page: Page) => page.locator("tbody th").allTextContents();
 
-describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
+describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
   let browser: Browser;
   let directory: string;
   beforeAll(async () => {
@@ -65,7 +63,7 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     return page;
   }
 
-  test("filters by host, step, reason, state and text, and says what that hides", async () => {
+  test("filters by host, step, reason, status and text, and shows the number of hidden changes", async () => {
     const page = await open(htmlOf(small));
     expect(await hostsIn(page)).toEqual(["db2", "web1", "web2", "web10"]);
     for (const [name, text, hosts] of [
@@ -93,7 +91,7 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     expect(await hostsIn(page)).toEqual(["db2"]);
   });
 
-  test("opens a host's own difference by keys alone", async () => {
+  test("opens the diff of a single host using only the keyboard", async () => {
     const page = await open(htmlOf(small));
     const focused = () => page.locator(":focus").getAttribute("aria-label");
     await page.getByLabel("Group identical hosts").focus();
@@ -119,7 +117,7 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     expect(await page.locator("tbody td").allTextContents()).toEqual(["~", "!"]);
   });
 
-  test("fits a phone, is dark on request, and is printed light and whole", async () => {
+  test("fits a phone screen, supports dark mode, and prints in light colours with full diffs", async () => {
     const long = edit("web1", "long", Array.from({ length: 100 }, (_, i) => `line ${i}`).join("\n"));
     const page = await open(htmlOf([...small, long]), {
       viewport: { width: 320, height: 640 },
@@ -136,14 +134,14 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     ]);
   });
 
-  test("is the plan as text where no script may run", async () => {
+  test("shows the plan as text if JavaScript is disabled", async () => {
     const page = await open(htmlOf(small), { javaScriptEnabled: false });
     expect(await page.textContent("main")).toMatch(
       /~ config +file \/etc\/config +web1 web2 web10 +will be updated because its content changed/,
     );
   });
 
-  test("shows markup of hosts as text, and would not run a script that got in", async () => {
+  test("escapes markup from hosts and blocks an injected script", async () => {
     const attack = '</script></pre></title><!--<script><img src="http://127.0.0.1:1/">';
     const html = htmlOf(
       [{ ...edit(attack, attack, attack), circuit: attack, unread: true }],
@@ -156,7 +154,7 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     expect([await hostsIn(page), await page.textContent("ins")]).toEqual([[attack], `+ ${attack}`]);
   });
 
-  test("stays small and quick with 1,000 hosts × 40 steps that all differ", async () => {
+  test("stays small and fast with 1,000 hosts × 40 steps that all differ", async () => {
     const fleet = Array.from({ length: 40_000 }, (_, i) =>
       edit(
         `web${i % 1000}`,
@@ -171,14 +169,14 @@ describe.skipIf(isLeftOut)("the page", { timeout: 180_000 }, () => {
     expect(await hostsIn(page)).toEqual(["web777", "web0 and 998 more"]);
     expect(await page.getAttribute(".unusual button", "aria-label")).toBe("step7 on web777: to update");
     await page.getByLabel("Group identical hosts").uncheck();
-    // What is drawn decides how long that takes, on any machine.
+    // The number of elements is a machine-independent proxy for rendering time.
     expect(await page.evaluate("document.querySelectorAll('*').length")).toBeLessThan(12_000);
     await page.fill("[name=text]", "value 39999 ");
     expect(await hostsIn(page)).toEqual(["web999"]);
   });
 });
 
-test("what would make a page too large is left out, and the page says so", () => {
+test("omits diffs that would make the report too large and notes the omission", () => {
   const html = htmlOf(Array.from({ length: 20 }, (_, i) => edit(`web${i}`, "big", `${i}${"x".repeat(1e6)}`)));
   expect(Buffer.byteLength(html)).toBeLessThan(15e6);
   expect(html).toContain("The diffs of 12 instances are omitted");

@@ -1,6 +1,7 @@
 /**
- * What `-json` prints is what OpenTofu and Terraform print for the same configuration, state and hosts: the same members
- * with the same values, but for what is listed here. So whatever reads theirs reads ours: policies, dashboards, CI.
+ * Checks that the `-json` output matches that of OpenTofu and Terraform for the same configuration, state and hosts,
+ * apart from the exceptions listed in this file. Policies, dashboards and CI tools written for those engines then also
+ * work with Conn3x.
  */
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -29,7 +30,10 @@ afterAll(async () => {
   if (provider !== undefined) rmSync(provider.directory, { recursive: true, force: true });
 });
 
-/** Of several kinds: what policies look at in a configuration, and what instances there can be. */
+/**
+ * Returns a configuration with several kinds, different forms of instances, and the blocks that policies usually
+ * inspect.
+ */
 const circuit = (site: Site, edited: boolean): string =>
   `${edited ? site.circuit.replace('step "token"', 'step "secret"').replace("site/token", "site/secret") : site.circuit}
 variable "sizes" {
@@ -131,7 +135,7 @@ for (const engine of findEngines()) {
       if (status !== 0) throw new Error(stdout + stderr);
       return stdout;
     };
-    /** Both plans, of the same state. */
+    /** Returns the plans of the external and the embedded engine for the same state. */
     const plans = async (...args: string[]) => {
       await theirs("plan", "-out=tfplan", ...args);
       await conn3x("plan", "-plan-json=ours.json", ...args);
@@ -146,12 +150,12 @@ for (const engine of findEngines()) {
       workspace = openWorkspace({ engine, files: {}, provider, directory: site.directory });
     }, 60_000);
 
-    test("a plan to create everything", async () => {
+    test("prints the same plan when everything is created", async () => {
       const [expected, ours] = await plans("-var", "text=first");
       expect(ours).toEqual(expected);
     });
 
-    test("lines of what is created, and the state that comes of it", async () => {
+    test("prints the same events for apply and destroy, and the same state", async () => {
       const made = lineShapes((await conn3x("apply", "-json", "-auto-approve")).stdout);
       const state = join(site.directory, "terraform.tfstate");
       const ours = (await conn3x("show", "-json")).stdout;
@@ -164,12 +168,12 @@ for (const engine of findEngines()) {
       await theirs("apply", "-auto-approve");
     });
 
-    test("a plan with nothing to do", async () => {
+    test("prints the same plan when there are no changes", async () => {
       const [expected, ours] = await plans();
       expect(ours).toEqual(expected);
     });
 
-    test("a plan of edits, drift, what is gone, and what is not configured any more", async () => {
+    test("prints the same plan for edits, drift, deleted objects and removed steps", async () => {
       await write(true);
       chmodSync(site.path("srv/site/page"), 0o600);
       rmSync(site.path("srv/large"));
@@ -178,17 +182,17 @@ for (const engine of findEngines()) {
       const asked = await plans("-replace", 'conn3x_directory.web__site["web1"]');
       expect(asked[1]).toEqual(asked[0]);
       const destroyed = await plans("-destroy");
-      // Nothing is checked where all ends: what is configured is there all the same, as unknown.
+      // A destroy plan does not evaluate checks, but it still lists them with the status "unknown".
       const { checks } = destroyed[0] as JsonObject<number>;
       expect(JSON.stringify(checks)).toMatch(/"unknown"/);
       expect(destroyed[1]).toEqual(destroyed[0]);
     });
 
-    test("lines of all that", async () => {
+    test("prints the same events for edits, drift and removals", async () => {
       const planned = lineShapes((await conn3x("plan", "-json", "-var", "text=later")).stdout);
       expect(planned).toEqual(lineShapes(await theirs("plan", "-json", "-var", "text=later")));
       const there = await theirs("apply", "-json", "-auto-approve", "-var", "text=later");
-      // Back again: the same kinds of things happen.
+      // Reverting the edits produces the same types of events.
       await write(false);
       chmodSync(site.path("srv/site/page"), 0o600);
       rmSync(site.path("srv/large"));
@@ -196,7 +200,7 @@ for (const engine of findEngines()) {
       expect(kindsOf(lineShapes(back))).toEqual(kindsOf(lineShapes(there)));
     });
 
-    test("lines of what is wrong", async () => {
+    test("prints diagnostics with all the fields of the engine's diagnostics", async () => {
       site.write(site.circuit.replace("content = var.secret", "content = var.scret"));
       const ours = await program.run(["plan", "-json"], { cwd: site.directory });
       const compiled = join(site.directory, "web.circuit.tf");
@@ -216,7 +220,7 @@ for (const engine of findEngines()) {
       await write(false);
     });
 
-    test("everything is gone in the end", async () => {
+    test("destroys all resources at the end", async () => {
       expect((await conn3x("destroy", "-auto-approve")).status).toBe(0);
     });
   });
@@ -224,39 +228,40 @@ for (const engine of findEngines()) {
 
 const parse = (text: string): JsonObject<number> => JSON.parse(text);
 
-/** What ours has besides, on purpose. */
+/** The fields that Conn3x adds deliberately. */
 const additions = new Set(["urn", "conn3x"]);
 
-/** What is each program's own, or Terraform's only. */
+/** The fields that differ between programs or that only Terraform prints. */
 const own = new Set(["terraform_version", "timestamp", "applyable", "complete"]);
 
-/** What only OpenTofu has. */
+/** Checks whether a field is printed by OpenTofu but not by Terraform. */
 const notTerraforms = (name: string, within: readonly string[]): boolean =>
   name === "forget" || (name === "type" && within.at(-2) === "variables");
 
-/** A plan or state as far as it is to be equal. */
+/** Normalizes a plan or state by removing the fields that are allowed to differ. */
 function comparable(json: JsonObject<number>, engine: Engine): Json<number> {
   return map(json, (name, value, within) => {
     if (additions.has(name) || own.has(name)) return undefined;
     if (engine.name === "terraform" && notTerraforms(name, within)) return undefined;
-    // The hash of what is sensitive is hidden, too.
+    // Conn3x also marks the hash of sensitive content as sensitive.
     if (name === "sha256" && value === true) return undefined;
-    // These come in one order or another.
+    // The order of these lists is unspecified.
     if (name === "references" || name === "relevant_attributes")
       return [...(value as readonly Json<number>[])].sort((a, b) =>
         JSON.stringify(a) < JSON.stringify(b) ? -1 : 1,
       );
     if (within[0] === "prior_state") {
-      // Theirs has what the outputs will be, as far as that is known, and what instances will wait for.
+      // The engine's prior state already contains the known planned outputs and the new dependencies.
       if (name === "outputs" || name === "depends_on") return undefined;
     }
-    // Of what is replaced theirs forgets what the schema says is sensitive; its changes have that.
+    // For a replaced instance, the engine omits the schema's sensitive attributes here. Its resource changes include
+    // them.
     if (name === "sensitive_values" && within[0] === "planned_values") return undefined;
     return value;
   });
 }
 
-/** Goes through all members; those that become undefined are left out. */
+/** Transforms all object members recursively, and drops a member if `change` returns undefined. */
 function map(
   json: Json<number>,
   change: (name: string, value: Json<number>, within: readonly string[]) => Json<number> | undefined,
@@ -274,12 +279,12 @@ function map(
   );
 }
 
-/** Which lines there are, each with the names of its members, in a fixed order: hosts are worked on at the same time. */
+/** Returns the structure of each output line. The result is sorted because hosts are processed concurrently. */
 function shapesOf(stdout: string, engine: Engine): readonly string[] {
   const lines = stdout.trimEnd().split("\n").map(parse);
   return (
     lines
-      // What checks say has ours in other words and other detail, and again after the apply.
+      // Conn3x words the warnings of check blocks differently and repeats them after the apply.
       .filter(
         ({ type, "@level": level }) => type !== "version" && !(type === "diagnostic" && level === "warn"),
       )
@@ -288,7 +293,7 @@ function shapesOf(stdout: string, engine: Engine): readonly string[] {
   );
 }
 
-/** Each kind of line once, whichever instance it is about. */
+/** Returns the distinct types of output lines, ignoring the instance that each refers to. */
 const kindsOf = (shapes: readonly string[]): readonly string[] =>
   [...new Set(shapes.map((text) => text.replace(/"(addr|resource|resource_key)":"(\\.|[^"])*"/g, '"$1":""')))]
     .map((text) => text.replace(/"(add|change)":\d+/g, '"$1":0'))
@@ -297,13 +302,13 @@ const kindsOf = (shapes: readonly string[]): readonly string[] =>
 const isOverride = (diagnostic: Json<number> | undefined): boolean =>
   JSON.stringify(diagnostic ?? null).includes("Provider development overrides");
 
-/** Values that say what a line is about stay; of the others only their type does. */
+/** Keeps the values that identify the subject of a line, and replaces all other values with their type. */
 const shape = (line: JsonObject<number>, engine: Engine): Json<number> =>
   map(line, (name, value, within) => {
     if (lineAdditions.has(name)) return undefined;
     if (engine.name === "terraform" && notTerraforms(name, within)) return undefined;
     if (name === "value") return "value";
-    // Ours tells what is removed from what stays on its host: a command's instance, say.
+    // Conn3x counts removed objects separately from instances that leave the host unchanged, such as commands.
     if (name === "remove" || name === "forget") return typeof value;
     return kept.has(name) || typeof value === "object" ? value : typeof value;
   });

@@ -1,6 +1,4 @@
-/**
- * `output` against what real engines print for the same state.
- */
+/** Compares `conn3x output` with the output of real engines for the same state. */
 import { rmSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
@@ -33,7 +31,7 @@ const conn3x = (...args: readonly string[]) => program.run(args, { cwd: site.dir
 describe.each(titled(findEngines()))("%s", (_, engine) => {
   const workspace = () => openWorkspace({ engine, provider, files: {}, directory: site.directory });
 
-  test("outputs are shown alike", async () => {
+  test("prints outputs exactly like the engine", async () => {
     for (const args of [[], ["path"], ["-json"], ["-json", "path"], ["-raw", "secret"]]) {
       const ours = await conn3x("output", ...args);
       const theirs = await workspace().run(["output", "-no-color", ...args]);

@@ -1,6 +1,6 @@
 /**
- * What circuits compile to, judged by real engines: each output is in canonical form and valid, and its HCL and JSON
- * forms give the same plan. All circuits are planned at once, as modules, so that an engine has to start only once.
+ * Checks compiled circuits with real engines. The output must be canonically formatted and valid, and its HCL and JSON
+ * forms must produce the same plan. All circuits are planned together as modules, so that an engine starts only once.
  */
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
@@ -18,7 +18,7 @@ vi.setConfig({ testTimeout: 400_000 });
 
 const engines = findEngines();
 
-/** A root that calls a module that calls another. */
+/** A root module with two levels of nested modules. */
 const circuitsInModules = {
   "main.circuit.hcl": `variable "password" {
   type      = string
@@ -99,7 +99,7 @@ module "inner" {
 
 const open = providerWorkspaces("test/engines/uncompared-process.ts");
 
-it.skipIf(engines.length > 0)("has no engine here to judge what circuits compile to", () => {
+it.skipIf(engines.length > 0)("no engine is installed to check the compiled circuits", () => {
   expect(engines).toEqual([]);
 });
 
@@ -110,7 +110,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(status, stdout + stderr).toBe(0);
   };
 
-  it("finds the outputs in canonical form", async () => {
+  it("accepts the formatting of the compiled files", async () => {
     const { "main.tf": _, ...files } = asModules(emitHcl);
     await fine(workspaceWith(files).run(["fmt", "-check", "-diff", "-recursive", "-no-color"]));
   });
@@ -118,13 +118,13 @@ describe.each(titled(engines))("%s", (_, engine) => {
   it.each([
     ["HCL", emitHcl],
     ["JSON", emitJson],
-  ] as const)("finds the outputs valid in %s", async (_, emit) => {
+  ] as const)("validates the compiled %s files", async (_, emit) => {
     const workspace = workspaceWith(asModules(emit));
     await fine(workspace.run(["get"]));
     await fine(workspace.run(["validate", "-no-color"]));
   });
 
-  it("finds valid what circuits of modules compile to, beside them", async () => {
+  it("validates and plans circuits that are compiled inside modules", async () => {
     const workspace = workspaceWith(circuitsInModules);
     const configuration = await loadConfiguration(workspace.directory, { kinds });
     expect(configuration.diagnostics).toEqual([]);
@@ -143,7 +143,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     ]);
   });
 
-  it("plans the same from HCL and from JSON", { tags: ["exhaustive"] }, async () => {
+  it("produces the same plan from HCL and from JSON", { tags: ["exhaustive"] }, async () => {
     const [hcl, json] = await Promise.all(
       [emitHcl, emitJson].map(async (emit) => {
         const workspace = workspaceWith(asModules(emit));

@@ -1,6 +1,6 @@
 /**
- * What the embedded engine plans from circuits is what a real engine plans from the files that they compile to: every
- * planned value of every instance. Nothing is contacted: nothing exists yet that could be read.
+ * Checks that the embedded engine plans the same values from circuits as a real engine plans from the compiled files.
+ * The state is empty, so no existing objects are read.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ import { openWorkspace } from "../workspace.ts";
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 180_000 });
 
-/** Circuits with something that the embedded engine refuses: it says so, which its own tests prove. */
+/** The circuits that use features which the embedded engine rejects. Its own tests cover those errors. */
 const refused = new Set(["lifecycle-and-removal"]);
 
 const comparable = circuitNames.filter(
@@ -30,7 +30,9 @@ const [engine] = findEngines();
 
 type Planned = Readonly<Record<string, unknown>>;
 
-/** As OpenTofu's JSON plan has it: an unknown attribute is left out, an unknown element is null. */
+/**
+ * Converts a value to OpenTofu's JSON plan format, which omits unknown attributes and shows unknown elements as null.
+ */
 function planJson(plain: Plain): unknown {
   if (plain instanceof Unknown) return null;
   if (Array.isArray(plain)) return plain.map(planJson);
@@ -86,7 +88,7 @@ describe.skipIf(engine === undefined)("plans of circuits", () => {
   });
   afterAll(() => vi.resetConfig());
 
-  it("are made of most of the corpus", () => {
+  it("are compared for most of the fixture circuits", () => {
     expect(comparable.length).toBeGreaterThan(30);
   });
 

@@ -1,7 +1,7 @@
 /**
- * @module Our evaluator against the console of the engine on the PATH.
+ * @module Compares our evaluator with the console of the engine on the PATH.
  *
- * With `RECORD=1` and tofu on the PATH its answers are written down for `recorded-answers.test.ts`.
+ * With `RECORD=1` and tofu on the PATH, it also records the results for the test in `test/differential`.
  */
 import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
@@ -11,7 +11,7 @@ import { failure, findEngine } from "../../differential/console.ts";
 const engine = findEngine();
 if (engine === undefined) {
   console.warn(
-    "Neither tofu nor terraform is on the PATH: expressions are compared with recorded answers only.",
+    "Neither tofu nor terraform is on the PATH, so expressions are only compared with recorded results.",
   );
 }
 const mayFail = (expression: string): boolean => ourAnswer(expression) === failure;
@@ -21,7 +21,7 @@ describe.skipIf(engine === undefined)("a real engine", () => {
   const answers = engine?.evaluate(expressions, configuration, mayFail) ?? [];
 
   it.each(expressions.map((expression, i) => [expression, answers[i]!] as const))(
-    "answers %s as we do",
+    "evaluates %s to the same result as our evaluator",
     (expression, answer) => {
       expect(ourAnswer(expression)).toBe(answer);
     },

@@ -1,6 +1,6 @@
 /**
- * What circuits drawn at random compile to, judged by real engines: valid and in canonical form, in HCL and in JSON.
- * An engine starts once for all of them.
+ * Checks with real engines that randomly generated circuits compile to valid HCL and JSON, and that the HCL is
+ * canonically formatted. One engine run covers all circuits.
  *
  * @module-tag exhaustive
  */
@@ -36,7 +36,7 @@ const sources = (): readonly SourceFile[] => [
 const compile = (files: readonly SourceFile[]): Configuration =>
   compileFiles(files, { directory: ".", kinds });
 
-/** What was said, with the circuits that it was said of. */
+/** Appends the source of up to three circuit files that the error output mentions. */
 function reported(output: string): string {
   const named = new Set([...output.matchAll(/\bc(\d+)\.circuit/g)].map(([, id]) => Number(id)));
   return [output, ...[...named].slice(0, 3).map((id) => `c${id}.circuit.hcl:\n${texts[id]}`)].join("\n");
@@ -51,7 +51,7 @@ function expectNoErrors(found: readonly Diagnostic[]): void {
 }
 
 describe("generated circuits", () => {
-  it("compile without errors, to the same bytes each time", () => {
+  it("compile deterministically and without errors", () => {
     const [one, other] = [compile(sources()), compile(sources())];
     expectNoErrors(one.diagnostics);
     expect(one.circuits.length).toBeGreaterThan(200);
@@ -59,7 +59,7 @@ describe("generated circuits", () => {
     expect(emitJson(one)).toEqual(emitJson(other));
   });
 
-  it("have no mistakes in their values", () => {
+  it("pass the validation of their values", () => {
     const provider = createProvider({ sessions: createSessionPool() });
     expectNoErrors(validateConfiguration({ configuration: compile(sources()), provider, variables: [] }));
   });
@@ -85,7 +85,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(status, reported(stdout + stderr)).toBe(0);
   };
 
-  it("finds generated circuits in canonical form", async () => {
+  it("accepts the formatting of the compiled circuits", async () => {
     const files = Object.fromEntries(emitHcl(compile(sources())));
     await fine(workspaceWith(files).run(["fmt", "-check", "-diff", "-recursive", "-no-color"]));
   });
@@ -93,7 +93,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
   it.each([
     ["HCL", emitHcl],
     ["JSON", emitJson],
-  ] as const)("finds generated circuits valid in %s", async (_, emit) => {
+  ] as const)("validates the circuits when they are compiled to %s", async (_, emit) => {
     const workspace = workspaceWith(Object.fromEntries(emit(compile(sources()))));
     await fine(workspace.run(["validate", "-no-color"], 240_000));
   });

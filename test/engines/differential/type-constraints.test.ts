@@ -1,6 +1,4 @@
-/**
- * @module Type constraints, their defaults and the conversion to them, against variables of a real engine.
- */
+/** @module Compares type constraints, their defaults and type conversion with the variables of a real engine. */
 import { describe, expect, it } from "vitest";
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
@@ -14,7 +12,7 @@ import { convert, isConversionError } from "../../../src/values/convert.ts";
 import { showValue } from "../../../src/values/show.ts";
 import { findEngine } from "../../differential/console.ts";
 
-/** Type and value. */
+/** Pairs of a type constraint and a value to convert. */
 const cases: readonly (readonly [string, string])[] = [
   ["string", "1"],
   ["number", '"1.50"'],
@@ -90,7 +88,7 @@ describe.skipIf(engine === undefined)("type constraints", () => {
     ) ?? [];
 
   it.each(cases.map(([type, text], i) => [type, text, answers[i]!] as const))(
-    "%s takes %s",
+    "%s converts %s like the engine",
     (type, text, answer) => {
       expect(ours(type, text)).toBe(answer);
     },

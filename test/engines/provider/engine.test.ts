@@ -1,4 +1,6 @@
-/** Real engines with the memory provider: what they enforce on the wire. Each engine is skipped where it is missing. */
+/**
+ * Tests the provider protocol with real engines and the in-memory provider. Engines that are not installed are skipped.
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
@@ -32,7 +34,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
 afterEach(() => workspace?.remove());
 
-it.skipIf(engines.length === 0)("knows which engines there are", () => {
+it.skipIf(engines.length === 0)("detects the version of each installed engine", () => {
   for (const { version } of engines) expect(version).toMatch(/^\d+\.\d+\.\d+/);
 });
 
@@ -53,7 +55,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(status, stdout + stderr).toBe(0);
   };
 
-  it("creates, finds nothing to do, sees drift, updates, replaces, destroys", async () => {
+  it("creates, plans no changes, detects drift, updates, replaces and destroys", async () => {
     const values = `
       weight   = 1152921504606846977
       lines    = ["b", "a"]
@@ -76,7 +78,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
       triggers: ["r", { k: true }, 0.1, null],
       place: { wall: "north", height: null },
     });
-    // An integer beyond 2^53 came through both ways and the state.
+    // An integer beyond 2^53 must survive the protocol in both directions and the state.
     expect(readFileSync(hostFile(), "utf8")).toContain("1152921504606846977");
 
     const second = await plan();
@@ -100,7 +102,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(readFileSync(hostFile(), "utf8")).toBe("{}");
   });
 
-  it("passes unknown values at any depth, and what is known of them", async () => {
+  it("passes nested unknown values and their refinements", async () => {
     const main =
       note("a", `name = "a"\ntext = "x"`) +
       note(
@@ -133,14 +135,14 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("shows diagnostics with the attribute they are about", async () => {
+  it("shows diagnostics at the attribute that they refer to", async () => {
     const { run } = open(note("a", `name = "a"\ntext = "invalid"`));
     const validated = await run(["validate", "-json"]);
     const { diagnostics } = JSON.parse(validated.stdout) as {
       diagnostics: { summary: string; range?: { start: { line: number } } }[];
     };
     const found = diagnostics.find(({ summary }) => summary === "Invalid text");
-    // The eighth line of the file is the text.
+    // The `text` argument is on line 8 of the file.
     expect(found?.range?.start.line).toBe(8);
   });
 
@@ -154,7 +156,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(planned.stdout).toContain("Odd plan");
   });
 
-  it("saves what a failed create has made, tainted, and replaces it next time", async () => {
+  it("saves a partially created object as tainted and plans to replace it", async () => {
     const { apply, state, plan } = open(note("a", `name = "a"\ntext = "fail half-way"`));
     const applied = await apply();
     expect(applied.status).toBe(1);
@@ -163,7 +165,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(actionOf((await plan()).plan, "conn3x_note.a")).toBe("delete,create");
   });
 
-  it("records nothing for a create that failed, and keeps what was for an update and a delete that did", async () => {
+  it("stores nothing after a failed create, and keeps the prior state after a failed update or delete", async () => {
     const { write, apply, state } = open(note("a", `name = "a"\ntext = "throw in apply"`));
     expect((await apply()).status).toBe(1);
     expect((await state()).values).toBeUndefined();
@@ -189,7 +191,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(applied.stderr).not.toMatch(/did not respond|crash/i);
   });
 
-  it("imports", async () => {
+  it("imports an existing object", async () => {
     const { run, apply, plan, state } = open(note("a", `name = "a"\ntext = "hello"`));
     await fine(apply());
     await fine(run(["state", "rm", "conn3x_note.a"]));
@@ -198,7 +200,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("says why there is no move between types, no data source, no function", async () => {
+  it("rejects a move between types, an unknown data source and an unknown function", async () => {
     const { apply, write, plan } = open(`resource "terraform_data" "a" {}\n`);
     await fine(apply());
     write(
@@ -215,7 +217,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(1);
   });
 
-  it("logs in the form that the engine takes apart", async () => {
+  it("writes logs in a format that the engine parses", async () => {
     workspace = openWorkspace({
       engine,
       files: { "main.tf": required + note("a", `name = "a"\ntext = "throw in plan"`) },
@@ -223,14 +225,14 @@ describe.each(titled(engines))("%s", (_, engine) => {
       environment: { TF_LOG_PROVIDER: "debug" },
     });
     const { stderr } = await workspace.plan();
-    // The level is the engine's own, the fields follow the text.
+    // The engine prints the level in its own format and appends the fields to the message.
     expect(stderr).toMatch(
       /\[DEBUG\] provider\.terraform-provider-conn3x: GetProviderSchema finished: .*milliseconds=\d/,
     );
     expect(stderr).toMatch(/\[ERROR\] provider\.terraform-provider-conn3x: PlanResourceChange failed/);
   });
 
-  it("stops when it is interrupted, and what was in flight ends by itself", async () => {
+  it("stops on an interrupt and lets the running operation end cleanly", async () => {
     const { start } = open(note("a", `name = "a"\ntext = "wait for the stop"`));
     const { pid, result } = start(["apply", "-auto-approve", "-no-color"]);
     await expect.poll(() => existsSync(`${hostFile()}.waiting`), { timeout: 15_000 }).toBe(true);
@@ -240,7 +242,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(stderr).toContain("The user asked to stop.");
   });
 
-  describe("attached to a provider that runs already", () => {
+  describe("attached to a running provider", () => {
     let place: SocketDirectory;
     let serving: ProviderServer;
     let opened = 0;
@@ -260,7 +262,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
       place.remove();
     });
 
-    it("keeps the configurations of two aliases apart, in one process that goes on", async () => {
+    it("keeps the configurations of two aliases separate in one long-lived process", async () => {
       rmSync(hostFile(), { force: true });
       const main = `
         provider "conn3x" { prefix = "1" }

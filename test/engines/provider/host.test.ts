@@ -1,6 +1,6 @@
 /**
- * The real provider, started by real engines, on a throw-away host: revisions, drift, handlers, failures. Each engine
- * is skipped where it is missing.
+ * Tests revisions, drift, handlers and failures with the real provider and real engines on a temporary host. Engines
+ * that are not installed are skipped.
  */
 import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -39,7 +39,7 @@ afterEach(async () => {
   await host.close();
 });
 
-/** What a circuit with a directory, a file and a handler compiles to. */
+/** Returns the compiled form of a circuit with a directory, a file and a handler. */
 function main(content: string, settings = ""): string {
   const ssh = `ssh {
     address          = each.value.address
@@ -83,7 +83,7 @@ resource "conn3x_service_action" "web__reload" {
 `;
 }
 
-it.skipIf(engines.length === 0)("has a program to start", () => {
+it.skipIf(engines.length === 0)("bundles the provider executable", () => {
   expect(existsSync(provider.program)).toBe(true);
 });
 
@@ -101,7 +101,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
   const invocation = (): string =>
     readFileSync(join(host.root, "run/units/web.service/active"), "utf8").trim();
 
-  it("does the main job: plan, apply, nothing to do, drift, edit, destroy", async () => {
+  it("plans, applies, plans no changes, reverts drift, updates and destroys", async () => {
     const { write, plan, apply, destroy, state } = open(main('"hello\\n"'));
     const first = await plan();
     expect(first.status, first.stdout + first.stderr).toBe(2);
@@ -142,7 +142,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(existsSync(join(host.root, "site"))).toBe(false);
   });
 
-  it("puts back a file that was removed, and runs the handler", { tags: ["exhaustive"] }, async () => {
+  it("recreates a deleted file and runs the handler", { tags: ["exhaustive"] }, async () => {
     const { plan, apply } = open(main('"hello\\n"'));
     await fine(apply());
     const before = invocation();
@@ -154,7 +154,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("replaces for another path, and changes in place what is not an identity", {
+  it("replaces a file when its path changes, and updates it in place when its mode changes", {
     tags: ["exhaustive"],
   }, async () => {
     const { write, plan, apply } = open(main('"hello\\n"'));
@@ -170,7 +170,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("plans content that is known after apply only, and keeps to the plan", {
+  it("plans content that is unknown until apply, and applies consistently with the plan", {
     tags: ["exhaustive"],
   }, async () => {
     const later = 'resource "terraform_data" "later" { input = "v1" }\n';
@@ -187,7 +187,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("plans for a host whose address the same apply makes", { tags: ["exhaustive"] }, async () => {
+  it("plans for a host whose address is unknown until apply", { tags: ["exhaustive"] }, async () => {
     const machine = `resource "terraform_data" "machine" { input = "${host.address}" }\n`;
     const text = main('"hello\\n"').replace(`"${host.address}"`, "terraform_data.machine.output") + machine;
     const { plan, apply } = open(text);
@@ -198,7 +198,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await plan()).status).toBe(0);
   });
 
-  it("never shows a sensitive value, also when something fails", async () => {
+  it("never shows a sensitive value, even when an apply fails", async () => {
     const secret = "correct-horse-battery";
     const variable = `variable "secret" {\n  sensitive = true\n  default = "${secret}\\n"\n}\n`;
     const { plan, apply, destroy, write } = open(main("var.secret") + variable);
@@ -215,7 +215,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     for (const { stdout, stderr } of shown) expect(stdout + stderr).not.toContain(secret);
   });
 
-  it("attached, plan and apply share one connection to the host", async () => {
+  it("shares one connection to the host between plan and apply when attached", async () => {
     const sessions = createSessionPool();
     const place = await createSocketDirectory();
     const serving = await serve({
@@ -236,7 +236,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     });
     const key = join(workspace.directory, "key");
     chmodSync(key, 0o600);
-    // A relative path would be looked for in the serving process's working directory.
+    // A relative path would be resolved against the working directory of the serving process.
     workspace.write("main.tf", main('"hello\\n"').replaceAll("${path.module}/key", key));
     await fine(workspace.apply());
     expect(host.connections()).toBe(1);
@@ -245,7 +245,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(host.connections()).toBe(1);
   });
 
-  it("plans with what is stored where the provider's login is not known before the apply", {
+  it("plans from the prior state if the provider's login is unknown until apply", {
     tags: ["exhaustive"],
   }, async () => {
     const later = `terraform {
@@ -277,7 +277,7 @@ resource "conn3x_file" "note" {
     expect((await plan()).status).toBe(0);
   });
 
-  it("keeps what is stored while the host does not answer, with a warning", {
+  it("keeps the prior state and warns if the host is unreachable", {
     tags: ["exhaustive"],
   }, async () => {
     const { plan, apply } = open(main('"hello\\n"'));
@@ -288,7 +288,7 @@ resource "conn3x_file" "note" {
     expect(planned.stdout).toMatch(/Warning/);
   });
 
-  it("fails where the host does not let it, says why, and goes on from there", {
+  it("reports the path that blocks an apply, and succeeds once it is removed", {
     tags: ["exhaustive"],
   }, async () => {
     const { plan, apply } = open(main('"hello\\n"'));

@@ -1,10 +1,8 @@
-/**
- * @module Whether this machine can hold a lab.
- */
+/** @module Checks whether this machine can run a lab. */
 import { accessSync, constants } from "node:fs";
 import { join } from "node:path";
 
-/** Programs that a lab runs, with the Debian package of each. */
+/** The programs that a lab requires, each with the Debian package that provides it. */
 const programs: Readonly<Record<string, string>> = {
   "systemd-nspawn": "systemd-container",
   debootstrap: "debootstrap",
@@ -28,12 +26,12 @@ function isInstalled(program: string): boolean {
   });
 }
 
-/** Why this machine cannot hold a lab, as a sentence for a person; undefined when it can. */
+/** Returns the reason why this machine cannot run a lab, or undefined if it can. */
 export function whyNoLab(): string | undefined {
-  if (process.platform !== "linux") return `a lab needs Linux, this is ${process.platform}`;
-  if (process.getuid?.() !== 0) return "a lab needs root";
+  if (process.platform !== "linux") return `the lab requires Linux, but the platform is ${process.platform}`;
+  if (process.getuid?.() !== 0) return "the lab requires root privileges";
   const missing = Object.keys(programs).filter((program) => !isInstalled(program));
   if (missing.length === 0) return undefined;
   const packages = [...new Set(missing.map((program) => programs[program]))];
-  return `a lab needs programs that are not here: ${missing.join(", ")} (packages: ${packages.join(", ")})`;
+  return `the lab requires programs that are not installed: ${missing.join(", ")} (packages: ${packages.join(", ")})`;
 }

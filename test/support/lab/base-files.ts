@@ -1,6 +1,5 @@
 /**
- * @module The files that the lab adds to Debian: who may log in, the services that tests play with, and the script that
- * finishes the base inside it.
+ * @module The lab's additions to Debian: login settings, test services, and the script that completes the base image.
  */
 
 export interface BaseFile {
@@ -11,8 +10,8 @@ export interface BaseFile {
 }
 
 /**
- * A daemon that serves what its configuration said when it was last read, so that a test can tell a file that changed
- * from a service that noticed. `/run/lab-web/log` gets one line for each start, reload and stop.
+ * A test daemon that serves the configuration it last loaded, so that a test can check whether the service picked up a
+ * file change. It appends a line to `/run/lab-web/log` for each start, reload and stop.
  */
 const labWeb = `#!/bin/sh
 log() { echo "$1" >>/run/lab-web/log; }
@@ -65,7 +64,10 @@ PermitRootLogin prohibit-password
 UseDNS no
 `;
 
-/** Files of every host. Which key may log in, the host's name, address and keys come with the host itself. */
+/**
+ * The files that all hosts share. Authorized keys, host names, addresses and host keys are added to each host
+ * separately.
+ */
 export const baseFiles: readonly BaseFile[] = [
   { path: "/etc/lab-web/config", mode: 0o644, content: "greeting=hello\n" },
   { path: "/usr/local/sbin/lab-web", mode: 0o755, content: labWeb },
@@ -73,11 +75,11 @@ export const baseFiles: readonly BaseFile[] = [
   { path: "/etc/systemd/system/lab-worker.service", mode: 0o644, content: labWorkerUnit },
   { path: "/etc/ssh/sshd_config.d/lab.conf", mode: 0o644, content: sshdConfig },
   { path: "/etc/sudoers.d/deploy", mode: 0o440, content: "deploy ALL=(ALL:ALL) NOPASSWD: ALL\n" },
-  // One of doas' rules has to exist for doas to start at all.
+  // doas refuses to start without at least one rule.
   { path: "/etc/doas.conf", mode: 0o600, content: "permit nopass deploy\n" },
 ];
 
-/** Makes one package of the lab's own: `package NAME VERSION DEPENDS`, its files already below `$root`. */
+/** A shell function, `package NAME VERSION DEPENDS`, that builds a test package from the files under `$root`. */
 const packageFunction = `
 package() {
   mkdir -p "$root/DEBIAN"
@@ -95,8 +97,9 @@ package() {
 `;
 
 /**
- * conn3x-lib and conn3x-demo at 1.0 and 2.0; the demo has a configuration file that differs between its versions, so
- * that an upgrade over a changed one asks. conn3x-broken cannot be configured: its postinst fails.
+ * A script that builds the test packages. conn3x-lib and conn3x-demo have versions 1.0 and 2.0. The configuration file
+ * of conn3x-demo differs between them, so dpkg prompts when it upgrades a modified copy. The postinst script of
+ * conn3x-broken fails.
  */
 const labPackages = `
 root=/tmp/lab-package
@@ -118,7 +121,10 @@ chmod 755 $root/DEBIAN/postinst
 package conn3x-broken 1.0 ''
 `;
 
-/** A repository in apt's flat form (sources.list(5)): Packages, and a Release that names its hash. */
+/**
+ * A script that indexes a flat apt repository (sources.list(5)). It writes a Packages file and a Release file with its
+ * hash.
+ */
 const repositoryIndex = `
 cd /srv/lab-apt
 for deb in *.deb; do
@@ -139,9 +145,10 @@ done >Packages
 `;
 
 /**
- * The script that finishes the base, run by its own sh as root within it, while its apt still knows the mirror.
- * @param offered packages that hosts can install from the lab's repository, with all that they need
- * @param unpacked packages whose files are there although dpkg does not know them
+ * Returns the script that completes the base image. It runs as root inside the image, while apt can still reach the
+ * mirror.
+ * @param offered the packages to add to the lab's repository, together with their dependencies
+ * @param unpacked the packages to extract without registering them in dpkg
  */
 export function finishScript(offered: readonly string[], unpacked: readonly string[]): string {
   const apt = "apt-get -q -o Acquire::Check-Valid-Until=false -o Acquire::Check-Date=false";

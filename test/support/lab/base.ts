@@ -1,6 +1,6 @@
 /**
- * @module The base that all hosts stand on: a Debian built once with debootstrap, kept in a content-addressed cache
- * outside the repository and shared by all labs of the machine.
+ * @module The base image of all lab hosts. It is a Debian system that debootstrap builds once, and that all labs on the
+ * machine share through a content-addressed cache outside the repository.
  */
 import { createHash, randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -13,7 +13,10 @@ import { LabError, must, run } from "./run.ts";
 
 const suite = "bookworm";
 
-/** Installed on every host, besides Debian's minimal set. No Python and no full Perl: hosts must not need them. */
+/**
+ * The packages that every host has in addition to Debian's minimal set. Python and full Perl are omitted, because
+ * Conn3x must work without them.
+ */
 const installed = [
   "systemd",
   "systemd-sysv",
@@ -28,16 +31,16 @@ const installed = [
   "busybox",
   "tcsh",
   "zsh",
-  // What fish needs; fish itself is only unpacked, since its package depends on Python.
+  // A dependency of fish. fish itself is only unpacked, because its package depends on Python.
   "libpcre2-32-0",
 ];
 
 const unpacked = ["fish", "fish-common"];
 
-/** Not installed; hosts install them from the lab's own repository. */
+/** The packages that are not installed, but are available from the lab's repository. */
 const offered = [
   "nginx-light curl jq rsync tree htop",
-  // The tools that kinds drive: each kind is tested against the real one.
+  // Each kind is tested against the real tool that it runs.
   "git gnupg wget openssl ca-certificates zip unzip xz-utils zstd bzip2 acl attr libcap2-bin kmod debconf-utils",
   "nftables iptables ufw firewalld podman crun netavark docker.io lvm2 xfsprogs btrfs-progs dosfstools",
   "apparmor policycoreutils selinux-utils flatpak python3-venv postgresql mariadb-server strace",
@@ -48,24 +51,24 @@ const offered = [
   "redis-server chrony unattended-upgrades prometheus-node-exporter restic haproxy",
 ].flatMap((line) => line.split(" "));
 
-/** What Ansible needs on a host. */
+/** The packages that Ansible requires on a host. */
 const forPeers = ["python3", "python3-apt"];
 
 export interface BaseOptions {
-  /** Whether hosts have Python, for measuring other tools; a base of its own. */
+  /** Whether to install Python for benchmarking other tools. This uses a separate base image. */
   readonly peers?: boolean;
-  /** Gets a line now and then while the base is built. */
+  /** Receives progress messages while the base image is built. */
   readonly log?: (line: string) => void;
 }
 
-/** Where bases are kept: `$CONN3X_LAB_CACHE`, else `/var/cache/conn3x-lab`. */
+/** Returns the cache directory for base images: `$CONN3X_LAB_CACHE`, or `/var/cache/conn3x-lab` by default. */
 export function cacheDirectory(environment: NodeJS.ProcessEnv = process.env): string {
   return environment.CONN3X_LAB_CACHE || "/var/cache/conn3x-lab";
 }
 
 /**
- * The directory of a finished base, built first if need be (about a minute and a half).
- * @throws LabError when it cannot be built; the message holds the end of what debootstrap said
+ * Returns the directory of the base image. If the image is not cached, it is built first, which takes about 90 seconds.
+ * @throws LabError if the build fails. The message includes the last lines of the failed command's output.
  */
 export async function ensureBase(options: BaseOptions = {}): Promise<string> {
   const packages = [...installed, ...(options.peers ? forPeers : [])];
@@ -73,15 +76,19 @@ export async function ensureBase(options: BaseOptions = {}): Promise<string> {
   const definition = JSON.stringify({ suite, packages, finish, baseFiles, arch: process.arch });
   const address = createHash("sha256").update(definition).digest("hex").slice(0, 16);
   const cache = cacheDirectory();
-  // Others mean something in the options of an overlay mount, or are written otherwise in the list of mounts.
+  // Other characters have a special meaning in overlay mount options or are escaped in the mount table.
   if (!/^\/[\w./+-]+$/.test(cache))
-    throw new LabError(`no fit place for the lab's bases: ${JSON.stringify(cache)}`);
+    throw new LabError(
+      `the lab's cache directory must be an absolute path without special characters: ${JSON.stringify(cache)}`,
+    );
   const directory = join(cache, `base-${address}`);
   if (existsSync(directory)) return directory;
   await mkdir(join(cache, "debs"), { recursive: true });
   await withLock(join(cache, `base-${address}.lock`), async () => {
     if (existsSync(directory)) return;
-    options.log?.(`building the base of the lab's hosts in ${directory} (once, a minute or two)`);
+    options.log?.(
+      `Building the lab's base image in ${directory}. This takes a minute or two and is only needed once.`,
+    );
     const building = `building-${address}-`;
     const abandoned = (await readdir(cache)).filter((entry) => entry.startsWith(building));
     for (const entry of abandoned) await discard(join(cache, entry));
@@ -96,9 +103,9 @@ export async function ensureBase(options: BaseOptions = {}): Promise<string> {
   return directory;
 }
 
-/** Removes a half-built base, also one of a build that was killed. */
+/** Removes an incomplete base image, including one left by a killed build. */
 async function discard(directory: string): Promise<void> {
-  // debootstrap mounts /proc in there.
+  // debootstrap mounts /proc inside the image.
   await unmountAll(directory);
   await rm(directory, { recursive: true, force: true });
 }
@@ -131,8 +138,8 @@ async function putFile(root: string, path: string, content: string, mode: number
 }
 
 /**
- * The mirror of Debian that this machine's apt uses, or that `$CONN3X_LAB_MIRROR` names; undefined where apt knows
- * none, which leaves the choice to debootstrap.
+ * Returns `$CONN3X_LAB_MIRROR` or the Debian mirror that this machine's apt uses. Returns undefined if neither is
+ * configured, in which case debootstrap uses its default.
  */
 async function configuredMirror(): Promise<string | undefined> {
   const named = process.env.CONN3X_LAB_MIRROR;

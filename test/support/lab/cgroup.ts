@@ -1,14 +1,14 @@
 /**
- * @module The control groups of a lab. Each host has one, so that their systemds do not share a tree, and the kernel keeps
- * the one list of a lab's processes that survives every crash.
+ * @module Manages the control groups of a lab. Each host has its own group, so that the systemd instances do not share
+ * a tree. The groups also provide a list of the lab's processes that survives any crash.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 
 /**
- * The hierarchies in which systemd keeps its processes: the only one with version 2; with version 1 the named one, and
- * beside it the version 2 tree of the hybrid layout. See cgroups(7).
+ * Returns the hierarchies in which systemd tracks processes. With cgroup v2, this is the unified hierarchy. With v1,
+ * these are the named systemd hierarchy and the v2 tree of the hybrid layout. See cgroups(7).
  */
 function hierarchies(): readonly string[] {
   const root = "/sys/fs/cgroup";
@@ -18,7 +18,7 @@ function hierarchies(): readonly string[] {
   );
 }
 
-/** The directories of a group, one in each hierarchy. @param path `conn3x-lab-ID` or `conn3x-lab-ID/HOST` */
+/** Returns a group's directory in each hierarchy. `path` is `conn3x-lab-ID` or `conn3x-lab-ID/HOST`. */
 export function groupDirectories(path: string): readonly string[] {
   return hierarchies().map((hierarchy) => join(hierarchy, path));
 }
@@ -29,14 +29,14 @@ export async function makeGroup(path: string): Promise<readonly string[]> {
   return directories;
 }
 
-/** Process ids that are in the group itself. */
+/** Returns the IDs of the processes directly in a group, excluding its subgroups. */
 export function members(directory: string): readonly number[] {
   try {
     const ids = readFileSync(join(directory, "cgroup.procs"), "utf8").split("\n").filter(Boolean).map(Number);
-    // 0 stands for a process that cannot be seen from here.
+    // The kernel lists a process outside our PID namespace as 0.
     return ids.filter((id) => id > 0);
   } catch {
-    // The group went away, or is going.
+    // The group has been removed or is being removed.
     return [];
   }
 }
@@ -51,12 +51,12 @@ function subgroups(directory: string): readonly string[] {
   }
 }
 
-/** Process ids in the group and in all groups below it. */
+/** Returns the IDs of the processes in a group and all its subgroups. */
 export function allMembers(directory: string): readonly number[] {
   return [...members(directory), ...subgroups(directory).flatMap(allMembers)];
 }
 
-/** Removes a group without processes and all groups below it. */
+/** Removes a group and its subgroups, which must not contain any processes. */
 export async function removeGroup(directory: string): Promise<void> {
   for (const below of subgroups(directory)) await removeGroup(below);
   await rmdir(directory).catch((error: NodeJS.ErrnoException) => {

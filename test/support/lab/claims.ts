@@ -1,6 +1,5 @@
 /**
- * @module Handing hosts out to test files, so that none meets another's changes: a file claims hosts, and a host that an
- * earlier file had is reset before the next one gets it.
+ * @module Reserves lab hosts for test files. A host that one file has used is reset before the next file receives it.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
@@ -10,7 +9,7 @@ import type { Lab } from "./lab.ts";
 import { withLock } from "./lock.ts";
 import { LabError } from "./run.ts";
 
-/** A process, told apart from a later one of the same id by when it started (proc(5), field 22 of `stat`). */
+/** Identifies a process by its ID and start time, because IDs are reused (proc(5), field 22 of `stat`). */
 function incarnation(id: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${id}/stat`, "utf8");
@@ -27,8 +26,8 @@ function isClaimed(file: string): boolean {
 }
 
 /**
- * Claims hosts for this process: clean, running, taking logins. The lab grows when there are too few.
- * @throws LabError when they cannot be had
+ * Reserves clean hosts for this process and waits until they accept logins. New hosts are created if necessary.
+ * @throws LabError if too few hosts are free or a host fails to start
  */
 export async function acquireHosts(lab: Lab, count: number): Promise<readonly LabHost[]> {
   const claims = join(lab.directory, "claims");
@@ -37,7 +36,8 @@ export async function acquireHosts(lab: Lab, count: number): Promise<readonly La
     for (const directory of [claims, used]) await mkdir(directory, { recursive: true });
     const all = Array.from({ length: 240 }, (_, position) => `web${position + 1}`);
     const free = all.filter((name) => !isClaimed(join(claims, name))).slice(0, count);
-    if (free.length < count) throw new LabError(`${count} hosts were asked for, ${free.length} are free`);
+    if (free.length < count)
+      throw new LabError(`${count} hosts were requested, but only ${free.length} are free`);
     for (const name of free) await writeFile(join(claims, name), incarnation(process.pid) ?? "");
     return free;
   });
@@ -53,7 +53,7 @@ export async function acquireHosts(lab: Lab, count: number): Promise<readonly La
   return names.map((name) => lab.host(name));
 }
 
-/** Gives claimed hosts back, in whatever state they are. */
+/** Releases reserved hosts without resetting them. */
 export async function releaseHosts(lab: Lab, hosts: readonly LabHost[]): Promise<void> {
   for (const { name } of hosts) await rm(join(lab.directory, "claims", name), { force: true });
 }

@@ -1,6 +1,8 @@
-# Installs Podman and Docker on a lab host, each with the images localhost/web:1 and :2: busybox's web server.
-# A host is a container itself, without control groups, keyrings or a second overlay: the engines are told to do without.
-# With engines=podman, Docker is left out.
+# Installs Podman and Docker on a lab host. Both receive the images localhost/web:1 and :2, which run BusyBox's web
+# server.
+# The host is itself a container, so the engines are configured to work without control groups, keyrings or a nested
+# overlay.
+# Set engines=podman to skip Docker.
 set -e
 engines=${engines:-podman docker}
 case $engines in *docker) docker=docker.io ;; *) docker= ;; esac
@@ -20,7 +22,7 @@ runtime = "crun"
 [engine.runtimes]
 crun = ["/usr/local/bin/crun"]
 END
-# crun refuses to run where it sees both versions of control groups.
+# crun refuses to run if both cgroup v1 and v2 are mounted.
 cat >/usr/local/bin/crun <<'END'
 #!/bin/sh
 for word; do

@@ -1,10 +1,10 @@
 /**
- * @module What a test file of vitest's `lab` project needs: real hosts of its own, and skipping where there can be none.
+ * @module Helpers for test files in Vitest's `lab` project. They reserve hosts, and skip the tests if no lab is available.
  *
  * @example
  * const lab = labHosts(2);
  * describeLab("files", () => {
- *   test("a file arrives", async () => {
+ *   test("creates a file", async () => {
  *     const [web1] = lab.hosts;
  *     …
  *     expect(await web1.must("cat /etc/motd")).toBe("hello\n");
@@ -16,7 +16,9 @@ import { acquireHosts, releaseHosts } from "./claims.ts";
 import type { LabHost } from "./host.ts";
 import { attachLab, type Lab } from "./lab.ts";
 
-/** What the global setup tells the workers: where each of them has its lab, or why there is none. */
+/**
+ * The lab directory of each worker, or the reason why no lab is available. The global setup passes it to the workers.
+ */
 export type LabsOfRun = { readonly directories: readonly string[] } | { readonly why: string };
 
 declare module "vitest" {
@@ -27,16 +29,18 @@ declare module "vitest" {
 
 const ofRun: LabsOfRun = inject("lab") ?? { why: "this vitest project has no lab" };
 
-/** Of this worker among those that run at the same time, from 0. */
+/** The zero-based index of this Vitest worker. */
 const worker = Number(process.env.VITEST_POOL_ID) - 1;
 
-/** Why lab tests are skipped in this run; undefined when they are not. */
+/** The reason why lab tests are skipped in this run, or undefined if they run. */
 const labUnavailable: string | undefined = "why" in ofRun ? ofRun.why : undefined;
 
-/** `describe`, skipped where there can be no lab. (With `CI=true` the whole run fails there instead.) */
+/**
+ * A `describe` that is skipped if no lab is available. With `CI=true`, the global setup fails the whole run instead.
+ */
 export const describeLab = describe.skipIf(labUnavailable !== undefined);
 
-/** As many hosts as were asked for, so that `const [web1, web2] = lab.hosts` needs no checks. */
+/** A tuple of `Count` hosts, so that `const [web1, web2] = lab.hosts` needs no checks for undefined. */
 export type Hosts<Count extends number> = Count extends 1
   ? readonly [LabHost]
   : Count extends 2
@@ -46,20 +50,20 @@ export type Hosts<Count extends number> = Count extends 1
       : readonly LabHost[];
 
 export interface HostsOfFile<Count extends number> {
-  /** The lab of this worker. Test files do not bring it down. */
+  /** This worker's lab. Test files must not shut it down. */
   readonly lab: Lab;
-  /** Within tests and hooks only. */
+  /** The reserved hosts. They are only available inside tests and hooks. */
   readonly hosts: Hosts<Count>;
 }
 
 /**
- * Claims hosts before the tests of the file (or of the `describe` it is called in) and gives them back afterwards. They
- * are clean and take logins; whatever the tests do to them is undone before another file gets them.
+ * Reserves hosts for the tests of the enclosing file or `describe` block, and releases them afterwards. The hosts are
+ * clean and accept logins. They are reset before another file uses them.
  */
 export function labHosts<const Count extends number>(count: Count): HostsOfFile<Count> {
   let claimed: readonly LabHost[] = [];
   const attached = (): Lab => {
-    if ("why" in ofRun) throw new Error(`there is no lab: ${ofRun.why}`);
+    if ("why" in ofRun) throw new Error(`no lab is available: ${ofRun.why}`);
     return attachLab(ofRun.directories[worker % ofRun.directories.length]!);
   };
   beforeAll(async () => {

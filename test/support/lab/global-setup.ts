@@ -1,6 +1,6 @@
 /**
- * @module Global setup of vitest's `lab` project: a lab for each of its workers, so that hosts have the same names in every
- * test file. They are without hosts at first; test files claim theirs. Runs in vitest's main process.
+ * @module The global setup of Vitest's `lab` project, which runs in the main process. It creates one lab per worker, so
+ * that hosts have the same names in every test file. The labs start empty, and test files reserve hosts as needed.
  */
 import { existsSync } from "node:fs";
 import type { TestProject } from "vitest/node";
@@ -9,14 +9,12 @@ import { namesFor, openLab, removeLab } from "./lab.ts";
 import { type Lock, takeLock } from "./lock.ts";
 import { LabError } from "./run.ts";
 
-// Its types say what `provide` takes.
-
-/** Labs for tests that one checkout can have at once, over all runs. */
+/** The slots for test labs. All concurrent test runs in one checkout share them. */
 const slots = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16];
 
 /**
- * The next lab for tests of this checkout that no other run is using. Names are the same from run to run, so that what
- * runs that crashed left behind is found, and removed here.
+ * Locks the first test lab of this checkout that no other run is using. Lab names are stable across runs, so this also
+ * finds and removes the leftovers of crashed runs.
  */
 async function takeFreeLab(): Promise<{ readonly name: string; readonly lock: Lock }> {
   let taken: { readonly name: string; readonly lock: Lock } | undefined;
@@ -30,15 +28,18 @@ async function takeFreeLab(): Promise<{ readonly name: string; readonly lock: Lo
     if (taken) await lock.release();
     else taken = { name, lock };
   }
-  if (!taken) throw new LabError(`${slots.length} labs for tests are in use in this checkout already`);
+  if (!taken) throw new LabError(`all ${slots.length} test labs of this checkout are in use`);
   return taken;
 }
 
-/** @throws LabError with `CI=true` on a machine that cannot hold a lab; elsewhere the tests are skipped */
+/**
+ * Creates the labs and returns their teardown function. If this machine cannot run a lab, the lab tests are skipped.
+ * @throws LabError instead of skipping the tests if `CI=true`
+ */
 export async function setup(project: TestProject): Promise<(() => Promise<void>) | undefined> {
   const why = whyNoLab();
   if (why !== undefined) {
-    if (process.env.CI === "true") throw new LabError(`lab tests must run with CI=true: ${why}`);
+    if (process.env.CI === "true") throw new LabError(`lab tests cannot be skipped when CI=true: ${why}`);
     console.warn(`Lab tests are skipped: ${why}.`);
     project.provide("lab", { why });
     return undefined;

@@ -1,5 +1,5 @@
-# Stands in for GRUB on a lab host, which is a container: update-grub writes the menu from /etc/default/grub.d, and each boot shows
-# the menu's arguments in the host's own /proc/cmdline.
+# Simulates GRUB on a lab host, which is a container. update-grub generates the menu from /etc/default/grub.d, and each
+# boot exposes the menu's kernel arguments in the host's /proc/cmdline.
 set -e
 mkdir -p /boot/grub
 cat >/usr/sbin/update-grub <<'END'

@@ -1,6 +1,5 @@
 /**
- * @module A host of the lab as tests see it: where it is reached, an independent look inside, and everything that can
- * befall it.
+ * @module The interface through which tests reach a lab host, inspect it independently of Conn3x, and inject faults.
  */
 import { readFile } from "node:fs/promises";
 import {
@@ -22,40 +21,47 @@ export interface LabHost {
   readonly name: string;
   readonly address: string;
   readonly port: 22;
-  /** Its public host key: `ssh-ed25519 AAAA…`. */
+  /** The public host key, in the form `ssh-ed25519 AAAA…`. */
   readonly hostKey: string;
-  /** The host's file system as a directory of the controller, without what the host itself mounts (`/run`, `/tmp`). */
+  /**
+   * The path of the host's file system on the controller. It excludes the host's own mounts, such as `/run` and `/tmp`.
+   */
   readonly rootDirectory: string;
   /**
-   * Runs a command with `/bin/sh -c` inside the host as root, entering it from outside: no network, no sshd and nothing
-   * of the product takes part. The witness of what the product did.
-   * @param input text for its standard input
-   * @throws LabError when the host is down; an exit status other than 0 is an answer
+   * Runs a command with `/bin/sh -c` as root inside the host. It uses nsenter instead of the network, sshd or Conn3x,
+   * so it can verify Conn3x's changes independently.
+   * @param input the command's standard input
+   * @throws LabError if the host is down. A non-zero exit status is returned, not thrown.
    */
   exec(command: string, input?: string | Buffer): Promise<RunResult>;
-  /** As {@link exec}, for what must succeed. @returns its standard output. @throws LabError when the status is not 0 */
+  /**
+   * Runs a command like {@link exec} and returns its standard output. Throws a LabError if the exit status is not 0.
+   */
   must(command: string, input?: string | Buffer): Promise<string>;
-  /** `/proc/sys/kernel/random/boot_id`, other at each boot. @throws LabError when the host is down */
+  /** Reads `/proc/sys/kernel/random/boot_id`, which changes at every boot. Throws a LabError if the host is down. */
   bootId(): Promise<string>;
   isRunning(): boolean;
-  /** Boots a stopped host and waits until it takes logins. */
+  /** Boots a stopped host and waits until it accepts logins. */
   start(): Promise<void>;
-  /** Ends the host as a power failure would; its disk stays. Connections hang, then time out. */
+  /** Stops the host abruptly, like a power failure, and keeps its disk. Open connections hang until they time out. */
   stop(): Promise<void>;
-  /** Reboots as an administrator would and waits until the host takes logins again. */
+  /** Reboots the host with `systemctl reboot` and waits until it accepts logins again. */
   reboot(): Promise<void>;
-  /** Throws away everything that changed on its disk, ends every other mischief, boots. Same address and keys. */
+  /** Discards all disk changes, clears all injected faults and boots the host. Its address and keys stay the same. */
   reset(): Promise<void>;
-  /** Waits until the host takes logins, after a reboot that something else began. */
+  /** Waits until the host accepts logins, for example after Conn3x has rebooted it. */
   ready(): Promise<void>;
-  /** Stops sshd and all its sessions in their tracks: TCP connects, nothing answers. */
+  /** Suspends sshd and all its sessions. TCP connections still succeed, but the server never responds. */
   freeze(): Promise<void>;
   thaw(): Promise<void>;
-  /** Takes the host off the network silently: no packet passes, no connection is told. Ends with a reboot or {@link mend}. */
+  /**
+   * Silently drops all packets to and from the host, without closing connections. A reboot or {@link mend} restores the
+   * network.
+   */
   cut(): Promise<void>;
   /**
-   * Adds a delay to each round trip. Ends with a reboot or {@link mend}.
-   * @throws LabError where the kernel has no netem; `delayingRelay` works everywhere
+   * Adds latency to each round trip, until a reboot or {@link mend}.
+   * @throws LabError if the kernel does not support netem. `delayingRelay` works with any kernel.
    */
   delay(milliseconds: number): Promise<void>;
   /** Undoes {@link cut} and {@link delay}. */
@@ -134,7 +140,7 @@ export function labHost(names: LabNames, record: HostRecord): LabHost {
     },
     ready: () => ready(machine),
     freeze: async () => {
-      // A listener that was about to fork may leave a new child running: look again.
+      // The listener may fork a new child just before it stops, so the scan is repeated.
       for (let round = 0; round < 3; round++) {
         for (const id of processesNamed(group, "sshd")) signal(id, "SIGSTOP");
       }

@@ -1,5 +1,6 @@
 /**
- * @module A lab: real Debian hosts with systemd, sshd, sudo and reboots, as containers on a bridge of their own.
+ * @module Creates and removes labs. A lab is a set of Debian containers with systemd, sshd and sudo on a private
+ * bridge.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir, rename, rm, writeFile } from "node:fs/promises";
@@ -17,39 +18,39 @@ import { endHosts, isSupervised } from "./processes.ts";
 import { LabError, must } from "./run.ts";
 
 export interface LabOptions {
-  /** The checkout that the lab belongs to; the one around the working directory when unset. */
+  /** The checkout that the lab belongs to. Defaults to the checkout that contains the working directory. */
   readonly checkout?: string;
-  /** Tells several labs of a checkout apart; `$CONN3X_LAB_NAME` when unset. */
+  /** A name that distinguishes several labs in one checkout. Defaults to `$CONN3X_LAB_NAME`. */
   readonly name?: string;
-  /** Whether hosts get Python, which other tools need there. */
+  /** Whether to install Python on the hosts, which the other benchmarked tools require. */
   readonly peers?: boolean;
-  /** Gets a line when something takes long. */
+  /** Receives progress messages for slow operations. */
   readonly log?: (line: string) => void;
 }
 
-/** All methods may be called from several processes at once. */
+/** A running lab. Its methods are safe to call from several processes concurrently. */
 export interface Lab {
   readonly names: LabNames;
-  /** The lab's state: the files below, and a directory for each host. */
+  /** The lab's state directory. It contains the key, the SSH client files and a subdirectory for each host. */
   readonly directory: string;
   /** Path of the private key (ed25519, no passphrase) that `deploy`, `plain` and `root` of every host accept. */
   readonly keyFile: string;
   /** Path of a known_hosts file with every host, by address and by name. */
   readonly knownHostsFile: string;
-  /** Path of a configuration for `ssh -F`, which knows the hosts by name and logs in as `deploy`. */
+  /** The path of a configuration file for `ssh -F` that defines each host by name and logs in as `deploy`. */
   readonly sshConfigFile: string;
-  /** First three numbers of its /24: `10.x.y`. The controller is `.1`. */
+  /** The first three octets of the lab's /24 subnet, `10.x.y`. The controller's address ends in `.1`. */
   readonly prefix: string;
   /**
-   * Makes hosts of these names, or boots those that exist and are down; those that run already are left alone.
-   * @returns the hosts, in the order asked for, all taking logins
+   * Creates or boots the named hosts as needed, and waits until they accept logins. Running hosts are not restarted.
+   * @returns the hosts in the requested order
    */
   up(names: readonly string[]): Promise<readonly LabHost[]>;
-  /** All hosts there are, running or not, by name. */
+  /** Returns all running and stopped hosts, ordered by address. */
   hosts(): readonly LabHost[];
-  /** @throws LabError when there is none of this name */
+  /** Returns the host with the given name. Throws a LabError if it does not exist. */
   host(name: string): LabHost;
-  /** Ends all hosts and removes everything of the lab from the machine; the base stays. */
+  /** Stops all hosts and removes the lab from the machine. The base image is kept. */
   down(): Promise<void>;
 }
 
@@ -66,9 +67,9 @@ export function namesFor(options: Pick<LabOptions, "checkout" | "name">): LabNam
 }
 
 /**
- * Opens the lab, with the hosts that it has, or a new one without hosts. What is left of a lab that a reboot or a crash
- * interrupted halfway is removed first.
- * @throws LabError when the base cannot be built or the machine refuses a part of it
+ * Opens the existing lab, or creates an empty one. Any remains of a lab that was interrupted by a reboot or crash are
+ * removed before a new one is created.
+ * @throws LabError if building the base image or setting up the lab fails
  */
 export async function openLab(options: LabOptions = {}): Promise<Lab> {
   const names = namesFor(options);
@@ -80,7 +81,7 @@ export async function openLab(options: LabOptions = {}): Promise<Lab> {
   });
 }
 
-/** The lab in this directory. @throws LabError when there is none */
+/** Returns the existing lab in a directory. Throws a LabError if the directory contains no lab. */
 export function attachLab(directory: string): Lab {
   const record = readLab(directory);
   if (!record) throw new LabError(`no lab in ${directory}`);
@@ -95,8 +96,8 @@ function readLab(directory: string): LabRecord | undefined {
 async function makeLab(names: LabNames, base: string): Promise<LabRecord> {
   await sweep(names);
   await mkdir(names.directory, { recursive: true, mode: 0o700 });
-  // A file system of its own: an overlay's upper layer may not lie on another overlay, as it would in a container, and
-  // hosts write at the speed of memory.
+  // The lab needs its own tmpfs, because an overlay's upper layer cannot be on another overlay, as it would be inside a
+  // container. The tmpfs also makes writes fast.
   await must(["mount", "-t", "tmpfs", "-o", "mode=0700,size=75%", "conn3x-lab", names.directory]);
   await mkdir(join(names.directory, "hosts"));
   await makeKey(join(names.directory, "key"), "conn3x-lab");
@@ -111,7 +112,7 @@ async function makeKey(path: string, comment: string): Promise<string> {
   return readFileSync(`${path}.pub`, "utf8").trim();
 }
 
-/** More than about 15 systemds need more of inotify than kernels grant by default. */
+/** Raises the kernel's inotify limits, whose defaults are too low for more than about 15 systemd instances. */
 async function raiseLimits(): Promise<void> {
   const wanted = { max_user_instances: 65_536, max_user_watches: 1_048_576 };
   for (const [name, least] of Object.entries(wanted)) {
@@ -125,7 +126,7 @@ async function writeWhole(path: string, content: string): Promise<void> {
   await rename(`${path}.new`, path);
 }
 
-/** Removes everything on this machine that carries the lab's names, in whatever state it is. */
+/** Removes all processes, control groups, mounts and network links of a lab, regardless of their state. */
 async function sweep(names: LabNames): Promise<void> {
   const hosts = groupDirectories(names.cgroup).flatMap((directory) =>
     existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : [],
@@ -150,7 +151,7 @@ function hostRecords(names: LabNames): readonly HostRecord[] {
   return records.sort((left, right) => left.index - right.index);
 }
 
-/** Writes down a new host, with a key of its own; nothing runs yet. */
+/** Creates the record, host key and disk of a new host without starting it. */
 async function makeHost(lab: LabRecord, name: string, index: number): Promise<HostRecord> {
   const directory = hostDirectory(lab.names, name);
   await rm(directory, { recursive: true, force: true });
@@ -178,7 +179,9 @@ async function bringUp(lab: LabRecord, wanted: readonly string[]): Promise<reado
     missing.map((name, position) => {
       const index = free[position];
       if (!/^[a-z][a-z0-9-]{0,30}$/.test(name))
-        throw new LabError(`${JSON.stringify(name)} is no name for a host`);
+        throw new LabError(
+          `invalid host name ${JSON.stringify(name)}: use up to 31 lowercase letters, digits and hyphens, starting with a letter`,
+        );
       if (index === undefined) throw new LabError("a lab has at most 240 hosts");
       return makeHost(lab, name, index);
     }),
@@ -219,7 +222,7 @@ function lab(record: LabRecord): Lab {
   };
 }
 
-/** Removes a lab whatever state it is in, also one that {@link openLab} would refuse. */
+/** Removes a lab in any state, even if {@link openLab} cannot open it. */
 export function removeLab(names: LabNames): Promise<void> {
   return withLock(names.lock, () => sweep(names));
 }

@@ -1,6 +1,4 @@
-/**
- * @module Locks between processes that the kernel releases when their holder dies, however it dies.
- */
+/** @module Inter-process locks that the kernel releases when the holder exits, even after a crash. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdir } from "node:fs/promises";
@@ -12,9 +10,10 @@ export interface Lock {
 }
 
 /**
- * Takes a lock. Node has no flock(2), so flock(1) holds it for us: its child reads our pipe and ends with us.
- * @param wait whether to wait for the present holder
- * @returns undefined when another holds it and we do not wait
+ * Acquires a lock. Node.js has no flock(2), so a flock(1) process holds the lock. Its child reads a pipe from this
+ * process and exits when the pipe closes.
+ * @param wait whether to wait for the current holder
+ * @returns the lock, or undefined if another process holds it and `wait` is false
  */
 export async function takeLock(path: string, wait: boolean): Promise<Lock | undefined> {
   await mkdir(dirname(path), { recursive: true, mode: 0o755 });
@@ -23,7 +22,8 @@ export async function takeLock(path: string, wait: boolean): Promise<Lock | unde
     [...(wait ? [] : ["--nonblock"]), "--conflict-exit-code", "75", path, "sh", "-c", "echo held; exec cat"],
     { stdio: ["pipe", "pipe", "inherit"], detached: true },
   );
-  // ^C goes to the whole foreground group; a lock must outlive the cleaning up that follows it, hence `detached`.
+  // The holder is detached because Ctrl-C signals the whole foreground group, and the lock must be held during the
+  // cleanup.
   const ended = new Promise<number>((resolve, reject) => {
     holder.on("exit", (code) => resolve(code ?? 1));
     holder.on("error", (cause) => reject(new LabError(`cannot run flock: ${cause.message}`, { cause })));
@@ -41,7 +41,7 @@ export async function takeLock(path: string, wait: boolean): Promise<Lock | unde
   };
 }
 
-/** Runs something while holding a lock, waiting for it first. */
+/** Waits for a lock and runs `action` while holding it. */
 export async function withLock<T>(path: string, action: () => Promise<T>): Promise<T> {
   const lock = await takeLock(path, true);
   try {

@@ -1,6 +1,6 @@
 /**
- * @module One host as a machine: its disk (an overlay over the base), starting it under a supervisor that lets it reboot,
- * and stopping it.
+ * @module Manages the container of one lab host. It creates the disk as an overlay on the base image, starts the
+ * container under a supervisor that handles reboots, and stops it.
  */
 
 import { spawn } from "node:child_process";
@@ -14,15 +14,15 @@ import { type LabNames, machineName, vethName } from "./names.ts";
 import { endHosts, initOf, isSupervised } from "./processes.ts";
 import { LabError, must, run, until } from "./run.ts";
 
-/** What is written down about a host, in `hosts/NAME/host.json` of its lab. */
+/** The stored description of a host, in the lab's `hosts/NAME/host.json`. */
 export interface HostRecord {
   readonly name: string;
-  /** 1 to 240; the machine's name and address come from it. */
+  /** The host's number from 1 to 240, which determines its machine name and address. */
   readonly index: number;
   readonly address: string;
-  /** Its public host key: `ssh-ed25519 AAAA…`. */
+  /** The public host key, in the form `ssh-ed25519 AAAA…`. */
   readonly hostKey: string;
-  /** The base that its overlay stands on. */
+  /** The directory of the base image, which is the lower layer of the host's overlay. */
   readonly base: string;
 }
 
@@ -31,7 +31,7 @@ export interface Machine {
   readonly record: HostRecord;
 }
 
-/** Everything of a host lies below this directory. */
+/** Returns the directory that contains all files of a host. */
 export function hostDirectory(names: LabNames, name: string): string {
   return join(names.directory, "hosts", name);
 }
@@ -40,7 +40,7 @@ export function rootDirectory({ names, record }: Machine): string {
   return join(hostDirectory(names, record.name), "root");
 }
 
-/** Path of the host's control group. */
+/** Returns the path of the host's control group. */
 export function groupOf({ names, record }: Machine): string {
   return `${names.cgroup}/${record.name}`;
 }
@@ -49,7 +49,7 @@ function consoleLog({ names, record }: Machine): string {
   return join(hostDirectory(names, record.name), "console.log");
 }
 
-/** Mounts a fresh disk and puts on it what makes this host itself. */
+/** Mounts a new overlay and writes the host's identity, network settings and keys to it. */
 export async function makeDisk(machine: Machine): Promise<void> {
   const { names, record } = machine;
   const directory = hostDirectory(names, record.name);
@@ -60,7 +60,7 @@ export async function makeDisk(machine: Machine): Promise<void> {
 
   const put = async (path: string, content: string, mode = 0o644, owner = 0): Promise<void> => {
     const target = join(root, path);
-    // Only .ssh directories are missing in the base.
+    // The only directories that the base image lacks are the .ssh directories.
     const made = await mkdir(dirname(target), { recursive: true, mode: 0o700 });
     if (made !== undefined) await chown(made, owner, owner);
     await writeFile(target, content);
@@ -69,7 +69,7 @@ export async function makeDisk(machine: Machine): Promise<void> {
   };
   const authorized = await readFile(join(names.directory, "key.pub"), "utf8");
   const machineId = createHash("sha256").update(`${names.id} ${record.name}`).digest("hex").slice(0, 32);
-  // With a machine id of its own it is no "first boot", on which systemd would enable services by its presets.
+  // Without a machine ID, systemd would treat this as the first boot and enable services according to its presets.
   await put("etc/machine-id", `${machineId}\n`, 0o444);
   await put("etc/hostname", `${record.name}\n`);
   await put("etc/hosts", `127.0.0.1 localhost\n${record.address} ${record.name}\n`);
@@ -84,7 +84,7 @@ export async function makeDisk(machine: Machine): Promise<void> {
   await put("home/plain/.ssh/authorized_keys", authorized, 0o600, 1001);
 }
 
-/** Throws away the disk of a stopped host. */
+/** Unmounts and deletes the disk of a stopped host. */
 export async function dropDisk(machine: Machine): Promise<void> {
   const root = rootDirectory(machine);
   const mounted = async () => (await run(["mountpoint", "-q", root])).status === 0;
@@ -97,9 +97,9 @@ export async function dropDisk(machine: Machine): Promise<void> {
 }
 
 /**
- * Joins the host's control groups, then runs the host again as long as it ends with 133, by which systemd-nspawn says
- * that it rebooted. SIGTERM ends it after the present boot. Arguments: the veth, the groups separated by spaces, then
- * nspawn's command.
+ * The supervisor script of a host. It joins the host's control groups and restarts systemd-nspawn whenever it exits
+ * with 133, which indicates a reboot. After SIGTERM, it no longer restarts the host. The arguments are the veth name,
+ * the space-separated groups, and the systemd-nspawn command.
  */
 const supervisor = `
 veth=$1 groups=$2 stopping=
@@ -115,7 +115,7 @@ while :; do
 done
 `;
 
-/** Boots a host that is down. Returns when it is under way; {@link ready} tells when it can be used. */
+/** Starts booting a stopped host. Call {@link ready} to wait until it accepts logins. */
 export async function startMachine(machine: Machine): Promise<void> {
   const { names, record } = machine;
   await endHosts([groupOf(machine)]);
@@ -153,10 +153,10 @@ export async function startMachine(machine: Machine): Promise<void> {
 
 function failedToStart(machine: Machine): LabError {
   const said = readFileSync(consoleLog(machine), "utf8").trim().split("\n").slice(-12).join("\n");
-  return new LabError(`host ${machine.record.name} does not start: ${said || "it printed nothing"}`);
+  return new LabError(`host ${machine.record.name} failed to start: ${said || "no console output"}`);
 }
 
-/** As when the power fails: nothing inside the host is told. The disk stays. */
+/** Stops a host without a clean shutdown, like a power failure. The disk is kept. */
 export async function stopMachine(machine: Machine): Promise<void> {
   await endHosts([groupOf(machine)]);
   await run(["ip", "link", "delete", vethName(machine.names, machine.record.index)]);
@@ -164,12 +164,12 @@ export async function stopMachine(machine: Machine): Promise<void> {
 }
 
 /**
- * Waits until the host takes logins: sshd greets, and systemd lets users other than root in (pam_nologin(8)).
- * @throws LabError when the host went down instead, or after a minute
+ * Waits until the host accepts logins: sshd sends its banner, and systemd permits non-root users (pam_nologin(8)).
+ * @throws LabError if the host stops or is not ready within a minute
  */
 export async function ready(machine: Machine): Promise<void> {
   const { name, address } = machine.record;
-  await until(`host ${name} takes logins`, 60, async () => {
+  await until(`host ${name} accepts logins`, 60, async () => {
     if (!isSupervised(groupOf(machine))) throw failedToStart(machine);
     const init = initOf(groupOf(machine));
     if (init === undefined || !(await greets(address))) return false;

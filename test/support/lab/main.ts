@@ -1,6 +1,4 @@
-/**
- * @module The command behind `npm run lab`: a lab for a person to play with.
- */
+/** @module The `npm run lab` command, which manages a lab for interactive use. */
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -17,24 +15,24 @@ const log = (line: string): void => {
 function standingLab(): Lab {
   const { directory } = namesFor({});
   if (!existsSync(join(directory, "lab.json")))
-    throw new LabError("no lab is up; `npm run lab -- up 2` makes one");
+    throw new LabError("no lab is running. Start one with `npm run lab -- up 2`.");
   return attachLab(directory);
 }
 
 /**
- * `["3"]` → web1, web2, web3; anything else are names.
+ * Converts the arguments of `up` to host names. A single number is a count, so `["3"]` returns web1, web2 and web3.
  *
- * @throws LabError for a number that cannot be one of hosts
+ * @throws LabError if the count is not a positive integer
  */
 function hostNames(words: readonly string[]): readonly string[] {
   const count = words.length === 1 ? Number(words[0]) : Number.NaN;
   if (Number.isNaN(count)) return words.length === 0 ? ["web1", "web2"] : words;
   if (!Number.isInteger(count) || count < 1)
-    throw new LabError(`${words[0]} is no number of hosts; at least 1 is`);
+    throw new LabError(`the number of hosts must be a positive integer, but got ${words[0]}`);
   return Array.from({ length: count }, (_, position) => `web${position + 1}`);
 }
 
-/** What goes into a circuit to configure these hosts. */
+/** Returns the `hosts` and `ssh` settings with which a circuit reaches the given hosts. */
 function circuitSnippet(lab: Lab, hosts: readonly LabHost[]): string {
   const width = Math.max(...hosts.map(({ name }) => name.length));
   const lines = hosts.map(({ name, address }) => `    ${name.padEnd(width)} = "${address}"`);
@@ -55,9 +53,12 @@ async function up(words: readonly string[], options: { peers?: true }): Promise<
   const started = Date.now();
   const lab = await openLab({ ...options, log });
   const hosts = await lab.up(hostNames(words));
-  log(`${hosts.length} host(s) up after ${((Date.now() - started) / 1000).toFixed(1)} s. In a circuit:\n`);
+  const seconds = ((Date.now() - started) / 1000).toFixed(1);
+  log(`${hosts.length} host(s) ready after ${seconds} s. Add these settings to a circuit:\n`);
   process.stdout.write(circuitSnippet(lab, hosts));
-  log(`\nWith ssh: npm run lab -- ssh ${hosts[0]?.name}, or ssh -F ${lab.sshConfigFile} ${hosts[0]?.name}`);
+  log(
+    `\nTo log in, run "npm run lab -- ssh ${hosts[0]?.name}" or "ssh -F ${lab.sshConfigFile} ${hosts[0]?.name}".`,
+  );
 }
 
 function status(): void {
@@ -67,7 +68,7 @@ function status(): void {
   }
 }
 
-/** Hands the terminal to another program. @returns its exit status */
+/** Runs a program attached to the terminal and returns its exit status. */
 function hand(program: string, args: readonly string[]): Promise<number> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: "inherit" });
@@ -88,25 +89,25 @@ async function exec(name: string, command: readonly string[]): Promise<void> {
   process.exitCode = result.status;
 }
 
-/** Each word names a method of a host that takes nothing. */
+/** The `LabHost` methods without arguments that are offered as subcommands. */
 const mischief = ["start", "stop", "reboot", "reset", "freeze", "thaw", "cut", "mend"] as const;
 
 function program(): Command {
   const command = new Command("lab").description(
-    "Real hosts to try Conn3x on. Needs root on Linux; see test/support/lab/README.md.",
+    "Runs local Debian hosts for trying out Conn3x. Requires root on Linux. See test/support/lab/README.md.",
   );
   command
     .command("up [hosts...]")
-    .description("boot hosts: a number (web1, web2, ...) or names")
-    .option("--peers", "give new hosts Python, which other tools need")
+    .description("start hosts, given as a count (web1, web2, ...) or as names")
+    .option("--peers", "install Python on new hosts, for benchmarking other tools")
     .action(up);
   command
     .command("down")
-    .description("end all hosts and remove the lab")
+    .description("stop all hosts and remove the lab")
     .action(() => removeLab(namesFor({})));
   command.command("status").description("list the hosts").action(status);
   command.command("ssh <host> [command...]").description("log in as deploy").allowUnknownOption().action(ssh);
-  command.command("exec <host> <command...>").description("run as root, entering from outside").action(exec);
+  command.command("exec <host> <command...>").description("run a command as root without SSH").action(exec);
   for (const method of mischief) {
     command.command(`${method} <host>`).action((name: string) => standingLab().host(name)[method]());
   }

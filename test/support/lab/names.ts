@@ -1,6 +1,6 @@
 /**
- * @module Where everything of a lab gets its name from: the checkout's path and the lab's own name. So two labs run side
- * by side, and what a lab left behind is found again by name alone.
+ * @module Derives all names of a lab from the checkout's path and the lab's name. This lets several labs run
+ * concurrently, and lets the leftovers of a lab be found by name alone.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
@@ -8,23 +8,23 @@ import { dirname, join } from "node:path";
 import { LabError } from "./run.ts";
 
 export interface LabNames {
-  /** Seven hexadecimal digits, in all names that the kernel knows. */
+  /** The lab's ID of seven hexadecimal digits. It is part of the name of each kernel object. */
   readonly id: string;
-  /** The lab's state; a tmpfs of its own, mode 0700. */
+  /** The lab's state directory, which is a separate tmpfs with mode 0700. */
   readonly directory: string;
-  /** Held while hosts are added or taken away. */
+  /** The path of the lock that is held while hosts are added or removed. */
   readonly lock: string;
-  /** Held as long as a test run uses the lab. */
+  /** The path of the lock that is held while a test run uses the lab. */
   readonly runLock: string;
   readonly bridge: string;
   /** Name of the control group that holds all processes of all hosts. */
   readonly cgroup: string;
 }
 
-/** All labs of the machine live here. */
+/** The parent directory of all labs on this machine. */
 export const labsDirectory = "/run/conn3x-lab";
 
-/** @param name tells several labs of one checkout apart; may be empty */
+/** Derives the names of a lab. `name` distinguishes several labs in one checkout and may be empty. */
 export function labNames(checkout: string, name: string): LabNames {
   const id = createHash("sha256").update(`${checkout}\0${name}`).digest("hex").slice(0, 7);
   const directory = join(labsDirectory, id);
@@ -39,9 +39,9 @@ export function labNames(checkout: string, name: string): LabNames {
 }
 
 /**
- * The name that systemd-nspawn knows a host by. At most 12 characters, for nspawn puts `vb-` before it to name the
- * controller's end of the host's network, and an interface's name has at most 15 (IFNAMSIZ).
- * @param index 1 to 240
+ * Returns a host's machine name for systemd-nspawn. It has at most 12 characters, because nspawn adds the prefix `vb-`
+ * to name the controller's end of the veth pair, and interface names are limited to 15 characters (IFNAMSIZ).
+ * @param index the host's number, from 1 to 240
  */
 export function machineName(names: LabNames, index: number): string {
   return `c${names.id}-${index}`;
@@ -51,15 +51,19 @@ export function vethName(names: LabNames, index: number): string {
   return `vb-${machineName(names, index)}`;
 }
 
-/** First three numbers of the lab's /24 inside 10.0.0.0/8. Other attempts give other networks, for where one is taken. */
+/**
+ * Returns the first three octets of a candidate /24 subnet in 10.0.0.0/8. If it is in use, increment `attempt` to try
+ * another.
+ */
 export function subnetPrefix(names: LabNames, attempt: number): string {
   const digest = createHash("sha256").update(`${names.id} ${attempt}`).digest();
   return `10.${64 + (digest.readUInt8(0) % 128)}.${digest.readUInt8(1)}`;
 }
 
 /**
- * The checkout that a directory lies in: the nearest one upwards with this package's `package.json`.
- * @throws LabError outside of any checkout
+ * Returns the root of the checkout that contains a directory, which is the nearest ancestor with Conn3x's
+ * `package.json`.
+ * @throws LabError if the directory is not inside a checkout
  */
 export function checkoutDirectory(from: string = process.cwd()): string {
   for (let directory = realpathSync(from); ; directory = dirname(directory)) {

@@ -1,12 +1,10 @@
-/**
- * @module The lab's network: a bridge that only the controller and the lab's hosts are on, and cutting a host off it.
- */
+/** @module Manages the private bridge between the controller and the lab's hosts, and injects network faults. */
 import { readdirSync } from "node:fs";
 import { withLock } from "./lock.ts";
 import { type LabNames, labsDirectory, subnetPrefix, vethName } from "./names.ts";
 import { LabError, must, run } from "./run.ts";
 
-/** `10.x.y` of a host's network → the host's address. @param index 1 to 240 */
+/** Returns the address of the host with the given number (1 to 240) in the subnet with the prefix `10.x.y`. */
 export function hostAddress(prefix: string, index: number): string {
   return `${prefix}.${10 + index}`;
 }
@@ -24,16 +22,16 @@ export function overlap(left: string, right: string): boolean {
 }
 
 /**
- * The bridge's own hardware address, from those that anybody may choose. Left alone a bridge takes the lowest of its
- * ports', another one whenever a host comes or goes, and everybody's ARP entries for it are wrong for a while.
+ * Returns a fixed, locally administered MAC address for the bridge. By default, a bridge uses the lowest address of its
+ * ports. That address changes as hosts start and stop, which leaves stale ARP entries for a while.
  */
 function bridgeHardware(names: LabNames): string {
   return ["02", "00", ...(`0${names.id}`.match(/../g) ?? [])].join(":");
 }
 
 /**
- * Makes the lab's bridge.
- * @returns the first three numbers of its /24; the controller is `.1`
+ * Creates the lab's bridge on an unused subnet.
+ * @returns the first three octets of the /24 subnet. The controller's address ends in `.1`.
  */
 export function makeBridge(names: LabNames): Promise<string> {
   // Two labs that start at once must not choose the same network.
@@ -52,18 +50,18 @@ export function makeBridge(names: LabNames): Promise<string> {
   });
 }
 
-/** Removes the bridge and all ends of hosts' networks that were left behind. */
+/** Removes the bridge and any leftover veth interfaces of the lab's hosts. */
 export async function removeLinks(names: LabNames): Promise<void> {
   const ours = readdirSync("/sys/class/net").filter(
     (link) => link === names.bridge || link.startsWith(vethName(names, 0).slice(0, -1)),
   );
-  // A link whose host has just died goes away by itself, perhaps before we come to it.
+  // Errors are ignored, because the link of a host that has just stopped may already have been removed.
   for (const link of ours) await run(["ip", "link", "delete", link]);
 }
 
 /**
- * Takes a host off the bridge without either side noticing: no packet arrives, no carrier is lost. (A fixed neighbour
- * entry keeps the controller from answering "no route to host" once it has asked in vain who has the address.)
+ * Detaches a host from the bridge, so that packets are dropped without a loss of carrier. A permanent neighbour entry
+ * prevents the controller from reporting "no route to host" after its ARP requests fail.
  */
 export async function cutLink(
   names: LabNames,
@@ -94,8 +92,8 @@ export async function mendLink(names: LabNames, index: number, address: string):
 }
 
 /**
- * Delays every packet to the host, which adds as much to each round trip.
- * @throws LabError where the kernel has no netem
+ * Delays every packet to the host, which adds the same latency to each round trip.
+ * @throws LabError if the kernel does not support netem
  */
 export async function delayLink(names: LabNames, index: number, milliseconds: number): Promise<void> {
   const result = await run([
@@ -111,7 +109,7 @@ export async function delayLink(names: LabNames, index: number, milliseconds: nu
   ]);
   if (result.status !== 0) {
     throw new LabError(
-      `this kernel cannot delay packets (tc netem): ${result.stderr.trim()}; a delaying relay can`,
+      `failed to add latency with tc netem: ${result.stderr.trim()}. Use a delaying relay instead.`,
     );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * @module The processes of hosts, seen from the controller: which of them is a host's init, which are its sshd, and how
- * all of them are ended. Only ids found in the lab's own control groups are ever signalled.
+ * @module Finds and stops the processes of lab hosts from the controller. Only processes in the lab's own control
+ * groups are ever signalled.
  */
 import { readFileSync } from "node:fs";
 import { allMembers, groupDirectories, members } from "./cgroup.ts";
@@ -8,7 +8,7 @@ import { LabError, sleep } from "./run.ts";
 
 interface ProcessStatus {
   readonly name: string;
-  /** Its id in each pid namespace, ours first. */
+  /** The process's ID in each PID namespace, starting with the controller's. */
   readonly ids: readonly number[];
 }
 
@@ -39,20 +39,23 @@ function everyone(group: string): readonly number[] {
   return [...new Set(groupDirectories(group).flatMap(allMembers))];
 }
 
-/** The init of the host in this group, by its id on the controller; undefined when the host is down. */
+/**
+ * Returns the controller's PID for the init process of the host in a control group, or undefined if the host is down.
+ */
 export function initOf(group: string): number | undefined {
   return everyone(group).find(isInit);
 }
 
 /**
- * Whether the host's supervisor is there, the only process in the group itself: the host runs, boots, reboots or goes
- * down. A host without one (somebody killed it) is down, even if parts of it still run.
+ * Checks whether the host's supervisor is running, which is the case from boot to shutdown, including reboots. The
+ * supervisor runs directly in the host's control group. If it was killed, the host counts as down even if some of its
+ * processes remain.
  */
 export function isSupervised(group: string): boolean {
   return groupDirectories(group).flatMap(members).length > 0;
 }
 
-/** The processes of the host that have this name, as `/proc/ID/comm` gives it. */
+/** Returns the IDs of the host's processes with the given name, as shown in `/proc/ID/comm`. */
 export function processesNamed(group: string, name: string): readonly number[] {
   return everyone(group).filter((id) => {
     const found = status(id);
@@ -61,10 +64,10 @@ export function processesNamed(group: string, name: string): readonly number[] {
 }
 
 /**
- * Ends all hosts in these groups. The supervisors are told first, so that nothing starts again; then each host's own
- * init is killed, and with it everything in the host. Killing only systemd-nspawn would leave the host running on a deleted file system.
- * Does nothing for a host of which nothing is left.
- * @throws LabError when something is left after 20 s
+ * Stops the hosts in the given control groups, and ignores hosts that have already stopped. It signals the supervisors
+ * first to prevent restarts. It then kills each host's init, which ends all processes in that host. Killing only
+ * systemd-nspawn would leave the host running on a deleted file system.
+ * @throws LabError if any process is still running after 20 s
  */
 export async function endHosts(groups: readonly string[]): Promise<void> {
   const started = Date.now();
@@ -73,8 +76,9 @@ export async function endHosts(groups: readonly string[]): Promise<void> {
     const left = groups.flatMap(everyone);
     if (left.length === 0) return;
     const waited = Date.now() - started;
-    if (waited > 20_000) throw new LabError(`processes of the lab do not end: ${left.join(", ")}`);
-    // systemd-nspawn ends by itself soon after the init that it watches, and the supervisor after that.
+    if (waited > 20_000)
+      throw new LabError(`timed out waiting for lab processes to exit: ${left.join(", ")}`);
+    // systemd-nspawn normally exits soon after the host's init, followed by the supervisor.
     for (const id of waited > 3_000 ? left : left.filter(isInit)) signal(id, "SIGKILL");
     await sleep(20);
   }

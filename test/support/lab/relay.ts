@@ -1,14 +1,11 @@
-/**
- * @module TCP relays before a host: one that makes it seem far away, for kernels that cannot delay packets (netem), and one
- * that stalls an upload.
- */
+/** @module TCP relays in front of a host. One adds latency on kernels without netem, and the other stalls an upload. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
 export interface Relay {
   readonly address: "127.0.0.1";
   readonly port: number;
-  /** Ends the relay and all that goes through it. */
+  /** Stops the relay and closes all its connections. */
   close(): Promise<void>;
 }
 
@@ -17,18 +14,18 @@ interface Target {
   readonly port: number;
 }
 
-/** Passes on what comes in, and its end, `delay` milliseconds later. */
+/** Forwards data and the end of the stream after `delay` milliseconds. */
 function carry(from: Socket, to: Socket, delay: number): void {
-  // Timers of one duration fire in the order in which they were set, so pieces keep theirs.
+  // Timers with the same duration fire in creation order, so the chunks stay in order.
   from.on("data", (piece) => void setTimeout(() => to.writable && to.write(piece), delay));
   from.on("end", () => void setTimeout(() => to.end(), delay));
   from.on("error", () => to.destroy());
 }
 
 /**
- * Listens on loopback and relays to a host, as if the way there and back took `roundTrip` milliseconds. Connecting itself
- * succeeds at once, for the kernel does that; but the host sees the connection, and what came over it, only after a round
- * trip and a half, as it would with TCP's three-way handshake. Loss and bandwidth are not imitated.
+ * Starts a loopback relay to a host that simulates a round-trip time of `roundTrip` milliseconds. The kernel accepts a
+ * connection immediately, but the host receives it and its first data only after 1.5 round trips, as with TCP's
+ * three-way handshake. Packet loss and bandwidth are not simulated.
  */
 export const delayingRelay = (target: Target, roundTrip: number): Promise<Relay> =>
   startRelay(target, (near, dial) => {
@@ -46,8 +43,8 @@ export const delayingRelay = (target: Target, roundTrip: number): Promise<Relay>
   });
 
 /**
- * Listens on loopback and relays to a host. Once a connection has brought it `bytes`, the host gets nothing more of it, not
- * even its end: a test can act in the middle of an upload without racing it.
+ * Starts a loopback relay to a host that stops forwarding a connection, including its end, after `bytes` bytes from the
+ * client. This lets a test act in the middle of an upload without a race.
  */
 export const stallingRelay = (target: Target, bytes: number): Promise<Relay> =>
   startRelay(target, (near, dial) => {
@@ -58,7 +55,7 @@ export const stallingRelay = (target: Target, bytes: number): Promise<Relay> =>
     far.pipe(near);
   });
 
-/** @param serve is called for each connection; `dial` opens its counterpart to the host */
+/** Starts a loopback relay that calls `serve` for each connection. `dial` opens the matching connection to the host. */
 async function startRelay(target: Target, serve: (near: Socket, dial: () => Socket) => void): Promise<Relay> {
   const open = new Set<Socket>();
   const keep = (socket: Socket): Socket => {

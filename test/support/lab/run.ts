@@ -1,30 +1,31 @@
-/**
- * @module Running a command of the controller's machine and waiting for what it answers.
- */
+/** @module Runs commands on the controller and collects their output. */
 import { spawn } from "node:child_process";
 
 export interface RunResult {
-  /** Exit status; 128 + N when signal N ended the command. */
+  /** The exit status, or 128 + N if the command was terminated by signal N. */
   readonly status: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 export interface RunOptions {
-  /** Text for standard input; none means end of file at once. */
+  /** The command's standard input. It is empty by default. */
   readonly input?: string | Buffer;
-  /** The whole environment; unset means the lab's own. */
+  /** The command's complete environment. Defaults to the environment of this process. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** The lab could not do what was asked of it. The message says what and why. */
+/** An error from a failed lab operation. The message names the operation and the cause. */
 export class LabError extends Error {
   override readonly name = "LabError";
 }
 
 const signalNumbers: Readonly<Record<string, number>> = { SIGHUP: 1, SIGINT: 2, SIGKILL: 9, SIGTERM: 15 };
 
-/** @throws LabError only when the program cannot be started at all; a status other than 0 is an answer. */
+/**
+ * Runs a command and returns its exit status and output.
+ * @throws LabError if the program cannot be started. A non-zero exit status is returned, not thrown.
+ */
 export function run(argv: readonly [string, ...string[]], options: RunOptions = {}): Promise<RunResult> {
   const [program, ...args] = argv;
   return new Promise((resolve, reject) => {
@@ -34,7 +35,7 @@ export function run(argv: readonly [string, ...string[]], options: RunOptions = 
     const collect = (into: Buffer[]) => (piece: Buffer) => into.push(piece);
     child.stdout.on("data", collect(out));
     child.stderr.on("data", collect(err));
-    // A command that ends without reading its input is not our failure.
+    // A command may exit without reading its input, which is not an error.
     child.stdin.on("error", () => {});
     child.stdin.end(options.input ?? "");
     child.on("error", (cause) => reject(new LabError(`cannot run ${program}: ${cause.message}`, { cause })));
@@ -48,7 +49,10 @@ export function run(argv: readonly [string, ...string[]], options: RunOptions = 
   });
 }
 
-/** @throws LabError when the command does not exit with 0; the message ends with what it printed. */
+/**
+ * Runs a command that must succeed, and returns its standard output.
+ * @throws LabError if the exit status is not 0. The message includes the last lines of the output.
+ */
 export async function must(argv: readonly [string, ...string[]], options: RunOptions = {}): Promise<string> {
   const result = await run(argv, options);
   if (result.status !== 0) {
@@ -63,10 +67,10 @@ export function sleep(milliseconds: number): Promise<void> {
 }
 
 /**
- * Asks again and again until the answer is true.
- * @param what for the message: "web1 answers"
- * @param seconds how long to go on asking
- * @throws LabError when the time is over
+ * Polls until a condition is true.
+ * @param what a description of the condition for the error message, such as "web1 accepts logins"
+ * @param seconds the timeout
+ * @throws LabError if the timeout expires
  */
 export async function until(
   what: string,
@@ -75,7 +79,7 @@ export async function until(
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
   while (!(await holds())) {
-    if (Date.now() > deadline) throw new LabError(`waited ${seconds} s in vain until ${what}`);
+    if (Date.now() > deadline) throw new LabError(`timed out after ${seconds} s waiting until ${what}`);
     await sleep(30);
   }
 }
