@@ -32,7 +32,7 @@ export const withAdoptionWarnings = (provider: Provider): Provider => ({
       "object-will-be-adopted",
       // The summary names the settings, because engines show only one warning per summary.
       `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
-      `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run conn3x plan -engine=tofu (or terraform) to list all adopted objects with their differences.`,
+      `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run "conn3x plan -engine=tofu" (or -engine=terraform) to list all adopted objects with their differences.`,
     );
     return { ...response, diagnostics: [...response.diagnostics, warning] };
   },

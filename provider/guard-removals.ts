@@ -125,7 +125,7 @@ const diagnoseRemovalConflicts = (removals: readonly ManagedObject[], declared: 
     const [old, kept] = [removed, holder].map(({ type, planned }) => objectName(type.name, planned));
     const owner = holder.address === removed.address ? "its replacement" : "another instance";
     const problem = `This plan removes ${old}, which deletes the object that ${owner} declares as ${kept}.`;
-    const advice = `Apply the change with conn3x apply -engine=tofu (or terraform), which keeps the object. Alternatively, undo the change, apply on_remove = "keep" to the old instance, and then make the change again. If the instance was only renamed, add a moved block.`;
+    const advice = `To keep the object, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again. If the instance was only renamed, add a moved block.`;
     return removalDeletesData(removed.type.name, removed.planned)
       ? [
           errorDiagnostic(

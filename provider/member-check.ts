@@ -43,7 +43,7 @@ function recordAndFindConflicts(
       warningDiagnostic(
         "declared-entry-may-be-deleted",
         "Entry that is still declared may be deleted",
-        `One instance no longer declares ${member}, but an unchanged instance still does. If this plan is applied, the entry may be missing until the next apply. To keep the entry, run conn3x apply -engine=tofu (or terraform) without a saved plan instead.`,
+        `One resource instance no longer declares ${member}, but another instance still does. If this plan is applied, the entry may be missing until the next apply. To keep the entry, run "conn3x apply -engine=tofu" (or -engine=terraform) instead, and do not use a saved plan.`,
       ),
     );
 }

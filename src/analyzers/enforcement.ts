@@ -62,7 +62,7 @@ export function warnAboutIgnoredOverrides(
     warningDiagnostic(
       "analyzer-override-not-allowed",
       `Configuration cannot override analyzer "${name}"`,
-      "The analyzer was selected with -analyzer, so allow_findings, exceptions and lowered severities are ignored. Its rules must also pass without the settings in its analyzer block. If you trust this configuration, add -allow-analyzer-overrides.",
+      "The analyzer was selected with -analyzer, so allow_findings, exceptions and lowered severities are ignored. The rules are checked both with and without the settings in the analyzer block, and must pass both times. If you trust this configuration, add -allow-analyzer-overrides.",
       { range },
     ),
   ];

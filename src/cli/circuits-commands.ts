@@ -26,7 +26,8 @@ export const circuitsCommands: readonly Command[] = [
   command({
     name: "circuits copy",
     summary: "Copy a ready-made circuit to customise it or pin its version",
-    description: "Switching a module's source to the copy does not change any host.",
+    description:
+      "You can then point the source of your module block at the copy. This causes no changes on the hosts.",
     args: [
       nameArgument,
       { name: "DIR", description: "Destination directory, which must not exist yet (default modules/NAME)" },

@@ -28,7 +28,7 @@ const configurationCommands: readonly Command[] = [
     name: "init",
     summary: "Prepare the working directory, or create an example configuration",
     description:
-      "This command is required if the configuration uses a backend other than local. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run it again with -migrate-state or -reconfigure. It also pins the plug-in programs that are listed in conn3x.json. With the embedded engine, nothing is downloaded.",
+      "This command is required if the configuration uses a backend other than local. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run it again with -migrate-state or -reconfigure. If conn3x.json lists plug-in executables, the command records them in conn3x.lock.json. With the embedded engine, nothing is downloaded.",
     options: [
       flag("example", "Create an example circuit in main.circuit.hcl"),
       {
@@ -41,7 +41,7 @@ const configurationCommands: readonly Command[] = [
       flag("reconfigure", "Switch to the newly configured backend without copying the existing state"),
       flag("upgrade", "Update conn3x.lock.json to match the installed plug-ins"),
       ...lockOptions,
-      engine("Engine to initialise by running its init command"),
+      engine("Engine to initialise. Conn3x runs the init command of OpenTofu or Terraform"),
       input,
     ],
     load: async () => (await import("./commands/init.ts")).runInit,
@@ -51,7 +51,9 @@ const configurationCommands: readonly Command[] = [
     summary: "Check that the configuration is valid, without connecting to hosts",
     options: [
       ...variableOptions,
-      engine("Engine that validates the values, including the resources of other providers"),
+      engine(
+        "Engine to use for validation. OpenTofu and Terraform also validate the resources of other providers",
+      ),
       json,
     ],
     load: async () => (await import("./commands/validate.ts")).runValidate,
@@ -91,7 +93,7 @@ const configurationCommands: readonly Command[] = [
       },
     ],
     options: [
-      flag("check", "Exit with code 3 if any file needs formatting, without modifying files"),
+      flag("check", "Do not modify files, and exit with code 3 if any file needs formatting"),
       flag("diff", "Show the formatting changes as diffs"),
       flag("list", "Do not list the files that need formatting", true),
       flag("recursive", "Also format files in subdirectories"),
@@ -104,7 +106,7 @@ const configurationCommands: readonly Command[] = [
     name: "compile",
     summary: "Compile circuits into files for OpenTofu and Terraform",
     options: [
-      flag("check", "Fail if a compiled file is out of date, without writing any files"),
+      flag("check", "Do not write files, and fail if a compiled file is out of date"),
       {
         kind: "value",
         name: "format",
@@ -179,7 +181,7 @@ const stateAccessCommands: readonly Command[] = [
       state,
       input,
       ...lockOptions,
-      engine("Engine that imports the object with the Conn3x provider"),
+      engine("Engine to use for the import"),
       askBecomePass,
       ...hostLogOptions,
     ],
@@ -200,7 +202,7 @@ const stateAccessCommands: readonly Command[] = [
     ],
     options: [
       state,
-      engine("Engine that releases the lock in its backend"),
+      engine("Engine to use for releasing the lock"),
       flag("force", "Skip the confirmation prompt"),
     ],
     load: async () => (await import("./commands/force-unlock.ts")).runForceUnlock,
@@ -209,7 +211,7 @@ const stateAccessCommands: readonly Command[] = [
     name: "console",
     summary: "Evaluate expressions interactively against the state",
     description: "Reads one expression per line. In a terminal, type exit to quit.",
-    options: [...variableOptions, state, engine("Engine whose console evaluates the expressions")],
+    options: [...variableOptions, state, engine("Engine to use for evaluating the expressions")],
     load: async () => (await import("./commands/console.ts")).runConsole,
   }),
   command({
@@ -237,7 +239,7 @@ const otherCommands: readonly Command[] = [
     name: "explain",
     summary: "Explain an error or warning and how to fix it",
     description:
-      "An error that has an explanation ends with the command that shows it. The code of every error and warning is also included in -json output. This command does not need a configuration.",
+      "If an explanation is available for an error, the last line of the error message shows the command to run. The code of every error and warning is also included in -json output. This command does not need a configuration.",
     args: [
       {
         name: "CODE",

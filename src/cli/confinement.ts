@@ -106,7 +106,7 @@ function checkUntrustedCommand(name: string, options: Options<OptionSpec>): Diag
   return errorDiagnostic(
     "untrusted-option",
     "Option not allowed with -untrusted",
-    "The untrusted checkout defines the hosts, so it could send the -ask-become-pass password to any server. Run the plan with a login that does not need a password.",
+    "The -ask-become-pass option is not allowed, because the untrusted configuration defines the hosts and could send your password to any server. Run the plan with a login that does not need a password.",
   );
 }
 

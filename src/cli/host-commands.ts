@@ -36,7 +36,7 @@ export const hostCommands: readonly Command[] = [
         name: "diff",
         value: "SNAPSHOT",
         description:
-          "Also compare the planned result with a snapshot of a state or plan that was created by show -json",
+          "Also compare the planned result with an earlier state or plan. The file must contain the output of show -json",
       },
       flag(
         "detailed-exitcode",
@@ -90,7 +90,7 @@ export const hostCommands: readonly Command[] = [
       ...variableOptions,
       ...selectionOptions,
       state,
-      engine("Engine that detects the drift"),
+      engine("Engine to use for detecting drift"),
       ...driftDisplayOptions,
       askBecomePass,
       ...hostLogOptions,

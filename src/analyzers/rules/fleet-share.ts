@@ -13,8 +13,8 @@ export const fleetShare: BuiltInRule = {
   severity: "error",
   needsPlan: true,
   help:
-    `This rule reports a plan that changes a larger share of all configured hosts than \`max_changed_percent\` in the \`analyzer\` block allows (default ${defaultPercent}). ` +
-    "A change to a single host is always accepted. Use `-limit` to apply the change in stages, or allow the finding on a step that is safe to change everywhere. " +
+    `This rule reports a plan that changes too large a percentage of the configured hosts. Set the limit with \`max_changed_percent\` in the \`analyzer\` block (default ${defaultPercent}). ` +
+    "A change to a single host is always accepted. Use `-limit` to apply the change in stages, or add `allow_findings` to a step that is safe to change everywhere. " +
     "You can also set the limit from a variable and raise it for the first apply or for a destroy.",
   settings: {
     max_changed_percent: optional([

@@ -18,7 +18,7 @@ export const keyOptionsPrefix: BuiltInRule = {
   help:
     "Each line of `authorized_keys` has its own options. If the interpolated value has a second line, the key on that line can log in without restrictions. " +
     "Anyone who controls the value, such as a user of another host, can add that line. " +
-    "Move the options to the `options` setting, which applies to every key. The rule checks the string template of `key` itself, not locals or function calls.",
+    "Move the options to the `options` setting, which applies to every key. The rule checks only a string template that is written directly in `key`. It does not follow local values or function calls.",
   example: {
     wrong: exampleStep("backup", "authorized_key", {
       user: '"backup"',
@@ -37,7 +37,7 @@ export const keyOptionsPrefix: BuiltInRule = {
       yield {
         path: ["key"],
         message:
-          'The options in "key" apply only to the first key of the interpolated value. Move them to the "options" setting.',
+          'If the interpolated value contains several SSH keys, the options in "key" apply only to the first one. Move them to the "options" setting.',
       };
   },
 };

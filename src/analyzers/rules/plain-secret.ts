@@ -41,7 +41,7 @@ export const plainSecret: BuiltInRule = {
   },
   *analyzeResource(resource) {
     if (!isPresentResource(resource) || getKindName(resource) === "assert") return;
-    const advice = "Pass it in a variable with sensitive = true, and rotate the secret if it was committed.";
+    const advice = "Pass the secret in a variable with sensitive = true, and rotate it if it was committed.";
     const { after } = resource.change;
     const written = resource.conn3x.written ?? {};
     for (const [name, { literal }] of Object.entries(written))

@@ -48,7 +48,7 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
     warningDiagnostic(
       "analysis-skipped",
       `${subject} was not analyzed`,
-      "The embedded engine does not support this block, so lint cannot check it. Run conn3x plan -engine=tofu with the same -analyzer.",
+      'The embedded engine does not support this block, so lint cannot check it. Run "conn3x plan -engine=tofu" with the same -analyzer option.',
       { range },
     );
   // The loop also visits the modules that are added to this set while it runs.

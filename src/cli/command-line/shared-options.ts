@@ -37,7 +37,7 @@ export const globalOptions = [
   flag("no-color", "Disable coloured output"),
   flag(
     "untrusted",
-    "Treat the checkout as untrusted, as for a pull request. Implies -no-exec, reads only files in the checkout, and does not run scripts on hosts",
+    "Treat the checkout as untrusted, such as code from a pull request. Conn3x reads only files in the checkout and runs no scripts on hosts. Implies -no-exec",
   ),
 ] as const satisfies readonly OptionSpec[];
 
@@ -104,7 +104,7 @@ export const engine = (purpose: string): ValueSpec<"engine"> => ({
 });
 
 /** The `-engine` option of the commands that only read the state. */
-export const stateEngine = engine("Engine that reads the state from its backend");
+export const stateEngine = engine("Engine to use for reading the state");
 
 /** The option that prompts for the become password. Every command that connects to hosts accepts it. */
 export const askBecomePass = flag(
@@ -166,7 +166,10 @@ export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOp
 /** The options that control how a plan is displayed, including in `conn3x show`. */
 export const planDisplayOptions = [
   planFormat,
-  flag("verbose", "Show resource addresses, revisions and hashes (same as -format=resources)"),
+  flag(
+    "verbose",
+    "Show resource addresses, hashes and other internal attributes (same as -format=resources)",
+  ),
   htmlOutOption,
   expand,
   flag("show-replace-steps", "Show the create, update and delete operations of each replacement in order"),
@@ -181,7 +184,7 @@ export const sessionOptions = [
   input,
   ...lockOptions,
   parallelism("instances"),
-  engine("Engine that plans and applies with the Conn3x provider"),
+  engine("Engine to use for planning and applying"),
   ...planDisplayOptions,
   flag("compact-warnings", "Show only the summary and location of each warning"),
   flag("json", "Print JSON lines in the format of OpenTofu's machine-readable UI"),
@@ -235,7 +238,8 @@ export const selectionOptions = [
     name: "tags",
     value: "TAG,TAG",
     check: rejectEmptyNames("tag"),
-    description: "Select only the steps that have one of these tags, in the same way as -step",
+    description:
+      "Select only the steps that have one of these tags, plus the steps and resources that they reference and the handlers that they notify",
   },
   {
     kind: "list",
@@ -280,7 +284,7 @@ export const runOptions = [
 
 export const planModes = [
   flag("destroy", "Plan to destroy all managed objects"),
-  flag("refresh-only", "Update the state to match the hosts, without changing them"),
+  flag("refresh-only", "Update the state to match the hosts, without changing any host"),
 ] as const satisfies readonly OptionSpec[];
 
 export const autoApprove = flag("auto-approve", "Skip the approval prompt");

@@ -29,7 +29,7 @@ export const pluginCommands: readonly Command[] = [
   }),
   command({
     name: "plugin test",
-    summary: "Run the conformance tests against a plug-in program",
+    summary: "Run the conformance tests against a plug-in executable",
     description:
       "The tests check the step lifecycle and the handling of faults. The plug-in's operations run on the local machine with your privileges, unless the test case file specifies a host.",
     args: [
@@ -40,14 +40,15 @@ export const pluginCommands: readonly Command[] = [
         kind: "value",
         name: "cases",
         value: "FILE",
-        description: "File with the test cases (default: conformance.json next to the program)",
+        description: "File with the test cases (default: conformance.json next to the plug-in)",
       },
       {
         kind: "value",
         name: "silence",
         value: "DURATION",
         check: checkDuration,
-        description: "Time that the plug-in is left idle before it must respond again (default 60s)",
+        description:
+          "How long the idle test waits before it checks that the plug-in still responds (default 60s)",
       },
     ],
     isWithoutConfiguration: true,

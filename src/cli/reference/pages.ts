@@ -90,7 +90,7 @@ const functionsPage = (): string =>
   page(
     "# Provider functions",
     "These functions work the same way in the embedded engine, in OpenTofu 1.7 or later, and in Terraform 1.8 or later. Each returns a value for the `hosts` argument of a circuit, which you can combine or filter with `merge` and `for` expressions. Relative paths are resolved from the root module's directory.",
-    "Hosts that these functions return cannot have individual login secrets, because OpenTofu configures a provider before it calls its functions. Set the secrets in the circuit's `ssh` block instead.",
+    "You cannot set per-host passwords or other login secrets for the hosts that these functions return, because OpenTofu configures a provider before it calls its functions. Set the secrets in the circuit's `ssh` block instead.",
     ...providerFunctions.flatMap(section),
   );
 

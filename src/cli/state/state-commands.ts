@@ -5,7 +5,7 @@ import { instanceNameParser } from "./instance-name.ts";
 
 const dryRun = flag("dry-run", "Show the changes without modifying the state");
 
-const stateEditEngine = engine("Engine that modifies the state in its backend");
+const stateEditEngine = engine("Engine to use for modifying the state");
 
 const address = {
   name: "ADDRESS",
@@ -41,7 +41,7 @@ export const stateCommands: readonly Command[] = [
   command({
     name: "state mv",
     summary: "Move instances to a different address",
-    description: "Use this command after you rename a step without a moved block.",
+    description: "Use this command if you renamed a step and did not add a moved block.",
     args: [
       { ...address, name: "SOURCE", required: true },
       {

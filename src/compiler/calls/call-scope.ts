@@ -87,7 +87,7 @@ function checkPerHostReference(
     errorDiagnostic(
       "reference-not-allowed",
       `"${reference}" cannot be used in ${argument === "for_each" ? "the for_each" : "a variable"} of a module`,
-      `A module is called once for all hosts, so this value cannot differ between hosts. ${argument === "for_each" ? 'List the keys for all hosts in for_each, and filter them with "when", which can refer to both host and each.' : advice}`,
+      `A single module call covers all hosts of the circuit, so this value cannot differ between hosts. ${argument === "for_each" ? 'List the keys for all hosts in for_each, and filter them with "when", which can refer to both host and each.' : advice}`,
       { range: node },
     );
   const lookupExample = `var.${argument}[host.name]`;

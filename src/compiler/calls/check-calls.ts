@@ -139,7 +139,7 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report)
         ),
       );
     } else if (circuits.length > 0 && name.includes("__")) {
-      const detail = `A module that contains circuits cannot have a double underscore in its name, because CIRCUIT__NAME is reserved for modules that are called in a circuit. Use a single underscore, and add moved { from = module.${name}  to = module.${name.replace(/__+/g, "_")} }.`;
+      const detail = `A module that contains circuits cannot have a double underscore in its name, because Conn3x generates names of the form CIRCUIT__NAME for module blocks inside circuits. Use a single underscore, and add moved { from = module.${name}  to = module.${name.replace(/__+/g, "_")} }.`;
       report(
         errorDiagnostic("invalid-name", `Invalid module name ${quoted(name)}`, detail, {
           range,

@@ -20,7 +20,7 @@ import { checkCallable, circuitCallArguments, selectCalledCircuit } from "./chec
 
 const setInStepsAdvice = "Set this argument in the steps of the module instead.";
 const setInCircuitAdvice =
-  "Set this in the outermost circuit instead. It then also applies to the modules that the circuit calls.";
+  "Set this in the outermost circuit instead. The setting then also applies to the modules that the circuit calls.";
 
 /**
  * Advice for the arguments that are valid elsewhere but not in a circuit's `module` block, keyed by argument name. A

@@ -7,7 +7,7 @@ export const applying: Topic = {
       codes: ["stale-saved-plan", "local-file-changed-since-plan"],
       title: "The plan is out of date",
       cause: [
-        "The state, the configuration or a local file that it reads has changed since the plan was created. Applying the plan could make changes that you have not reviewed.",
+        "The state, the configuration or a local file that the configuration uses has changed since the plan was created. Applying the plan could make changes that you have not reviewed.",
       ],
       fix: ["Create a new plan, review it, and apply it:"],
       example: shell("conn3x plan -out=tfplan", "conn3x apply tfplan"),
@@ -21,8 +21,8 @@ export const applying: Topic = {
       fix: ["Create a new plan without `-refresh=false`, and review the difference before you apply it:"],
       example: shell("conn3x plan -limit=web1"),
       notes: [
-        "Changes by earlier steps of the same run do not cause this error. After the first write to a host, each step works from the host's current state.",
-        "When you run OpenTofu or Terraform directly, instances are applied one at a time. Only the first changing instance is checked before the first write, and objects that the plan found missing are not checked again.",
+        "Changes that earlier steps make in the same run do not cause this error. Once Conn3x has started to change a host, each step uses the current state of the host instead of the state at plan time.",
+        "When you run OpenTofu or Terraform directly, the provider receives one resource instance at a time. It therefore checks only the first instance that changes on each host. It does not check whether an object that was missing at plan time has since been created.",
       ],
     },
     {
@@ -67,7 +67,7 @@ export const applying: Topic = {
       ],
       example: shell("conn3x apply"),
       notes: [
-        "There is one exception. A part of a file, such as a line or an authorized key, is written again if the same run has updated or removed that file or another part of it. This also applies to `mount`, `swap`, `locale` and `acl`, to `tree` and `certificate` after a change to their directory or key file, and to `repository` and `alternatives` after a package change.",
+        "Conn3x does recreate some objects if the same run may have removed them. An entry in a file, such as a line or an authorized key, is recreated if the run changed or removed that file or another entry in it. The same applies to `mount`, `swap`, `locale` and `acl` steps. A `tree` or `certificate` is recreated after a change to its directory or key file. A `repository` or `alternatives` entry is recreated after a package change.",
       ],
     },
     {
@@ -117,7 +117,7 @@ export const applying: Topic = {
         "The step would change or remove a package that is held on the host, for example with `apt-mark hold`. Conn3x does not override a hold unless the package's step sets `hold`.",
       ],
       fix: [
-        "Set `hold = true` to change the package and then hold it again, or `hold = false` to release it. If the held package is only a dependency, release it in a separate, earlier step:",
+        "Set `hold = true` to change the package and then hold it again, or `hold = false` to release it. If the hold is on a dependency of the package, release that hold in a separate, earlier step:",
       ],
       example: hcl(`step "release_libpq" {
   package {
@@ -131,7 +131,7 @@ export const applying: Topic = {
       title: "A tool succeeded but printed a warning",
       cause: [
         "A tool on the host completed its work and printed the warning that the message shows. The step did not fail, but it may need follow-up work, such as reloading a kernel module.",
-        "An update of the package lists also warns if a repository is unreachable or reports a problem. Conn3x then uses the lists that could be downloaded, and repeats the update before the next installation.",
+        "This warning also appears if Conn3x updates the package lists and a repository is unreachable or reports a problem. Conn3x then uses the lists that could be downloaded, and repeats the update before the next installation.",
       ],
       fix: [
         "Read the tool's output in the message. If it names a package repository, repair or remove that repository. To reproduce such a warning with APT, run this on the host:",

@@ -19,9 +19,9 @@ export const configuration: Topic = {
   }
 }`),
       notes: [
-        "Different names can refer to the same object on a host. Examples are a unit and its alias (`ssh` and `sshd`), paths that differ by a symbolic link (`/var/run/x` and `/run/x`), and a package name with and without the host's architecture. Links that the same run creates are also resolved.",
-        "Packages are compared individually by name. Virtual packages such as `mail-transport-agent` are not compared, and neither are settings that a step ignores with its `drift` block.",
-        "With `-engine`, Conn3x checks the whole plan. When you run OpenTofu or Terraform directly, the check covers only the instances of one provider configuration. The error then lists the kind, object and settings of both instances, and the engine adds the address of the later one.",
+        "Different names can refer to the same object on a host. Examples are a unit and its alias (`ssh` and `sshd`), paths that differ by a symbolic link (`/var/run/x` and `/run/x`), and a package name with and without the host's architecture. Conn3x also takes into account symbolic links that will be created in the same run.",
+        "To detect conflicts between `package` steps, Conn3x compares each package by name. It skips virtual packages such as `mail-transport-agent`. It also skips settings that a step ignores in its `drift` block.",
+        "With `-engine`, Conn3x checks the whole plan. When you run OpenTofu or Terraform directly, the check covers only the instances of one provider configuration. The error then describes both instances, but shows the address of only the second one.",
       ],
     },
     {
@@ -115,10 +115,10 @@ step "ready" {
       codes: ["handler-would-miss-removal"],
       title: "A handler would run before a pending removal",
       cause: [
-        "You deleted a step that notifies a handler, but this run selects the handler without the removal of that step. The handler would run now, and would not run again after the object is removed.",
+        "You deleted a step that notifies a handler, and this run is limited to part of the configuration. It includes the handler but not the removal of the step's object. The handler would run too early, and would not run again when the object is removed.",
       ],
       fix: [
-        "Apply the whole configuration, or postpone the handler with `-exclude`. You can also apply the removal first, by selecting the deleted step by its former name:",
+        "Apply the whole configuration, or postpone the handler with `-exclude`. Alternatively, apply the removal first. To do so, select the deleted step by name:",
       ],
       example: shell("conn3x apply -step=old_site"),
     },

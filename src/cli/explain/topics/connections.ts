@@ -20,8 +20,8 @@ export const connections: Topic = {
         "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub",
       ),
       notes: [
-        "Addresses are looked up in their canonical form, so `fd00:0::2` uses the key that is recorded for `fd00::2`.",
-        "`known_hosts_file` replaces only your personal files. As in OpenSSH, `/etc/ssh/ssh_known_hosts` (`GlobalKnownHostsFile`) is still read, and new keys are never recorded there.",
+        "Conn3x normalises IP addresses before it looks up a host key, so `fd00:0::2` uses the key that is recorded for `fd00::2`.",
+        "The `known_hosts_file` setting replaces only your personal known hosts files. As in OpenSSH, `/etc/ssh/ssh_known_hosts` (`GlobalKnownHostsFile`) is still read, and new keys are never recorded there.",
         "If a `@revoked` line or `RevokedHostKeys` applies to a new host, `accept-new` first fetches the host's certificate on a separate connection. It refuses the host if the certificate's key or authority is revoked.",
       ],
     },
@@ -53,7 +53,7 @@ export const connections: Topic = {
       ],
       example: shell("ssh -v -i ~/.ssh/id_ed25519 deploy@web1.example.com true"),
       notes: [
-        "If the message reports a prompt that Conn3x did not respond to, the host requested something other than the password, such as a second factor or a replacement for an expired password.",
+        "If the message mentions an unanswered prompt, the host prompted for something other than the password. For example, it may require a second factor, or a new password because the old one has expired.",
         "If the message reports that a key was accepted, the key is correct, but `AuthenticationMethods` on the host requires a second factor.",
       ],
     },
@@ -71,7 +71,7 @@ export const connections: Topic = {
   private_key_file = "/home/alice/.ssh/id_ed25519"
 }`),
       notes: [
-        "An import uses the login of its step if the import ID has the same address. When you run OpenTofu or Terraform directly, an import uses only the ID, the `ssh` block of the provider, and `ssh_config`. In that case, copy the key and port from the circuit to one of those places, or skip the import and let a plan adopt the object. An object that is already in the desired state never needs an import.",
+        "An import uses the login settings of the target step if the import ID contains the same host address as that step. When you run OpenTofu or Terraform directly, an import uses only the ID, the `ssh` block of the provider, and `ssh_config`. In that case, copy the key and port from the circuit to one of those places, or skip the import and let a plan adopt the object. An object that is already in the desired state never needs an import.",
       ],
     },
     {
@@ -108,7 +108,7 @@ export const connections: Topic = {
         "Conn3x has a built-in SSH client that reads `~/.ssh/config`. The file contains a keyword that this client does not support, so the keyword has no effect.",
       ],
       fix: [
-        'No action is required if the connection works. To skip the file entirely, set `ssh_config_file = "none"`. If the host is only reachable with the keyword, use your system\'s `ssh` program, which supports the whole file:',
+        'No action is required if the connection works. To skip the file entirely, set `ssh_config_file = "none"`. If the connection depends on that keyword, use your system\'s `ssh` program, which supports the whole file:',
       ],
       example: hcl(`ssh {
   transport = "openssh"
@@ -129,7 +129,7 @@ export const connections: Topic = {
       codes: ["command-timeout"],
       title: "A command or query timed out",
       cause: [
-        "A command exceeded the `timeout` of its step or the `command_timeout` of the `ssh` block, or one of Conn3x's own requests exceeded its built-in time limit. A host that was too slow is not read again in the same run, and its stored state is kept.",
+        "A command exceeded the `timeout` of its step or the `command_timeout` of the `ssh` block, or one of Conn3x's own requests exceeded its built-in time limit. If reading a host times out, Conn3x uses its stored state and does not read it again in the same run.",
       ],
       fix: [
         "Check whether the host is overloaded or the command is stuck. If the work needs more time, increase the step's `timeout`, or set a limit in seconds for the host:",
@@ -143,7 +143,7 @@ export const connections: Topic = {
       codes: ["host-output-too-large"],
       title: "The host sent too much output",
       cause: [
-        "A response is limited to 16 MiB, or to the size of the requested content if that is larger. The same limit applies to unrequested data on a connection. A command that prints more fails.",
+        "Conn3x accepts at most 16 MiB in one response from a host, unless it has requested larger content. The limit also applies to data that the host sends without a request. A command fails if its output exceeds the limit.",
         "If the error concerns the whole host, the server may not be sshd, or the host may be compromised. Conn3x sends no further requests to it in this run.",
       ],
       fix: ["Redirect the output of a verbose command to a file on the host:"],
@@ -184,7 +184,7 @@ export const connections: Topic = {
       ],
       fix: ["List the machine only once in `hosts`. To find hosts that share a machine ID, run:"],
       example: shell("conn3x run -- cat /etc/machine-id"),
-      notes: ["Ports that are forwarded on your own machine (`127.0.0.1`) are not compared."],
+      notes: ["This check skips hosts that you reach through a forwarded port on `127.0.0.1`."],
     },
     {
       codes: ["removed-host-unreachable"],
@@ -193,7 +193,7 @@ export const connections: Topic = {
         "You removed a host from `hosts`, so Conn3x plans to destroy its objects. The host is unreachable, so the apply will fail.",
       ],
       fix: [
-        "If the outage is temporary, apply when the host is back. If the host is gone permanently, remove each of its instances with `conn3x state rm ADDRESS`. To forget all removed hosts that are unreachable, add this argument to the circuit:",
+        "If the outage is temporary, apply when the host is back. If the host is gone permanently, remove each of its instances with `conn3x state rm ADDRESS`. To drop removed hosts from the state automatically when they are unreachable, add this argument to the circuit:",
       ],
       example: hcl('on_host_gone = "forget"'),
     },

@@ -8,7 +8,7 @@ export const safety: Topic = {
       title: "A change to SSH access was not confirmed",
       cause: [
         "Changes to sshd or the firewall can lock you out, so Conn3x starts a rollback timer on the host and confirms the change with a second login. If that login fails, Conn3x rolls the change back. If the original connection is also lost, the host rolls it back when the timer expires, which takes at least twice `connect_timeout`.",
-        "Another run that reads the host while the timer is running warns about an unconfirmed change. In that case, wait a minute and plan again.",
+        "If another run reads the host before the rollback timer expires, it warns about an unconfirmed change. In that case, wait a minute and plan again.",
       ],
       fix: [
         "The error shows why the second login failed and whether the rollback succeeded. Make sure that the new settings still allow Conn3x's user, authentication method and port. For example, authorize a key before you disable passwords, and allow the SSH port before you enable a firewall. To check that the host is reachable again, run:",
@@ -22,7 +22,7 @@ export const safety: Topic = {
         "The plan changes something that Conn3x's own login depends on, such as the user account, its authorized key, its sudo rule, the SSH service or a firewall rule. Later runs may be unable to log in or to escalate privileges. This warning does not stop the apply, and you should not rely on an automatic rollback.",
       ],
       fix: [
-        "Replace a login in two applies. First create the new user or key. Then switch the `ssh` block to it, test the login, and only afterwards remove the old access:",
+        "To change the login safely, apply twice. First create the new user or key. Then switch the `ssh` block to it, test the login, and only afterwards remove the old access:",
       ],
       example: shell("conn3x run -- id"),
       guide: "security.md",
@@ -31,20 +31,20 @@ export const safety: Topic = {
       codes: ["unsafe-path", "unsafe-file-overwrite"],
       title: "Another user can modify the path",
       cause: [
-        "A user other than root and the effective user can write to a directory in the path, or owns one of its parents. That user could replace an entry at any time, for example with a link to `/etc/shadow`, and so redirect a privileged read or write. Conn3x uses open files and directories to prevent this, and refuses the operations that it cannot protect:",
-        "- It does not follow a symbolic link that is in such a directory or belongs to another user. Use the link's target as the path, or let root own the link and its directory. A link at the end of a path also requires `follow = true`.",
-        "- It does not read or write a file with multiple hard links in such a directory. Remove the file.",
-        "- It refuses `unsafe_write`. Remove that setting, so that the file is replaced atomically.",
-        "- It refuses a `line` step for a file whose owner differs from the directory's owner. Change the owner or move the file. Such a file is compared by its hash, and its content is only shown if it is world-readable.",
-        "- It does not follow a path from one unprivileged user's directory into another's.",
+        "A user other than root and the effective user can write to a directory in the path, or owns one of its parents. That user could replace an entry at any time, for example with a link to `/etc/shadow`, and so redirect a privileged read or write. To prevent this, Conn3x works through open file descriptors instead of paths. It refuses operations that cannot be protected in this way:",
+        "- Conn3x does not follow a symbolic link that another user owns or can replace. Use the link's target as the path, or let root own the link and its directory. A link at the end of a path also requires `follow = true`.",
+        "- Conn3x does not read or write a file that has multiple hard links if another user can modify its directory. Remove the file.",
+        "- Conn3x refuses `unsafe_write` on a path that another user can modify. Remove that setting, so that the file is replaced atomically.",
+        "- Conn3x refuses a `line` step for a file whose owner differs from the directory's owner. Change the owner or move the file. Other steps compare such a file by its hash, and show its content only if it is world-readable.",
+        "- Conn3x does not follow a path that passes through the directories of two different unprivileged users.",
         "Steps that run or install files, such as `git` and `python_environment`, refuse any path that an unprivileged user can modify, unless they run as that user.",
       ],
       fix: [
-        "- If a checkout or environment is in an application user's home directory, set `owner` to that user. For an existing one, run `chown -R` on it first.",
-        "- If an environment that belongs to root installs requirements from a user's checkout, set the same `owner` on both steps, or let root own the checkout. Any user's environment can install from root's checkout.",
+        "- If a Git checkout or Python environment is in an application user's home directory, set `owner` to that user. If the checkout or environment already exists, run `chown -R` on it first.",
+        "- If a root-owned Python environment installs requirements from another user's Git checkout, set the same `owner` on both steps, or make root the owner of the checkout. Installing from a root-owned checkout is always allowed.",
         "- If the `url` of a `git` step is a repository in a user's home directory, set `owner` to that user, or access the repository over SSH.",
-        "- If a commit changes files in a subdirectory that belongs to another user, such as `storage`, stop tracking those files and create the subdirectory with a `directory` step. To deploy that commit, give the subdirectory to the checkout's owner for one apply.",
-        '- If `local_changes = "discard"` has edits to revert in such a checkout, revert them manually with `git checkout -- FILE`.',
+        "- If a commit changes files in a subdirectory that belongs to another user, such as `storage`, stop tracking those files and create the subdirectory with a `directory` step. To deploy that commit, temporarily change the owner of the subdirectory to the owner of the checkout.",
+        '- If a checkout contains another user\'s subdirectory, `local_changes = "discard"` cannot revert local edits. Revert them manually with `git checkout -- FILE`.',
         "- If the write access is not needed, check that the files have not been tampered with. Then remove the access with `chown`, `chmod go-w` or `setfacl -b`.",
         "To see who can write to each part of a path, run these commands on the host:",
       ],
@@ -103,16 +103,16 @@ export const safety: Topic = {
         "The `filesystem`, `swap`, `lvm` and `mount` steps record the UUIDs of their devices and volumes, because a name such as `/dev/sdb` can refer to another disk after a reboot. The configured device now has a different UUID, or the recorded UUID is on another device. No disk was changed.",
       ],
       fix: [
-        "- If the disk has a new name, update `device`, `path`, `devices` or `source`. Names in `/dev/disk/by-id` are stable. For `filesystem` and `swap`, the new name forces replacement. If that would delete the old object, the error remains until you also run `conn3x state rm`.",
+        "- If the disk has a new name, update `device`, `path`, `devices` or `source`. Names in `/dev/disk/by-id` are stable. For `filesystem` and `swap`, the new name forces replacement. If the replacement would delete the old file system or swap area, the error persists until you also run `conn3x state rm`.",
         "- If you replaced or formatted the disk on purpose, run `conn3x state rm`. The next apply adopts or formats the new disk, so first remove any `overwrite` setting that you no longer need.",
         "- If you are removing the step, run `conn3x state rm` and delete the step from the configuration.",
         "List the devices with their UUIDs, find the address of the instance, and remove it from the state if necessary:",
       ],
       example: shell("conn3x run -limit=db1 -- lsblk -fp", "conn3x state list", "conn3x state rm ADDRESS"),
       notes: [
-        "If you run OpenTofu directly, use `tofu state rm`. Neither command edits `/etc/fstab`, so delete the line of a `swap` or `mount` step that is no longer configured under that name.",
-        "While a disk is detached, the state keeps its UUIDs, and `filesystem`, `swap` and `lvm` report `device_missing` as drift. `conn3x destroy` then removes the step and its `/etc/fstab` entry, and the data stays on the disk. A `mount` step, or an `lvm` step without `devices`, also needs `conn3x state rm` if an earlier step recreates its missing file system or volume group.",
-        "A blank disk is formatted again if the recorded UUID is not on any other device. `swap` and `mount` record no UUID for files, zram, `/dev/mapper` and `/dev/disk/by-*` (except `by-path`). `mount` also records no UUID with the `noauto` option.",
+        "If you run OpenTofu directly, use `tofu state rm`. Removing an instance from the state does not edit `/etc/fstab`. If a `swap` or `mount` step no longer uses the old device name, delete the old line manually.",
+        "While a disk is detached, the state keeps its UUIDs, and `filesystem`, `swap` and `lvm` report `device_missing` as drift. `conn3x destroy` then removes the step and its `/etc/fstab` entry, and the data stays on the disk. If an earlier step recreates the missing file system of a `mount` step, run `conn3x state rm` for the `mount` step. Do the same for an `lvm` step without `devices` if its volume group is recreated.",
+        "A blank disk is formatted again if the recorded UUID is not on any other device. The `swap` and `mount` steps do not record a UUID for regular files, zram devices, or paths in `/dev/mapper` and `/dev/disk/by-*` (except `by-path`). A `mount` step with the `noauto` option does not record one either.",
       ],
     },
     {
@@ -120,7 +120,7 @@ export const safety: Topic = {
       title: "A file system could not be mounted at boot",
       cause: [
         "If a local file system in `/etc/fstab` cannot be mounted, systemd boots into emergency mode without sshd. A `mount` step therefore fails, and leaves `/etc/fstab` unchanged, if the source is missing, has a different type, or cannot be mounted with the configured options.",
-        "This also applies with `mounted = false`. Conn3x then tests the entry in a private mount namespace, read-only if possible.",
+        "The step checks the `/etc/fstab` entry even if `mounted = false`. In that case, it mounts the file system in a private mount namespace, read-only if possible.",
       ],
       fix: [
         "Correct `source`, `type` or `options`. If the host may boot without the mount, add the option `nofail` or `noauto` and set `mounted = false`. A missing source is then only a warning. To list the devices and their types, run:",
@@ -137,7 +137,7 @@ export const safety: Topic = {
         "`-untrusted` is for configurations that you have not reviewed, such as pull requests. It refuses commands that change hosts or the state, and steps or data sources that would run scripts on a host or read arbitrary files from it during the plan. It also refuses `-ask-become-pass`, because the checkout could send the password to any server.",
       ],
       fix: [
-        "Do not remove the option from a job that runs unreviewed changes. Use the checks that do not connect to hosts, and plan without the option after you have reviewed the change:",
+        "Do not remove `-untrusted` from a CI job that runs unreviewed changes. Run only the checks that do not connect to hosts. After you have reviewed the change, you can plan without `-untrusted`:",
       ],
       example: shell("conn3x -chdir=pr validate -untrusted", "conn3x -chdir=pr lint -untrusted"),
       guide: "guides/pull-requests.md",

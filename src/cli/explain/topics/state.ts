@@ -20,7 +20,7 @@ export const state: Topic = {
       codes: ["state-write-failed"],
       title: "The state could not be saved",
       cause: [
-        "The disk is full or read-only, or the backend rejected the state. The message contains the reason. Conn3x starts no new operations after such a failure, and completed changes are recorded in the local journal as far as it could be written.",
+        "The disk is full or read-only, or the backend rejected the state. The message contains the reason. Conn3x starts no new operations after such a failure. Completed changes are recorded in a local journal file, unless writing that file also failed.",
         "If a remote backend fails at the end of a run, Conn3x also writes the complete state to `errored.tfstate`.",
       ],
       fix: [
@@ -36,7 +36,7 @@ export const state: Topic = {
         "An earlier run could not save its state, and left its changes in the journal and in `errored.tfstate`. Conn3x has now recovered them from the journal.",
       ],
       fix: [
-        "Delete the file. It may contain secrets, and pushing it later would discard newer changes from the state:",
+        "Delete `errored.tfstate`. It may contain secrets, and pushing it later would discard newer changes from the state:",
       ],
       example: shell("rm errored.tfstate"),
     },
