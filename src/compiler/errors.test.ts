@@ -444,7 +444,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects a dependency on a later step": {
     text: inCircuit(`  ${validStep("a", "depends_on = [«step.b»]")}\n  ${validStep("b")}`),
     summary: 'Invalid dependency on "step.b"',
-    detail: "Only later steps",
+    detail: "only by steps and modules that come after it",
   },
   "rejects a circuit that depends on itself": {
     text: inCircuit("  depends_on = [«circuit.web»]"),

@@ -245,7 +245,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects host.facts in the login of a circuit": {
     text: inCircuit(`  ssh {\n    user = «host.facts».os\n  }\n  ${validStep("a")}`),
     summary: '"host.facts" cannot be used to log in',
-    detail: "after the login",
+    detail: "after Conn3x logs in to the host",
   },
   "rejects an unknown fact": {
     text: step("    when = host.facts.«oss» == 1"),

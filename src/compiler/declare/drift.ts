@@ -23,7 +23,7 @@ export function checkDrift(drift: Block, kind: KindDeclaration, report: Report):
       errorDiagnostic(
         "unsupported-drift-setting",
         `"drift" is not supported for "${kind.name}"`,
-        "This kind does not read any of its settings from the host, so it cannot detect drift. Remove the block.",
+        "This kind of step does not read any of its settings from the host, so it cannot detect drift. Remove the block.",
         { range: drift.header },
       ),
     );

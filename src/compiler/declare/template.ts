@@ -37,7 +37,7 @@ function isSecret(attribute: Attribute | undefined, report: Report): boolean {
   const { expression } = attribute;
   if (expression.kind === "keyword") return expression.value === true;
   const detail =
-    "This argument determines which setting of the file receives the rendered template, so it cannot be an expression. Use true or false.";
+    "This argument determines whether the rendered template is treated as secret content, so it cannot be an expression. Use true or false.";
   report(
     errorDiagnostic("literal-required", '"secret" must be a literal value', detail, { range: expression }),
   );

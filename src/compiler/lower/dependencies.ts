@@ -103,7 +103,7 @@ function resolveDependency(
       ? fail(
           "invalid-dependency",
           `Invalid dependency on "step.${name}"`,
-          "Only later steps and modules in the same circuit can depend on a step. Reorder them, or remove the dependency.",
+          "A step can be listed in depends_on only by steps and modules that come after it in the same circuit. Move the step earlier, or remove the dependency.",
         )
       : fail(
           "unknown-step",
@@ -118,7 +118,7 @@ function resolveDependency(
       : fail(
           "invalid-dependency",
           `Invalid dependency on "module.${name}"`,
-          "Only later steps and modules in the same circuit can depend on this module. Reorder them, or remove the dependency.",
+          "A module in a circuit can be listed in depends_on only by steps and modules that come after it in that circuit. Move the module earlier, or remove the dependency.",
         );
   }
   return root === "handler"

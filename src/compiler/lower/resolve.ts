@@ -131,7 +131,7 @@ function resolveModule(
   if (!circuit.calls.some((call) => call.name === name)) return undefined;
   if (modules === undefined) {
     const detail =
-      "The module runs after the login, so its outputs are not available yet. Use a variable or a local value instead.";
+      "The module runs after Conn3x logs in to the host, so its outputs cannot be used in the connection settings. Use a variable or a local value instead.";
     return reportUnavailable(
       { code: "reference-not-allowed", summary: `Module "${name}" cannot be used to log in`, detail },
       range,

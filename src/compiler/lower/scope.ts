@@ -104,7 +104,7 @@ export const createForEachScope = (base: ScopeBase): Scope => ({
     code: "reference-not-allowed",
     summary: '"each" cannot be used in for_each',
     detail:
-      'The "each" object is defined by for_each, so it is not available in that expression. Use "host" to refer to the current host.',
+      'The "each" object is defined by for_each, so it cannot be used in the for_each expression itself. Use "host" to refer to the current host.',
   },
 });
 
@@ -127,7 +127,8 @@ export const createSecretScope = (base: Pick<ScopeBase, "circuit" | "where">, ow
   facts: {
     code: "reference-not-allowed",
     summary: '"host.facts" cannot be used to log in',
-    detail: "Facts are gathered after the login. Put the values that the login needs in the host's vars.",
+    detail:
+      "Facts are gathered after Conn3x logs in to the host, so the connection settings cannot use them. Put the required values in the host's vars instead.",
   },
 });
 
@@ -144,6 +145,7 @@ export const createCircuitScope = (member: Scope): Scope => ({
   facts: {
     code: "reference-not-allowed",
     summary: '"host.facts" cannot be used to log in',
-    detail: "Facts are gathered after the login. Put the values that the login needs in the host's vars.",
+    detail:
+      "Facts are gathered after Conn3x logs in to the host, so the connection settings cannot use them. Put the required values in the host's vars instead.",
   },
 });

@@ -94,7 +94,7 @@ const analyzerWarning = ({ name, range }: AnalyzerBlock): Diagnostic =>
   warningDiagnostic(
     "analyzers-require-embedded-engine",
     "OpenTofu does not run analyzers",
-    `Plain OpenTofu and Terraform create plans without running analyzer "${name}". To run it, use conn3x plan -engine=tofu.`,
+    `Plain OpenTofu and Terraform create plans without running analyzer "${name}". To run it, use "conn3x plan -engine=tofu".`,
     { range },
   );
 

@@ -224,7 +224,7 @@ function noConfigurationError(directory: string, compiled: readonly string[]): D
     "No configuration files",
     compiled.length === 0
       ? `No .circuit.hcl, .tf or .tofu files (or their .json variants) were found in ${where}.${advice}`
-      : `Only generated files remain in ${where}: ${compiled.join(", ")}. Restore the circuit files, or run conn3x compile to remove the generated files.`,
+      : `Only generated files remain in ${where}: ${compiled.join(", ")}. Restore the circuit files, or run "conn3x compile" to remove the generated files.`,
   );
 }
 

@@ -69,7 +69,7 @@ export async function checkReadyMade(name: string, range?: SourceRange): Promise
   const detail =
     names.length === 0
       ? `The directory ${readyMadeDirectory(".")} is missing or empty. Reinstall Conn3x.`
-      : `Conn3x does not include a circuit named ${quoted(name)}.${didYouMean(name, names)} Run conn3x circuits list to see the available circuits.`;
+      : `Conn3x does not include a circuit named ${quoted(name)}.${didYouMean(name, names)} Run "conn3x circuits list" to see the available circuits.`;
   return errorDiagnostic(
     "unknown-ready-made-circuit",
     "Unknown ready-made circuit",
