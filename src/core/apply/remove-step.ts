@@ -126,7 +126,7 @@ const writtenByAnotherWarning = ({ login }: Session, kind: AnyStepKind, prior: P
   warningDiagnostic(
     "object-not-deleted",
     "Object was not deleted",
-    `${kind.id.of(prior)} on ${login.host} was kept, because this run has just written it for another step or for this step's replacement. Only the old entry was removed from the state.`,
+    `${kind.id.of(prior)} on ${login.host} was kept, because another step or the replacement of this step wrote the same object earlier in this run. The old instance was only removed from the state.`,
   );
 
 const incompleteRemovalWarning = (kind: AnyStepKind, prior: PlainObject): Diagnostic =>

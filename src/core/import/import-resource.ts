@@ -153,7 +153,7 @@ function loginForCircuitHost({ configured }: Context, circuit: string, host: str
     throw importFailure(
       "invalid-import-id",
       "Invalid import ID",
-      `The connection settings for ${login} are not available. Either no circuit named ${circuit} has a host ${host} whose login is known before apply, or OpenTofu or Terraform was run directly instead of through conn3x. Specify the host by its address instead: ssh://USER@ADDRESS:PORT/IDENTITY.`,
+      `The connection settings for ${login} are not available. This form of ID requires a circuit named ${circuit} with a host ${host} whose connection settings are known before apply. It does not work if you run OpenTofu or Terraform directly instead of through conn3x. Specify the host by its address instead: ssh://USER@ADDRESS:PORT/IDENTITY.`,
     );
   }
   return ssh;

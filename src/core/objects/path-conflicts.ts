@@ -97,7 +97,7 @@ function overwrittenEditError(writer: PathClaim, editor: PathClaim): Diagnostic 
   const path = [writer, editor].some(hasSensitivePath) ? "a file" : describePath(editor, writer);
   const advice =
     "content_base64" in writer.holder.type.schema.attributes
-      ? 'Add the line to the content, or mark the content as externally managed with drift { ignore = ["content"] } (or "source").'
+      ? 'Make the change in the step that writes the whole file, or add drift { ignore = ["content"] } to that step. If that step sets "source", ignore "source" instead.'
       : "Make the change in the step that writes the whole file, or use another file.";
   return errorDiagnostic(
     "conflicting-file-contents",

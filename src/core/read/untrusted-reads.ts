@@ -37,7 +37,7 @@ export const restrictReads = (reader: FactReader): FactReader => ({
         : reader.read(session, kind, object, look);
     if (runsScript(kind))
       throw untrustedFailure(
-        `Planning ${kind.type} would run a script or send a request from the untrusted configuration on the host`,
+        `Planning ${kind.type} would make the host run a script or send a request that the untrusted configuration specifies`,
       );
     if (isRemoteServer(object.login_host))
       throw untrustedFailure(
