@@ -51,7 +51,7 @@ function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
     return errorDiagnostic(
       "invalid-snapshot",
       "Invalid snapshot file",
-      `${file} is not in the format of show -json. Create a state snapshot with conn3x show -json, or a plan snapshot with conn3x plan -plan-json=FILE.`,
+      `${file} is not in the format of "show -json". Create a state snapshot with "conn3x show -json", or a plan snapshot with "conn3x plan -plan-json=FILE".`,
     );
   const stored = listModuleResources(objectAt(objectAt(json, "values"), "root_module")).map((resource) => ({
     resource,

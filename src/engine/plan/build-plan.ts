@@ -237,7 +237,7 @@ export function checkReplaceAddresses(
     .map((address) => {
       const near = findClosestName(address, known);
       const hint =
-        near === undefined ? "Run conn3x state list to see the available addresses." : suggestText(near);
+        near === undefined ? 'Run "conn3x state list" to see the available addresses.' : suggestText(near);
       return errorDiagnostic(
         "replace-address-not-found",
         "Address for -replace not found",

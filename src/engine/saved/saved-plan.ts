@@ -91,7 +91,7 @@ export async function readSavedPlan(path: string): Promise<ReadSavedPlanResult> 
       problem: errorDiagnostic(
         "plan-read-failed",
         "Failed to read plan file",
-        `${path}: ${systemErrorText(error)}. To create a plan file, run conn3x plan -out=FILE.`,
+        `${path}: ${systemErrorText(error)}. To create a plan file, run "conn3x plan -out=FILE".`,
       ),
     };
   }
@@ -108,7 +108,7 @@ export async function readSavedPlan(path: string): Promise<ReadSavedPlanResult> 
       ),
     };
   if (json?.conn3x_plan === undefined)
-    return { problem: invalidPlanError(path, "The file was not created by conn3x plan -out.") };
+    return { problem: invalidPlanError(path, 'The file was not created by "conn3x plan -out".') };
   if (json.conn3x_plan !== formatVersion)
     return {
       problem: invalidPlanError(

@@ -59,7 +59,7 @@ export function runOnceWarnings(
         ? []
         : warning(
             "which is not selected",
-            `The selected hosts will be applied without this step. If they depend on it, apply ${host} first.`,
+            `This run will skip the step. If the selected hosts depend on it, apply the configuration to ${host} first.`,
           );
     }
     const other = findOtherEnabledHost(step, host, loaded, scopes);

@@ -41,7 +41,7 @@ test("excludes other runs until the lock is released, and leaves no files behind
   const second = await lockState(request());
   expect(second.lock).toBeUndefined();
   expect(second.problem?.summary).toBe("Error acquiring the state lock");
-  expect(second.problem?.detail).toContain(`conn3x force-unlock ${lock!.info.ID} or delete `);
+  expect(second.problem?.detail).toContain(`conn3x force-unlock ${lock!.info.ID}" or delete `);
   await lock!.release();
   const third = await lockState(request());
   expect(third.lock).toBeDefined();

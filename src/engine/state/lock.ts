@@ -252,6 +252,6 @@ const lockFailedError = (path: string, error: Error): Diagnostic =>
 function lockHeldError(path: string, info: Partial<LockInfo> | undefined): Diagnostic {
   return stateLockedError(
     formatLockInfo(info, `The lock file ${path} exists, but does not identify the lock holder.`),
-    `If you are sure that the process is no longer running, ${info?.ID === undefined ? "" : `run conn3x force-unlock ${info.ID} or `}delete ${path}.`,
+    `If you are sure that the process is no longer running, ${info?.ID === undefined ? "" : `run "conn3x force-unlock ${info.ID}" or `}delete ${path}.`,
   );
 }

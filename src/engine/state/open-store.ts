@@ -88,5 +88,5 @@ const journalMismatchError = (
     "State journal does not match the state",
     `${journal} records the changes of an interrupted run, based on serial ${base.serial} of lineage ${base.lineage}. ` +
       `Another program has since written ${name}, which is now at serial ${file.serial} of lineage ${file.lineage === "" ? "none" : file.lineage}. ` +
-      "Neither was changed. Restore the older state to recover the journal's changes, or move the journal elsewhere to continue without them.",
+      "Conn3x did not change the journal or the state. Restore the older state to recover the journal's changes, or move the journal elsewhere to continue without them.",
   );

@@ -44,5 +44,5 @@ const journalMismatchError = ({ journal, name }: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-journal-read-failed",
     "Failed to read state journal",
-    `${journal} records the changes of an interrupted run, but it does not match ${name}. Run conn3x plan for details.`,
+    `${journal} records the changes of an interrupted run, but it does not match ${name}. Run "conn3x plan" for details.`,
   );

@@ -68,7 +68,7 @@ const encryptedStateError = (): StateError =>
   new StateError(
     "state-encrypted",
     "State file is encrypted",
-    "This state was encrypted by OpenTofu, and only OpenTofu can read it. Use -engine=tofu without -state in the configuration that defines the keys. If the file belongs to another directory, run tofu state pull there to get a decrypted copy.",
+    'This state was encrypted by OpenTofu, and only OpenTofu can read it. Use -engine=tofu without -state, in the directory whose configuration defines the encryption keys. If the file belongs to another directory, run "tofu state pull" there to get a decrypted copy.',
   );
 
 function checkVersion(version: unknown): void {

@@ -52,6 +52,6 @@ function addressNotFoundError(address: string, known: Iterable<string>): Diagnos
   return errorDiagnostic(
     "address-not-in-state",
     "Address not found in state",
-    `${address} is not in the state.${near === undefined ? "" : ` ${suggestText(near)}`}${quotes} Run conn3x state list to see the available addresses.`,
+    `${address} is not in the state.${near === undefined ? "" : ` ${suggestText(near)}`}${quotes} Run "conn3x state list" to see the available addresses.`,
   );
 }

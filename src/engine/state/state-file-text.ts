@@ -54,5 +54,5 @@ const emptyStateFileError = (path: string): Diagnostic =>
     "state-file-empty",
     "State file is empty",
     `${path} is empty, but ${path}.backup contains a state. A full or failing disk, or another program, may have truncated the file. Unlike OpenTofu, Conn3x does not treat this as a new state, because it would then create every object again. ` +
-      `No files were changed. Restore the backup with cp ${path}.backup ${path}, and run a plan to detect any later changes. To start with an empty state instead, delete both files.`,
+      `No files were changed. Restore the backup with "cp ${path}.backup ${path}", and run a plan to detect any later changes. To start with an empty state instead, delete both files.`,
   );

@@ -233,7 +233,7 @@ describe("a saved plan", () => {
     expect((await conn3x("apply", "key")).stderr).toContain("Invalid plan file key");
     const { stderr } = await conn3x("show", "none");
     expect(stderr.replace(/\s+/g, " ")).toContain(
-      "none: no such file or directory. To create a plan file, run conn3x plan -out=FILE.",
+      'none: no such file or directory. To create a plan file, run "conn3x plan -out=FILE".',
     );
   });
 });

@@ -88,7 +88,7 @@ describe("a misspelt host setting", () => {
         '{ web1 = { address = "a", prt = 1 }, web2 = { address = "b", user = "x" }, web3 = { address = "c", rack = 7 } }',
     });
     expect(lines(found.values)).toEqual([
-      'Unknown setting "prt" | Hosts have no setting with this name, and the type of the variable that defines the host discards it. Did you mean "port"? | web1 | var.fleet',
+      'Unknown setting "prt" | Hosts have no setting with this name. The value is discarded because the host is defined in a variable whose type does not declare this attribute. Did you mean "port"? | web1 | var.fleet',
       'Host setting "user" dropped by type conversion | The host is defined in a variable whose type does not declare this attribute, so the value is discarded. Add user = optional(…) to the variable\'s type. | web2 | var.fleet',
     ]);
   });

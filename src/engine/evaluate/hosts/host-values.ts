@@ -141,7 +141,7 @@ class HostValidator {
             : `Unknown setting ${quoted(setting)}`,
           known
             ? `The host is defined in a variable whose type does not declare this attribute, so the value is discarded. Add ${setting} = optional(…) to the variable's type.`
-            : `Hosts have no setting with this name, and the type of the variable that defines the host discards it. ${suggestName(near!)}`,
+            : `Hosts have no setting with this name. The value is discarded because the host is defined in a variable whose type does not declare this attribute. ${suggestName(near!)}`,
           { ...this.#location(name, setting), range: this.#ranges.settingName(name, setting) },
         ),
       );

@@ -86,7 +86,7 @@ function findWhenErrors(
   const found = validationErrors.filter(({ range }) => isInside(range!));
   if (found.length > 0) return found;
   const which = ranges.length === 1 ? "this module" : "this module, or of an enclosing module,";
-  const detail = `The "when" condition of ${which} cannot be evaluated with the facts and step results of at least one host. Run conn3x plan without -engine to see the cause.`;
+  const detail = `The "when" condition of ${which} cannot be evaluated with the facts and step results of at least one host. Run "conn3x plan" without -engine to see the cause.`;
   return [
     errorDiagnostic("module-condition-failed", 'Failed to evaluate "when" of a module', detail, {
       range: ranges.at(-1)!,

@@ -184,7 +184,7 @@ function unselectedStepsError(unselected: readonly PlannedChange[], names: Selec
   const advice =
     selectsIndividualSteps(names) && names.withEarlier !== true
       ? "Add -with-earlier to include these steps"
-      : "Exclude the steps that follow them too, apply them first";
+      : "Apply these steps first, exclude the later steps as well";
   return errorDiagnostic(
     "selection-too-broad",
     "External engine would exceed the selection",

@@ -160,5 +160,5 @@ const findIneffectiveSettings = (configuration: Configuration): readonly Diagnos
 const rolloutNotSavableError = errorDiagnostic(
   "rollout-plan-not-savable",
   "Cannot save a plan with a rollout",
-  "With an external engine, each host batch is planned separately just before it is applied, so a rollout cannot be saved as one plan. Run conn3x apply without a plan file.",
+  'With an external engine, each host batch is planned separately just before it is applied, so a rollout cannot be saved as one plan. Run "conn3x apply" without a plan file.',
 );

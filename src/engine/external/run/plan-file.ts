@@ -76,7 +76,7 @@ export async function readEnginePlan(path: string): Promise<ReadEnginePlanResult
       problem: errorDiagnostic(
         "plan-read-failed",
         "Failed to read plan file",
-        `${path}: ${systemErrorText(error)}. To create a plan file, run conn3x plan -out=FILE.`,
+        `${path}: ${systemErrorText(error)}. To create a plan file, run "conn3x plan -out=FILE".`,
       ),
     };
   }

@@ -72,7 +72,7 @@ function retainedObjectWarning({ address, holder }: RetainedObject): Diagnostic 
   const rename = detectRename({ address, holder });
   const detail =
     address === holder
-      ? `The old object of ${displayNameFromAddress(address)} and its replacement, ${displayNameFromAddress(holder)}, are the same object on the host. It will be updated and will not be deleted afterwards.`
+      ? `${displayNameFromAddress(address)} is being replaced, but the old and new instances manage the same object on the host. The object will be updated and will not be deleted afterwards.`
       : `${displayNameFromAddress(address)} is being removed, but ${displayNameFromAddress(holder)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : movedBlockHint(rename)}`;
   return warningDiagnostic(
     "object-not-deleted",

@@ -135,7 +135,7 @@ export const goneHostWarning = (subject: InstanceSubject, forgets: boolean): Dia
 
 /** Returns the sentences that explain how to deal with a removed host that is unreachable. */
 export const goneHostAdvice = ({ host, circuit }: InstanceSubject): string =>
-  `Make ${host} reachable for one more apply. If the host no longer exists, remove its objects from the state with conn3x state rm, with a removed block that sets destroy = false, or with on_host_gone = "forget" in circuit ${circuit}.`;
+  `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm", add a removed block that sets destroy = false, or set on_host_gone = "forget" in circuit ${circuit}.`;
 
 const unreachableHostWarning = (subject: InstanceSubject): Diagnostic =>
   warningDiagnostic(

@@ -109,7 +109,7 @@ function checkStatePath(path: string, access: Access): Diagnostic | undefined {
 }
 
 const trustedCopyAdvice =
-  "Run conn3x state pull in a trusted checkout, save the output outside this one, and pass it with -state=PATH.";
+  'Run "conn3x state pull" in a trusted checkout, save the output to a file outside the untrusted checkout, and pass that file with -state=PATH.';
 
 const untrustedBackendError = errorDiagnostic(
   "untrusted-remote-backend",
@@ -148,12 +148,12 @@ const initRequiredError = (change: BackendChange, { type }: BackendDeclaration):
     ? errorDiagnostic(
         "backend-init-required",
         "Backend initialization required",
-        `The ${quoted(type)} backend has not been initialised in this directory. Run conn3x init, and use -backend-config for any settings that are not in the backend block.`,
+        `The ${quoted(type)} backend has not been initialised in this directory. Run "conn3x init", and use -backend-config for any settings that are not in the backend block.`,
       )
     : errorDiagnostic(
         "backend-configuration-changed",
         "Backend configuration has changed",
-        "The backend configuration has changed since conn3x init was last run. Run conn3x init -migrate-state to copy the state to the new backend, or conn3x init -reconfigure to use the new backend without copying.",
+        'The backend configuration has changed since "conn3x init" was last run. Run "conn3x init -migrate-state" to copy the state to the new backend, or "conn3x init -reconfigure" to use the new backend without copying.',
       );
 
 /** Returns a placeholder backend on which every operation fails with the given error. */

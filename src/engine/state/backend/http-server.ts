@@ -90,7 +90,7 @@ function createHttpServer(settings: HttpSettings): StateServer {
       throw new BackendError(
         title.code,
         title.summary,
-        `${detail} If the state is still locked, run conn3x force-unlock ${info.ID}.`,
+        `${detail} If the state is still locked, run "conn3x force-unlock ${info.ID}".`,
       );
     }
   }
@@ -163,7 +163,7 @@ const describeLockHolder = (info: Partial<LockInfo> | undefined, address: URL) =
     info,
     `The state is locked, but ${formatSafeUrl(address)} did not report the lock holder.`,
   ),
-  remedy: `If you are sure that the process is no longer running, run conn3x force-unlock ${info?.ID ?? "LOCK_ID"}.`,
+  remedy: `If you are sure that the process is no longer running, run "conn3x force-unlock ${info?.ID ?? "LOCK_ID"}".`,
 });
 
 /** Returns the error for an unexpected HTTP status. The response body is omitted because it may contain secrets. */

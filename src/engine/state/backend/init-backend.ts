@@ -203,12 +203,12 @@ const migrationRequiredError = (before: StateBackend, state: StateFile, usable: 
   errorDiagnostic(
     "state-migration-required",
     "State migration required",
-    `${before.name} contains a state with ${countInstances(state)} instances, but the configuration now stores its state at ${usable.name}. Run conn3x init -migrate-state to copy the state, or conn3x init -reconfigure to use the new location without copying.`,
+    `${before.name} contains a state with ${countInstances(state)} instances, but the configuration now stores its state at ${usable.name}. Run "conn3x init -migrate-state" to copy the state, or "conn3x init -reconfigure" to use the new location without copying.`,
   );
 
 const migrationConflictError = (before: StateBackend, usable: StateBackend): Diagnostic =>
   errorDiagnostic(
     "state-migration-conflict",
     "Both backends already contain a state",
-    `${before.name} and ${usable.name} contain different states, so nothing was copied. Run conn3x init -reconfigure to use the state at ${usable.name}. To overwrite that state, run conn3x state push -force FILE afterwards.`,
+    `${before.name} and ${usable.name} contain different states, so nothing was copied. Run "conn3x init -reconfigure" to use the state at ${usable.name}. To overwrite that state, run "conn3x state push -force FILE" afterwards.`,
   );

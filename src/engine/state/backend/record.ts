@@ -69,5 +69,5 @@ const unreadableRecordError = (reason: string): Diagnostic =>
   errorDiagnostic(
     "backend-record-read-failed",
     "Failed to read saved backend settings",
-    `${path}: ${reason}. Run conn3x init -reconfigure to recreate the file.`,
+    `${path}: ${reason}. Run "conn3x init -reconfigure" to recreate the file.`,
   );

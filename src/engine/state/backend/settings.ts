@@ -71,7 +71,7 @@ export function readBodySettings(
     const { value, diagnostics } = evaluate(item.expression, scope);
     if (diagnostics.length > 0 || !isWhollyKnown(value)) {
       const detail =
-        "Backend settings must be literal values, because the state is loaded before the rest of the configuration is evaluated. To vary a setting between environments, use conn3x init -backend-config=NAME=VALUE or an environment variable.";
+        'Backend settings must be literal values, because the state is loaded before the rest of the configuration is evaluated. To vary a setting between environments, use "conn3x init -backend-config=NAME=VALUE" or an environment variable.';
       report(
         errorDiagnostic(
           "backend-setting-not-constant",

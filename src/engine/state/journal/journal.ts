@@ -221,10 +221,12 @@ export function corruptJournalError(
 ): Diagnostic {
   const aside = `${journal}.damaged`;
   const part =
-    whole > 1 ? ` To keep the entries before that line, then run head -n ${whole} ${aside} >${journal}.` : "";
+    whole > 1
+      ? ` To keep the entries before that line, run "head -n ${whole} ${aside} >${journal}" afterwards.`
+      : "";
   return errorDiagnostic(
     "state-journal-corrupt",
     "State journal is corrupt",
-    `${journal} records the changes of an interrupted run, but ${why}. No files were changed. To continue without the journal, run mv ${journal} ${aside}.${part} The next plan reads the hosts again and adopts any objects that exist but are missing from the state.`,
+    `${journal} records the changes of an interrupted run, but ${why}. No files were changed. To continue without the journal, run "mv ${journal} ${aside}".${part} The next plan reads the hosts again and adopts any objects that exist but are missing from the state.`,
   );
 }
