@@ -108,7 +108,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects the generated login setting in an ssh block": {
     text: inCircuit(`  ssh {\n    «login» = "x"\n  }\n  ${validStep("a")}`),
     summary: 'Unknown argument "login"',
-    detail: "Conn3x sets it automatically",
+    detail: "Conn3x fills in this setting automatically",
   },
   "rejects a hand-written circuit_logins if the compiler generates one": {
     text: `${inCircuit(`  ssh {\n    password = "x"\n  }\n  ${validStep("a")}`)}provider "conn3x" {\n  «circuit_logins» = {}\n}\n`,

@@ -60,7 +60,7 @@ const algorithms = (keyword: string, purpose: string): AttributeSchema =>
   string({
     optional: true,
     hostEffect: false,
-    description: `The algorithms that are allowed for ${purpose}, in the syntax of \`${keyword}\` in \`ssh_config\`. Use \`a,b\` to replace the default list, \`+a\` to add to it, \`-a\` to remove from it, or \`^a\` to prefer an algorithm. Defaults to OpenSSH's algorithms without those that use SHA-1. Allowing a weaker algorithm causes a warning.`,
+    description: `The algorithms that are allowed for ${purpose}, in the syntax of \`${keyword}\` in \`ssh_config\`. Use \`a,b\` to replace the default list, \`+a\` to add to it, \`-a\` to remove from it, or \`^a\` to prefer an algorithm. Defaults to OpenSSH's default list, excluding algorithms that use SHA-1. Allowing a weaker algorithm causes a warning.`,
     check: (list) =>
       /^(?![-+^]$)[!-+\--~]+(,[!-+\--~]+)*$/.test(list)
         ? undefined
@@ -94,7 +94,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
     sensitive: true,
     hostEffect: false,
     description:
-      "The contents of the private key, in OpenSSH or PEM format. If it is set directly on a resource, it is stored in the state. Circuits pass it through the provider's `circuit_logins` instead, so it is not stored.",
+      "The contents of the private key, in OpenSSH or PEM format. If it is set directly on a resource, it is stored in the state. If it is set in a circuit, it is not stored in the state.",
   }),
   passphrase: string({
     optional: true,
@@ -114,7 +114,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
     optional: true,
     hostEffect: false,
     description:
-      "The path of the SSH user certificate (`…-cert.pub`) on the controller. Setting it selects the `openssh` transport, as does a certificate that is found next to `private_key_file`.",
+      "The path of the SSH user certificate (`…-cert.pub`) on the controller. If this is set, Conn3x uses the `openssh` transport. It also uses that transport if it finds a certificate next to `private_key_file`.",
   }),
   agent: bool({
     optional: true,
@@ -165,7 +165,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
 /** The schema of a `bastion` block, which configures one jump host. */
 const bastionBlock: BlockSchema = {
   description:
-    "A jump host to connect through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file, and otherwise to 22 and the user of the `ssh` block. All other settings except `password`, `host_key` and the algorithms are inherited from the `ssh` block.",
+    "A jump host to connect through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` block. All other settings are inherited from the `ssh` block, except `password`, `host_key` and the algorithm lists.",
   repeated: true,
   oneOf: "jump path",
   hostEffect: false,
@@ -203,7 +203,7 @@ export const sshBlock: BlockSchema = {
       oneOf: "jump path",
       hostEffect: false,
       description:
-        "A comma-separated list of jump hosts in the `[user@]host[:port]` format of `ssh -J`, or `none` to connect directly. The jump hosts use their settings from the `ssh_config` file, and otherwise inherit the settings of this block, except `password`, `host_key` and the algorithms.",
+        "A comma-separated list of jump hosts in the `[user@]host[:port]` format of `ssh -J`, or `none` to connect directly. Each jump host uses its own settings from the `ssh_config` file. It inherits any other settings from this block, except `password`, `host_key` and the algorithm lists.",
       check: validateProxyJump,
     }),
     proxy_command: string({
@@ -223,7 +223,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        "The maximum number of times to retry a failed connection, with increasing delays and within `connect_timeout`. By default, a connection that is closed before the key exchange (for example, by a busy sshd that has reached `MaxStartups`) is retried until the timeout, and a refused connection is not retried. If a number is set, it applies to both cases. Set it to 0 to disable retries.",
+        "The maximum number of times to retry a failed connection. The delay between attempts increases, and retries stop when `connect_timeout` expires. By default, Conn3x retries only if the server closes the connection before the key exchange, as a busy sshd does when it reaches `MaxStartups`. If you set a number, Conn3x also retries refused connections. Set it to 0 to disable retries.",
       check: (count, show) =>
         Number.isInteger(count) && count >= 0
           ? undefined
@@ -239,7 +239,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        "The interval in seconds between keep-alive messages. The connection is considered lost after four intervals, when three messages have received no response. Defaults to 15, so an unresponsive host is detected within 60 seconds. Set it to 0 to disable keep-alive messages.",
+        "The interval in seconds between keep-alive messages. The connection is considered lost if the host does not respond for four intervals. Defaults to 15, so an unresponsive host is detected within 60 seconds. Set it to 0 to disable keep-alive messages.",
       check: checkSeconds,
     }),
     become: bool({

@@ -44,7 +44,7 @@ export const getSettingAdvice = (name: string): string | undefined =>
   name === "address"
     ? 'Set the address of each host in the circuit\'s "hosts" argument.'
     : name === "login"
-      ? "Conn3x sets it automatically for logins that have secrets."
+      ? "Conn3x fills in this setting automatically when a login uses a password or another secret."
       : undefined;
 
 /**

@@ -32,7 +32,7 @@ export async function findProgram(name: string, context: PluginContext): Promise
     throw pluginError(
       name,
       "is not installed",
-      `Install the program on the PATH or in one of these directories:\n  ${directories.join("\n  ")}`,
+      `Install the plug-in on the PATH or in one of these directories:\n  ${directories.join("\n  ")}`,
     );
   const path = realpathSync(found);
   const owners = [0, process.getuid?.(), statSync(context.directory).uid];

@@ -48,8 +48,8 @@ export function parseHandshake(
   if (pinned !== undefined && version !== pinned)
     throw pluginError(
       name,
-      "does not match the pinned version",
-      `The plug-in reports version ${version}, but version ${pinned} is pinned. If you trust the plug-in, run conn3x init -upgrade.`,
+      "does not match the version in the lock file",
+      `The plug-in reports version ${version}, but the lock file requires version ${pinned}. If you trust the plug-in, run "conn3x init -upgrade".`,
     );
   const address =
     network === "unix" ? parseSocketAddress(endpoint, directory) : parseLoopbackAddress(endpoint);

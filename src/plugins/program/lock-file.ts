@@ -51,7 +51,7 @@ export function readPins(directory: string): Pins {
   );
 }
 
-const repairAdvice = "Restore the file, or delete it and run conn3x init.";
+const repairAdvice = 'Restore the file, or delete it and run "conn3x init".';
 
 const isPins = (json: unknown): json is Pins => isJsonObject(json) && Object.values(json).every(isPin);
 

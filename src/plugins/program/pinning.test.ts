@@ -99,7 +99,7 @@ test("pins an executable once, and does not start a modified one until it is upg
 
   install(`${fakeProgram("", { version: "2.0.0" })}require("fs").writeFileSync("${at("ran")}", "")`);
   await expect(resolvePinnedProgram(name, context)).rejects.toThrow("does not match conn3x.lock.json");
-  await expect(pinPrograms([name], context, false)).rejects.toThrow("run conn3x init -upgrade");
+  await expect(pinPrograms([name], context, false)).rejects.toThrow('run "conn3x init -upgrade"');
   expect(existsSync(at("ran"))).toBe(false);
   await pinPrograms([name], context, true);
   expect(existsSync(at("ran"))).toBe(true);

@@ -29,7 +29,7 @@ export async function resolvePinnedProgram(
     throw pluginError(
       name,
       "is not pinned",
-      `${lockFile} has no entry for this plug-in. List it under "programs" in ${settingsFile}, and run conn3x init.`,
+      `${lockFile} has no entry for this plug-in. List it under "programs" in ${settingsFile}, and run "conn3x init".`,
     );
   if (!matchesPin(pin, program.checksum)) throw createMismatchError(program, pin);
   return { ...restrictEnvironment(program, pin.environment ?? []), version: pin.version };
@@ -93,6 +93,6 @@ function createMismatchError(
   return pluginError(
     name,
     `does not match ${lockFile}`,
-    `${path} was not started because its checksum differs from the pinned version ${version}.\n  found:  ${checksum}\n  pinned: ${pinned}\nIf you trust the program, run conn3x init -upgrade.`,
+    `The plug-in ${path} was not started because its checksum differs from the checksum that the lock file records for version ${version}.\n  found:  ${checksum}\n  pinned: ${pinned}\nIf you trust the plug-in, run "conn3x init -upgrade".`,
   );
 }

@@ -38,7 +38,7 @@ describe("starting a plug-in", () => {
     ["echo Welcome; echo more", /conn3x-resource-x violated the protocol: The first line .* is "Welcome"/],
     ["yes | tr -d '\\n'", /The first line .* is "y{200}"/],
     ["echo 'conn3x|2|whatever'", /uses protocol version 2, but this release of Conn3x uses version 1/],
-    ["echo 'conn3x|1|2.0|unix|s'", /reports version 2.0, but version 1.0 is pinned/],
+    ["echo 'conn3x|1|2.0|unix|s'", /reports version 2.0, but the lock file requires version 1.0/],
     ["echo 'conn3x|1|1.0|unix|../s'", /listens on "..\/s"/],
     ["echo 'conn3x|1|1.0|tcp|192.0.2.1:80'", /listens on "192.0.2.1:80"/],
     ["echo 'conn3x|1|1.0|tcp|127.0.0.1:99999'", /listens on/],

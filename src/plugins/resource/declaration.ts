@@ -84,7 +84,7 @@ function checkNames(
   const unnamed = identities.find((name) => !response.id.includes(`{${name}}`));
   if (unnamed !== undefined)
     throw new InvalidResponseError(
-      `declares an id that does not include {${unnamed}}, so two objects could have the same ID`,
+      `declares an ID template that does not include {${unnamed}}, so two objects could have the same ID`,
     );
   for (const name of response.attributes.flatMap(({ follows }) => follows)) requireAttribute(own, name);
   const unknown = response.optionalMethods.find((name) => !optionalMethods.includes(name as OptionalMethod));

@@ -34,7 +34,7 @@ export function createProgramKind(program: string, send: Send): Kind {
       .filter(([, { writeOnly }]) => writeOnly === undefined)
       .map(([setting]) => setting),
     explainMismatch: () =>
-      `Either the plug-in ${program} did not return all of the required operations, or another process is changing the object.`,
+      `Either the plug-in ${program} did not make all of the planned changes, or another process is changing the same object on the host.`,
     ...(exclusive && { exclusive }),
     ...reading,
     ...createPlanningHooks(call, declaration),

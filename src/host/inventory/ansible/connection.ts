@@ -36,7 +36,7 @@ const pluginSetting =
 const secretSetting =
   (setting: string): Translate =>
   () =>
-    `is a secret, and a function result cannot be hidden from plans. Set ${setting} in the circuit's ssh block instead`;
+    `is a secret that would appear in plans if it were read from the inventory. Set ${setting} in the circuit's ssh block instead`;
 
 const ignoreOption: Translate = () => ({});
 const hostKeyChecking = booleanSetting("host_key_checking", "strict", "off");

@@ -4,7 +4,7 @@ import type { HostOrGroup, Inventory } from "./inventory.ts";
 import type { YamlEntry, YamlFile } from "./yaml-file.ts";
 
 export const exportAdvice =
-  "Export the hosts to a file with `ansible-inventory --list --yaml` and use that file instead";
+  'Export the hosts to a file with "ansible-inventory --list --yaml" and use that file instead';
 
 /**
  * Adds the hosts and groups of a YAML inventory file to `inventory`.

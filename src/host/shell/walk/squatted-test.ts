@@ -15,7 +15,7 @@ export const squattedTest: Script = raw(squattedTestLibrary);
  * @param ownerSetting the step's setting for specifying the expected owner
  */
 export const squattedReason = (ownerSetting: string): string =>
-  `is in a directory that every user can write to, and its owner may have created it in advance. Remove it or choose another path. If you trust that user, name them in ${ownerSetting}, where the step has that setting, or in become_user of its ssh block`;
+  `is in a directory that every user can write to, and its owner may have created it in advance. Remove it or choose another path. If you trust the owner, set ${ownerSetting} to that user (if the step supports it), or set become_user to that user in the step's ssh block`;
 
 /**
  * Defines the function that {@link requireNoSquattedParent} calls. It is part of `walkFunctions`, so it is sent only

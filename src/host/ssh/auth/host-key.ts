@@ -215,7 +215,7 @@ function checkCertificateRevocation(
   return new HostError(
     "host_key_changed",
     login.host,
-    `The host certificate of ${login.host} is revoked: ${revocation.file} line ${revocation.line} revokes its key or authority ${fingerprint(revocation.key)}`,
+    `The host certificate of ${login.host} is revoked: ${revocation.file} line ${revocation.line} revokes ${fingerprint(revocation.key)}, which is either the host key or the key of its certificate authority`,
     "The key was not recorded. Verify the key on the host itself and set host_key, or replace the host's certificate.",
   );
 }
@@ -236,7 +236,7 @@ function unknownKeyError(
           `    ${name} ${keyType(key)} ${key.toString("base64")}`,
           login.knownHostsCommandAt === undefined
             ? 'Alternatively, set host_key or host_key_checking = "accept-new".'
-            : `Alternatively, set transport = "openssh", which runs the KnownHostsCommand in ${login.knownHostsCommandAt}. That command may list another key, so accept-new does not apply.`,
+            : `Alternatively, set transport = "openssh", which runs the KnownHostsCommand in ${login.knownHostsCommandAt}. Conn3x does not accept the key automatically, even with accept-new, because that command may return a different key for this host.`,
         ].join("\n");
   return new HostError(
     "host_key_unknown",

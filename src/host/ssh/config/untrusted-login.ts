@@ -47,7 +47,7 @@ export function checkUntrustedLogin(
       "login_settings",
       login.host,
       `${source} cannot be used: ${problem}`,
-      "Remove the setting from the checkout, and specify the file in ~/.ssh/config instead.",
+      "Remove the setting from the untrusted configuration, and specify the file in ~/.ssh/config instead.",
     );
   }
 }

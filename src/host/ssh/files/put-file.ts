@@ -96,7 +96,7 @@ export function putError(login: Login, request: FilePut, result: CommandResult):
       "invalid",
       login.host,
       `The validation command for ${request.path} on ${login.host} could not be started, so the file was not changed`,
-      `${reported}\nCheck the command (${request.validate}), or install its program in an earlier step.`.trimStart(),
+      `${reported}\nCheck the validation command (${request.validate}), or install the program that it runs in an earlier step.`.trimStart(),
       false,
       { failureCause: result.cause },
     );

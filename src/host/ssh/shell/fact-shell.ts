@@ -109,7 +109,7 @@ export async function openFactShell(
     }
     const allowed =
       late!.reads && time.left() <= 0
-        ? "the remaining time for reading this host"
+        ? "the time that was left for gathering facts from this host"
         : `${timeoutSeconds(late!)} s`;
     const [first, ...rest] = finish();
     if (first!.reads) time.exhaust();

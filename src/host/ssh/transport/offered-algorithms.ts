@@ -22,7 +22,7 @@ export function offeredAlgorithms(login: EffectiveLogin, keyTypes: readonly stri
     throw new HostError(
       "login_settings",
       host,
-      `${algorithms.sources[kind] ?? toSettingName(kind)} allows no algorithm for ${host} that the "ssh2" transport supports`,
+      `${algorithms.sources[kind] ?? toSettingName(kind)} for ${host} does not allow any algorithm that the "ssh2" transport supports`,
       'Allow another algorithm, or set transport = "openssh" to use the algorithms of the system\'s ssh.',
     );
   }

@@ -81,7 +81,7 @@ export function openStream(
     try {
       context.client.exec(command, terminal ? { pty: rawTerminal } : {}, (error, stream) => {
         if (!error) {
-          if (hasTinyPacketSize(stream)) context.fail("it requested a packet size that is too small");
+          if (hasTinyPacketSize(stream)) context.fail("the host requested a packet size that is too small");
           resolve(bufferEvents(stream, context));
         } else if (/pseudo-terminal/i.test(error.message)) reject(new TerminalRefusedError(error.message));
         else if (/unable to exec/i.test(error.message)) reject(new ChannelRefusedError(error.message));

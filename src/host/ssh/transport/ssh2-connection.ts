@@ -78,7 +78,9 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
   };
   client.on("error", (error) => fail(describeSsh2Error(error)));
   client.on("close", die);
-  watchStreams(client, (stream) => stream.on("error", () => fail("it sent data after the end of a stream")));
+  watchStreams(client, (stream) =>
+    stream.on("error", () => fail("the host sent data after the end of a stream")),
+  );
   wire.onExcess((why) => {
     isExcess = true;
     fail(why);
@@ -97,7 +99,7 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
     async open(command, events, terminal = false) {
       if (isDead || ending) throw endError();
       const timer = setTimeout(
-        () => fail(`it did not open a channel within ${login.connectTimeout} s`),
+        () => fail(`the host did not open a channel within ${login.connectTimeout} s`),
         toTimerDelay(login.connectTimeout),
       );
       try {
@@ -159,7 +161,7 @@ function openForward(
     try {
       context.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
         if (error) return reject(context.whyDead() ?? forwardingError(login, address, port, error));
-        if (hasTinyPacketSize(stream)) context.fail("it requested a packet size that is too small");
+        if (hasTinyPacketSize(stream)) context.fail("the host requested a packet size that is too small");
         // The stream is paused so that no data is lost before its reader is attached.
         stream.pause();
         stream.on("data", (chunk: Buffer) => context.wanted(chunk.length));

@@ -39,9 +39,9 @@ export function watchTraffic(socket: Duplex, onExcess: (why: string) => void): T
     received += chunk.length;
     if (over) return;
     if (received - wanted > maxUnsolicitedBytes + packetOverhead * wanted)
-      excess("it sent more than 16 MiB of unsolicited data");
+      excess("the host sent more than 16 MiB of unsolicited data");
     else if (socket.writableLength > maxUnreadBytes)
-      excess("it stopped reading the data that was sent to it");
+      excess("the host stopped reading the data that Conn3x sent");
   });
   return {
     wanted(bytes) {

@@ -52,7 +52,7 @@ export const aclSettings = {
   triggers: stringMap({
     optional: true,
     description:
-      "The revisions of the steps that add files under `path`, such as `{ site = step.site.revision }`. With these triggers, the entry is applied to new files in the same run. Without them, it is applied in the next run.",
+      "Values that cause the ACL entry to be applied again when they change. Reference the `revision` attribute of each step that adds files under `path`, such as `{ site = step.site.revision }`. The new files then receive the entry in the same run instead of the next run.",
   }),
   state: { ...presence("the entry is removed."), inheritsHostValue: true } as const,
   on_remove: onRemove,

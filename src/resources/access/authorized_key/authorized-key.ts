@@ -71,7 +71,7 @@ import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 export const authorizedKeyKind = defineStep({
   name: "authorized_key",
   description:
-    "Manages the SSH public keys that can log in as a user. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in. By default, removing the step removes the keys that Conn3x added and keeps the keys that existed before.",
+    "Manages the SSH public keys that are authorized for a user account. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in. By default, removing the step removes the keys that Conn3x added and keeps the keys that existed before.",
   example: `step "alice_key" {
   authorized_key {
     user = "alice"
@@ -223,7 +223,7 @@ function applyKeys({
   const home = facts.missingHome;
   if (desired.state !== "absent" || home === undefined || placeholderHomes.includes(home))
     return writeKeys(desired, facts, prior);
-  const detail = `The home directory of ${desired.user}, ${quoted(home)}, is missing or not mounted, so the key may work again once the directory is available. Mount the directory. If the user has no home directory, set "path" to the authorized keys file.`;
+  const detail = `The home directory of ${desired.user}, ${quoted(home)}, is missing or not mounted, so Conn3x cannot remove the key. The key may work again once the directory is available. Mount the directory. If the user has no home directory, set "path" to the authorized keys file.`;
   return [asRefusal({ code: "key-revocation-failed", summary: "Cannot revoke key", detail })];
 }
 
@@ -328,7 +328,7 @@ function describeExtraKeys(facts: KeyFiles, settings: AuthorizedKey): readonly D
   ];
   const unverified = {
     text: "Another file that sshd reads may authorize extra keys for this user.",
-    remedy: "The apply will try to revoke them.",
+    remedy: "Conn3x will try to revoke those keys during apply.",
   };
   return differences.length > 0 ? differences : [unverified];
 }

@@ -48,7 +48,7 @@ export const authorizedKeySettings = {
     required: true,
     identity: true,
     description:
-      "The name of the user that the keys log in as. If `~/.ssh` is missing, it is created with mode `0700`. A new `authorized_keys` file is created with mode `0600`.",
+      "The name of the user account that the keys grant access to. If `~/.ssh` is missing, it is created with mode `0700`. A new `authorized_keys` file is created with mode `0600`.",
     check: checkAccountName,
   }),
   key: string({
@@ -65,7 +65,7 @@ export const authorizedKeySettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      'The sshd(8) options to apply to every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. If this is set, even to `""`, a key that has its own options is an error. Set it whenever the keys come from a file, a variable or another host.',
+      'The sshd(8) options to apply to every key in `key`, such as `restrict,command="/usr/bin/rrsync -ro /srv"`. If this is set, even to an empty string, the keys in `key` must not have options of their own. Set it whenever the keys come from a file, a variable or another host.',
     check: (text) =>
       optionListPattern.test(text) && !hasControlCharacter(text)
         ? undefined
@@ -75,14 +75,14 @@ export const authorizedKeySettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether `options` also replaces the options of a key that was authorized before this step declared it. Defaults to `false`, in which case such a key is an error unless `exclusive` is set. This prevents a value from another host from restricting an administrator's key.",
+      "Whether to apply `options` to a key that is already authorized on the host and was not added by this step. Defaults to `false`, so the step fails instead of changing such a key, unless `exclusive` is set. The default protects administrators from being locked out if `key` comes from an untrusted source, such as another host.",
   }),
   exclusive: bool({
     optional: true,
     observed: true,
     default: false,
     description:
-      'Whether to remove all other keys of the user, including keys that other steps manage. The plan lists the keys that will be removed. This applies to the same files as `state = "absent"`, except for files that several users share. Defaults to `false`.',
+      "Whether to remove all other keys of the user, including keys that other steps manage. The plan lists the keys that will be removed. Keys are removed from every file that sshd reads for the user, or only from `path` if that is set. Other files that several users share are not changed. Defaults to `false`.",
   }),
   state: partPresence(
     "the keys are removed from every file that sshd reads for the user, such as `authorized_keys2`, regardless of their options and comments.",

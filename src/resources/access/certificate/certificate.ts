@@ -51,7 +51,7 @@ import { type CertificateSettings, certificateSettings, contentSettings, keyFile
 export const certificateKind = defineStep({
   name: "certificate",
   description:
-    "Manages an X.509 certificate, which is created with `openssl` on the host. It can be a self-signed certificate, a private certificate authority (CA), a certificate signed by such a CA, or a certificate signing request (CSR). The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer matches its settings, key or CA, is reported as drift and reissued with the same key. To use one CA for many hosts, create a `request` on each host, pass its `pem` as the `csr` of a step that runs on the CA's host, and write that step's `pem` back with a `file` step.",
+    "Manages an X.509 certificate, which is created with `openssl` on the host. It can be a self-signed certificate, a private certificate authority (CA), a certificate signed by such a CA, or a certificate signing request (CSR). The private key is generated on the host and never leaves it. A certificate that is about to expire, or that no longer matches its settings, key or CA, is reported as drift and reissued with the same key. To use one CA for many hosts, first create a CSR on each host with `request = true`. Then sign it in a step on the CA's host, with `csr` set to the `pem` attribute of the first step. Finally, write the signed certificate to the original host with a `file` step.",
   example: `step "authority" {
   certificate {
     path        = "/etc/ssl/shop/ca.crt"
@@ -162,7 +162,7 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
     [
       config.request === true && isSet("ca_path"),
       "request",
-      'A signing request is not signed by a certificate authority. Remove "ca_path", or remove request = true.',
+      'This step creates a signing request instead of a certificate, so it cannot use a certificate authority. Remove "ca_path", or remove request = true.',
     ],
     [
       typeof renew_days === "number" && isLifetimeKnown && renew_days >= getValidDays({ valid_days, is_ca }),

@@ -205,7 +205,7 @@ export const certificateSettings = {
   triggers: {
     ...stepTriggers,
     description:
-      "Values that cause the certificate to be checked again in the same run when they change, such as `{ ca = step.authority.revision }`. Without a trigger, a CA that is replaced during a run only shows up as drift in the next plan.",
+      "Values that cause the certificate to be checked again in the same run when they change, such as `{ ca = step.authority.revision }`. Without a trigger, replacing the CA does not reissue this certificate until the next run.",
   },
   pem: string({
     computed: true,

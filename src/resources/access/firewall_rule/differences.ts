@@ -24,9 +24,9 @@ export function describeRulesets({ running, stored, table }: Firewall, rule: Rul
   if (!isSaved)
     return [
       {
-        text: `The rule ${name} is live but not saved, so a reboot would remove it.`,
+        text: `The rule ${name} is active but not saved, so it would be lost on reboot.`,
         remedy: "It will be saved.",
-        sideEffect: "saves the rule, which a reboot would remove",
+        sideEffect: "saves the firewall rule so that it persists across reboots",
       },
     ];
   const extra = (table?.extra ?? []).map(excerpt).map((statement) => ({

@@ -53,7 +53,7 @@ const formatId = (settings: MatchSettings & { readonly zone?: string | null }): 
 export const firewallRuleKind = defineStep({
   name: "firewall_rule",
   description:
-    'Manages a firewall rule for incoming IPv4 and IPv6 connections. The rule takes effect immediately and persists across reboots. The most specific rule wins, regardless of the order of the steps: rules are ranked by the narrowest `source`, and then by the narrowest `port`. A rule that sets only `action = "deny"` blocks all remaining traffic and enables ufw, so put it last. A change that blocks more traffic is kept only if a second login succeeds. Otherwise it is rolled back, if necessary by a timer on the host. The rules do not apply to ports that Docker or Podman publish, because that traffic is forwarded.',
+    'Manages a firewall rule for incoming IPv4 and IPv6 connections. The rule takes effect immediately and persists across reboots. If several rules match a connection, the rule with the narrowest `source` wins, followed by the rule with the narrowest `port`. The order of the steps does not affect this. A rule that sets only `action = "deny"` blocks all traffic that no other rule allows. On hosts that use ufw, it also enables the firewall. Put that step last. After a change that blocks more traffic, Conn3x tests a new SSH login and rolls the change back if the login fails. If Conn3x loses its connection, a timer on the host performs the rollback. The rules do not apply to ports that Docker or Podman publish, because that traffic is forwarded.',
   example: `step "open" {
   for_each = toset(["22", "443"])
   firewall_rule {
@@ -141,7 +141,7 @@ function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
       "in_sync",
       "setting-changed-on-host",
       "Setting changed on the host",
-      'The rule is not in both the live ruleset and the saved ruleset. Conn3x leaves it unchanged because the step sets drift { mode = "warn" }.',
+      'The firewall rule is missing from the live ruleset, the saved ruleset, or both. Conn3x leaves it unchanged because the step sets drift { mode = "warn" }.',
     );
   else diff.setNew("in_sync", true);
 }
