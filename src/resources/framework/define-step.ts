@@ -94,7 +94,7 @@ function buildSchema<S extends SettingDeclarations, F, Q extends Plain, A>({
     .find((setting) => !Object.hasOwn(settings, setting));
   if (undeclared !== undefined)
     throw new KindDefinitionError(
-      `A path of the kind "${name}" contains {${undeclared}}, which is not one of its settings.`,
+      `The kind "${name}" declares a path with the placeholder {${undeclared}}, but has no setting with that name.`,
     );
   return {
     ...buildHostResourceSchema(description, settings),

@@ -46,25 +46,25 @@ export function buildHostResourceSchema(
       when: bool({
         optional: true,
         hostEffect: false,
-        description: `Whether this instance is applied. If false, the instance is skipped and its host is neither read nor changed. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`." : "Changing it from true to false does not affect the host."}`,
+        description: `Whether to apply the step on this host. If false, the step is skipped and does not read or change the host. ${"on_remove" in attributes ? "Changing it from true to false removes the object according to `on_remove`." : "Changing it from true to false does not affect the host."}`,
       }),
       skipped: bool({
         computed: true,
         hostEffect: false,
         description:
-          "Whether this instance is skipped because `when` is false. It is null if `when` is not set.",
+          "Whether the step is skipped on this host because `when` is false. It is null if `when` is not set.",
       }),
       applied: bool({
         computed: true,
         hostEffect: false,
         description:
-          "Whether this instance is applied on its host, or was applied before `when` became false. It is null if `when` is not set.",
+          "Whether the step has been applied on this host. It stays true if `when` later becomes false. It is null if `when` is not set.",
       }),
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({
         computed: true,
         description:
-          "A string of 16 hexadecimal characters that changes whenever an apply of this instance changes the host.",
+          "A string of 16 hexadecimal characters that changes whenever the step makes a change on the host.",
       }),
     },
     blocks: readsHost ? { drift: driftBlock, ssh: sshBlock } : { ssh: sshBlock },

@@ -104,5 +104,5 @@ const unitStillRunningWarning = (path: string, unit: string): Diagnostic =>
   warningDiagnostic(
     "unit-running-without-file",
     "Unit keeps running without its unit file",
-    `${unit} is running, and neither removing ${path} nor any service step in this run stops it. Without the file, the unit cannot be started again. Stop it first with a service step (running = false and enabled = false, or on_remove = "delete" if you are removing that step too), or run \`systemctl disable --now ${unit}\` on the host.`,
+    `${unit} will keep running after ${path} is removed, because no service step in this run stops it. Without the file, the unit cannot be started again. To stop it first, set running = false and enabled = false in a service step. If you are also removing the service step, set on_remove = "delete" on it instead. You can also run "systemctl disable --now ${unit}" on the host.`,
   );

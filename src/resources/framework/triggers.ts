@@ -11,7 +11,7 @@ import type { ModifyRequest } from "./step-definition.ts";
 export const actionTriggers = dynamic({
   optional: true,
   description:
-    "A list with one entry for each notifying step. An entry is the step's revision on the same host, or a map of the revisions of its instances. The action runs again when the list changes.",
+    "A list of values that cause the action to run again when they change. It contains the `revision` attribute of each step that notifies this action on the same host. For a step with several instances, the entry is a map with the `revision` of each instance.",
 });
 
 /** The declaration of the `triggers` setting for steps that run a command or similar operation. */
@@ -19,7 +19,7 @@ export const stepTriggers = stringMap({
   optional: true,
   anyCharacter: true,
   description:
-    "A map of arbitrary values, such as `{ config = step.config.revision }`. The step runs again whenever one of the values changes, including when a revision changes because drift was reverted.",
+    "A map of arbitrary values, such as `{ config = step.config.revision }`. The step runs again whenever one of the values changes. The `revision` attribute of a step changes whenever that step modifies the host, including when it corrects drift.",
 });
 
 /**

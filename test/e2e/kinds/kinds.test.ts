@@ -355,7 +355,7 @@ describeLab("kinds", () => {
 
     test("fails on a missing creates path, a timeout or an unknown program", async () => {
       expect(problem(await apply("command", { run: "true", creates: "/srv/never" }))).toContain(
-        "the path in creates does not exist",
+        'the path in "creates" does not exist',
       );
       expect(problem(await apply("command", { run: "sleep 20", timeout: 1 }))).toContain("longer than 1 s");
       expect(problem(await apply("command", { run: "no-such-tool" }))).toMatch(/status 127[\s\S]*not found/);

@@ -107,7 +107,7 @@ systemd-run --unit=passing sleep 1000`,
 
   describe("warnings about units that keep running after their file is removed", () => {
     const units = (said: readonly { readonly detail: string }[]) =>
-      said.map(({ detail }) => detail.split(" is running, and neither removing ")[0]);
+      said.map(({ detail }) => detail.split(" will keep running after ")[0]);
     /** Returns the diagnostics of a plan that removes the object. */
     const removal = async (kind: string, settings: { readonly path: string }) => {
       const stored = await made(kind, { ...settings, on_remove: "delete" });

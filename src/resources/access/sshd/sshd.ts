@@ -45,7 +45,7 @@ const includeSideEffect = `adds "${includeLine}" at the top of ${mainFile}`;
 export const sshdKind = defineStep({
   name: "sshd",
   description:
-    "Manages SSH server settings in a drop-in file in `/etc/ssh/sshd_config.d`. This requires OpenSSH 8.2 or newer. Conn3x validates the settings with `sshd -t`, restarts sshd, and keeps the change only if a second login succeeds. Otherwise the change is rolled back, if necessary by a timer on the host. If `Port` changes, the rest of the run connects to the new port.",
+    "Manages SSH server settings in a drop-in file in `/etc/ssh/sshd_config.d`. This requires OpenSSH 8.2 or newer. Conn3x validates the settings with `sshd -t`, restarts sshd, and keeps the change only if a second login succeeds. If that login fails, the change is rolled back. A timer on the host performs the rollback if Conn3x can no longer connect. If `Port` changes, the rest of the run connects to the new port.",
   example: `step "keys_only" {
   sshd {
     name = "keys-only"
@@ -171,7 +171,7 @@ function describeLockouts(
   return [
     ...blockingKeywords.map(
       (keyword) =>
-        `This run logs in as ${login.user}, and ${keyword} would block that login in the host's current state. If the login fails after the change, the change is rolled back and the step fails.`,
+        `This run logs in as ${login.user}, and the new ${keyword} value would block that login as the host is currently configured. If the login fails after the change, the change is rolled back and the step fails.`,
     ),
     ...(isMoving
       ? [

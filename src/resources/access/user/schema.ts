@@ -90,7 +90,7 @@ export const userSettings = {
     optional: true,
     default: false,
     description:
-      "Whether to keep the user in groups that `groups` does not list. If you remove a group from `groups`, the user is still removed from that group. Defaults to `false`.",
+      "Whether to keep the user in groups that `groups` does not list. Even if this is true, deleting a previously listed group from `groups` removes the user from that group. Defaults to `false`.",
   }),
   comment: string({
     ...observedOptional,
@@ -149,7 +149,7 @@ export const userSettings = {
     "Whether to move the existing home directory when `home` changes. On hosts without `usermod`, such as Alpine, the new path must be on the same file system. On hosts with `usermod`, the move fails if the directory contains a mount point. The move always fails if another account uses the directory. Defaults to `false`.",
   ),
   allow_shared_home: behaviourFlag(
-    "Whether to allow a home directory that other users can create, replace or write to, such as a path in `/var/tmp` or in another user's directory. This also applies to the default home directory of a new user. Those users can then run code as this user. Conn3x never creates, moves or deletes such a directory. Defaults to `false`.",
+    "Whether to allow a home directory that other users can create, replace or write to, such as a path in `/var/tmp` or in another user's directory. This is a security risk, because those users could run code as this user. The check also covers the default home directory of a new user. Conn3x never creates, moves or deletes a shared home directory. Defaults to `false`.",
   ),
   remove_home: behaviourFlag(
     "Whether to delete the home directory together with the account. The deletion fails if the directory contains a mount point or the home directory of another account. Defaults to `false`.",

@@ -172,7 +172,7 @@ function applyQuadlet(
       ? engineOperation(
           "start the quadlet",
           restartQuadlet(name),
-          `To see the container's log, run journalctl -u ${name} on the host.`,
+          `To see the container's log, run "journalctl -u ${name}" on the host.`,
         )
       : engineOperation("stop the quadlet", stopQuadlet(name)),
   ];

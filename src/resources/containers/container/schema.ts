@@ -167,7 +167,7 @@ export const containerSettings = {
     inheritsHostValue: true,
     default: "no",
     description:
-      "The restart policy: `no` (the default), `on-failure`, `always` or `unless-stopped`. The last two policies also start the container at boot. With Podman, starting at boot requires `quadlet`, or the policy `always` with `podman-restart.service` enabled.",
+      "The restart policy: `no` (the default), `on-failure`, `always` or `unless-stopped`. The last two policies also start the container at boot. With Podman, you must also set `quadlet` to start the container at boot. Alternatively, use `always` and enable `podman-restart.service`.",
   }),
   options: stringList({
     ...listFlags,
@@ -247,7 +247,7 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
         "command",
         "empty-container-argument",
         "Empty argument in a quadlet",
-        "The command contains an empty argument, which Podman drops from a quadlet. Pass the command through sh -c.",
+        'The command contains an empty argument, which Podman drops from a quadlet. Wrap the command in "sh -c".',
       ),
     ];
   if (knownStrings(command).includes(";"))
@@ -256,7 +256,7 @@ export function validateContainer({ config }: ValidateRequest<ContainerSettings>
         "command",
         "unsupported-quadlet-argument",
         "Unsupported argument in a quadlet",
-        'systemd reads the argument ";" as the start of another command on the host. Pass the command through sh -c.',
+        'The command contains the argument ";", which systemd would treat as the start of a second command to run on the host. Wrap the command in "sh -c".',
       ),
     ];
   if (knownStrings(volumes).some((volume) => /[\\\s]$/.test(volume)))

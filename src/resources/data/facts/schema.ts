@@ -42,7 +42,7 @@ export const factsSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether the first plan for a host also includes the facts that steps can change, such as `hostname`, `addresses` and `mounts`. This setting only matters when OpenTofu or Terraform runs without the `conn3x` command. A `for_each` over these facts requires it, and circuits set it automatically in that case. If one of these facts changes before it is recorded, the apply stops and must be run again. Defaults to `false`.",
+      "Whether facts that steps can change, such as `hostname`, `addresses` and `mounts`, are already known in the first plan for a host. This setting only matters when you run OpenTofu or Terraform directly. It must be true to use these facts in `for_each`, and Conn3x enables it automatically for a circuit that does so. If one of these facts changes between the plan and the apply, the apply stops and you must run it again. Defaults to `false`.",
   }),
   os: ofType(
     objectOf({

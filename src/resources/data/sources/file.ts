@@ -52,7 +52,7 @@ export const fileData = defineDataSource({
   run({ settings: { path }, facts: { file } }) {
     const squatted = describeUntrustedEntry(path, file, undefined);
     if (squatted === undefined) return [];
-    const detail = `On the host, ${squatted} is in a directory that every user can write to, so any user could have supplied the content. Choose another path, or read the file as its owner with become_user in the ssh block.`;
+    const detail = `On the host, ${squatted} is in a directory that every user can write to, so any user could have supplied the content. Choose another path, or set "become_user" in the ssh block to read the file as its owner.`;
     return [{ do: "refuse", code: "untrusted-path-owner", summary: "Path belongs to another user", detail }];
   },
   result({ facts: { content, file } }) {

@@ -195,7 +195,7 @@ function warnAboutPasswordLogging(settings: Account, facts: UserFacts): readonly
   const cause = facts.rejectsHashes
     ? "The server rejects hashes because of strict_password_validation"
     : "Conn3x cannot compute the hash for this plugin";
-  const detail = `${cause}, so a new password is sent in clear text. The general and slow query logs are turned off for the session if the login has the privilege, but the binary log and audit plugins may record the password. To avoid this, use the plugin ed25519 or ${nativePlugin} with strict_password_validation = OFF.`;
+  const detail = `${cause}, so a new password is sent in clear text. Conn3x turns off the general and slow query logs for its session if it has permission to do so, but the binary log and audit plugins may still record the password. To avoid this, use the plugin ed25519 or ${nativePlugin} with strict_password_validation = OFF.`;
   return [
     warningAt("password", "password-may-be-logged", "Password may appear in the server's logs", detail),
   ];

@@ -20,7 +20,7 @@ export const accountSettings = {
   }),
   host: accountHost,
   ...passwordSettings(
-    "The password of the account. MariaDB receives only a hash if the plugin is `mysql_native_password` or `ed25519` and no validation plugin requires the plain-text password. Otherwise the plan warns that MariaDB may log the password.",
+    "The password of the account. On MariaDB, Conn3x sends a hash instead of the password if `plugin` is `mysql_native_password` or `ed25519`. With other plugins, or if the server's password validation requires it, the password is sent in plain text. The plan then warns that the server may log it.",
   ),
   plugin: string({
     ...serverDefaultFlags,

@@ -126,7 +126,7 @@ const selfDemotionError = persistentErrorAt(
   "superuser",
   lockoutError.code,
   lockoutError.summary,
-  "This step logs in as the role that it changes, and only a superuser can undo superuser = false. Set login_user to a different superuser.",
+  "This step would remove superuser status from the role that it logs in as, and that role could not restore the status afterwards. Set login_user to a different superuser.",
 );
 
 const causesLockout = ({ login, password, login_password: current }: Planned<RoleSettings>): boolean =>

@@ -68,7 +68,7 @@ export const protectSystemDatabase = (systemNames: RegExp, name: string): readon
           "name",
           "system-database",
           "Cannot drop a system database",
-          'The server or its clients depend on this database, so Conn3x will not drop it. Do not set state = "absent" for it, and apply on_remove = "keep" before you remove the step.',
+          'The server or its clients depend on this database, so Conn3x will not drop it. Do not set state = "absent" for it. To stop managing the database, set on_remove = "keep", apply that change, and then remove the step.',
         ),
       ]
     : [];

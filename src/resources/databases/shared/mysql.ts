@@ -10,7 +10,7 @@ import { loginSettings, nameValidator } from "./settings.ts";
 
 export const mysqlLogin = loginSettings({
   host: "The address of the database server as seen from the host, or the path of its Unix socket. Defaults to the local socket.",
-  user: "The database account to log in as. Defaults to the account in the effective user's `~/.my.cnf`, or otherwise to the name of the effective user, which is `root` with `become`.",
+  user: "The database account to log in as. Defaults to the account in `~/.my.cnf` on the host. If that file names no account, the name of the operating system user that runs the step is used, such as `root` with `become`.",
 });
 
 export const quoteIdentifier = (name: string): string => `\`${name.replaceAll("`", "``")}\``;

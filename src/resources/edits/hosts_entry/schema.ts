@@ -42,7 +42,7 @@ export const hostsEntrySettings = {
     observed: true,
     equivalent: haveEquivalentItems,
     description:
-      "The complete list of additional names on the entry's lines. If it is not set, other names keep their current addresses.",
+      "The complete list of aliases to write after the host name in `/etc/hosts`. If this setting is omitted, any existing aliases keep their current addresses.",
     check: (names, show) => names.map((name) => checkHostName(name, show)).find(Boolean),
   }),
   state: partPresence(),

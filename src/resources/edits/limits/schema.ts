@@ -31,7 +31,7 @@ function checkLimit(item: string, value: string, show: Show): string | undefined
   if (item === "nonewprivs") return /^[01]$/.test(value) ? undefined : `must use 0 or 1 for a flag${found}`;
   return /^(\d+|-1|unlimited|infinity)$/.test(value)
     ? undefined
-    : `must use whole numbers without a unit or "unlimited" as values${found}`;
+    : `must have values that are either "unlimited" or whole numbers without a unit${found}`;
 }
 
 /**

@@ -122,7 +122,7 @@ function setValue(parse: DocumentParser, text: string, key: KeyPath, value: Plai
   if (parent === null && depth > 0) return document.replace(parentKey, nestValue(rest, value));
   const found = Array.isArray(parent) ? "the list has no such element" : "its parent is a scalar value";
   throw new EditError(
-    `has no place for key[${depth}] because ${found}. Correct "key", or set the parent value as a whole`,
+    `cannot be edited at key[${depth}] because ${found}. Correct "key", or set the parent value as a whole`,
   );
 }
 
@@ -149,7 +149,7 @@ function applyVerifiedEdit(
   )
     return result;
   throw new EditError(
-    "cannot be edited at this key without changing other keys, which may refer to it. Manage the file with a file step instead",
+    "cannot be edited at this key because the edit would also change other keys, which may refer to this one. Manage the file with a file step instead",
   );
 }
 

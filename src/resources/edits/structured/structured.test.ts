@@ -56,7 +56,7 @@ const yaml: readonly EditCase[] = [
   ["- a: 1\n  b: 2\n", "0/a", undefined, "- b: 2\n"],
   ["a:\n  b: 1\nc: !secret x\n", "a/b", undefined, "a:\n  {}\nc: !secret x\n"],
   ["a: &d\n  x: 1\nb:\n  <<: *d\n", "b/x", 2, "a: &d\n  x: 1\nb:\n  <<: *d\n  x: 2\n"],
-  ["a: &d\n  x: 1\nb: *d\n", "a/x", 2, /without changing other keys/],
+  ["a: &d\n  x: 1\nb: *d\n", "a/x", 2, /would also change other keys/],
   ["a: &d\n  x: 1\nb: *d\n", "b/x", 2, /through a YAML alias/],
   ["a: &d [*d]\n", "b", 1, /circular/],
   ["a: 1\n---\na: 2\n", "a", 3, /multiple YAML documents/],

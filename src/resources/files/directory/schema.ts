@@ -39,13 +39,13 @@ export const directorySettings = {
     optional: true,
     observed: true,
     description:
-      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. Symbolic links are not followed. The step fails on an entry that a user may have moved into the directory without being able to read it. Mount points, entries in `keep`, and the objects of other steps and their backups are skipped. The contents of another managed directory with `recurse` are also skipped. Defaults to `false`.",
+      "Whether to apply the configured `owner`, `group` and `mode` to all contents of the directory. Entries that differ are reported as drift, and the plan lists them. Files do not receive setuid or setgid bits, and only become executable if they already have an execute bit. Symbolic links are not followed. Conn3x skips mount points, entries in `keep`, and paths that other steps manage, including their backups. It also skips the contents of a subdirectory whose own step sets `recurse`. For security, the step fails if a user may have moved a file that they cannot read into the directory. Defaults to `false`.",
   }),
   purge: bool({
     default: false,
     optional: true,
     description:
-      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved, as are the objects that any circuit in the same configuration directory manages on the same host, and their backups. To preserve other entries, add them to `keep`. Defaults to `false`.",
+      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved. Paths that other steps in the same configuration manage on this host are also preserved, along with their backups. To preserve other entries, add them to `keep`. Defaults to `false`.",
   }),
   keep: stringList({
     optional: true,
@@ -58,13 +58,13 @@ export const directorySettings = {
     optional: true,
     hostEffect: false,
     description:
-      "The absolute paths that other steps manage on the host, which `purge` and `recurse` skip. A trailing slash marks a directory with `recurse`, and a trailing `/**` marks a directory whose contents its step manages. The compiler sets this value.",
+      "The absolute paths that other steps manage on the host, which `purge` and `recurse` skip. A path ends with a slash if the other step sets `recurse`, and with `/**` if the other step manages the directory's contents. Conn3x sets this value automatically.",
   }),
   hands_on: stringList({
     computed: true,
     hostEffect: false,
     description:
-      "The names of the settings that `recurse` applies. These are the configured settings among `owner`, `group` and `mode`.",
+      "Lists which of `owner`, `group` and `mode` are configured, and are therefore applied to the directory's contents by `recurse`.",
   }),
   differing: stringList({
     computed: true,

@@ -115,7 +115,7 @@ function setMetadataOnly(desired: Desired<FileSettings>, facts: FileFacts | null
   if (adjust.length === 0 || !facts.shared) return adjust;
   return [
     refuseWrite(
-      `other users can modify a parent directory of ${path}, so its owner and mode can only be set safely by rewriting the file, but its content is externally managed`,
+      `other users can modify a parent directory of ${path}, so the file's owner and mode can only be set safely by rewriting it. Conn3x cannot rewrite the file because its content is externally managed`,
     ),
   ];
 }

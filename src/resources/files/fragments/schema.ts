@@ -55,7 +55,7 @@ export const fragmentsSettings = {
   triggers: stringMap({
     optional: true,
     description:
-      "The revisions of the steps that write to `directory`, such as `{ site = step.site.revision }`. With these triggers, the file is reassembled in the same run that changes a part. Without them, it is reassembled in the next run.",
+      "A map with the `revision` attribute of each step that writes a part to `directory`, such as `{ site = step.site.revision }`. That attribute changes whenever its step changes the host. With these triggers, the file is reassembled in the same run that changes a part. Without them, it is reassembled in the next run.",
   }),
   mode: fileMode("0644"),
   owner,

@@ -49,7 +49,7 @@ export function findKeyPathLockout(
   if (mode & ~facts.mode & 0o022)
     return warn(
       "mode",
-      `${path} is writable by its group or by everyone, so sshd ignores the keys in authorized_keys. Only some distributions accept a group with no other members`,
+      `${path} is writable by its group or by everyone, so sshd ignores the keys in authorized_keys. Some distributions make an exception if the user is the only member of the group`,
     );
   const access = facts.kind === "directory" ? 0o011 : 0o044;
   if (isOwnedByRoot && user !== "root" && !(mode & access) && (hasNewOwner || facts.mode & access))

@@ -31,4 +31,4 @@ while [ -n "$rest" ]; do
 done) || ${onFailure}`;
 
 const untrustedCwdReason =
-  "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner. If tar gave it to that owner, remove it and add --no-same-owner.";
+  "is in a directory that every user can write to, and its owner may have created it in advance. Remove it, choose another cwd, or run the command as its owner. If tar set the owner when extracting an archive, remove the directory and run tar with --no-same-owner.";

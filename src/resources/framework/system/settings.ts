@@ -21,5 +21,5 @@ export const recordedIdentity = {
 export const deviceUuid = string({
   ...recordedIdentity,
   description:
-    "The UUID of the device if its name is not stable, such as `/dev/sdb`, and null otherwise. Conn3x reports an error if it later finds a different UUID under that name.",
+    "The UUID of the device. It is recorded if the device has a name that can change between boots, such as `/dev/sdb`, and is null otherwise. Conn3x reports an error if that name later refers to a device with a different UUID.",
 });

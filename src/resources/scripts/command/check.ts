@@ -24,7 +24,7 @@ export function checkCommand({
   );
   if (run === null && script === null) {
     return [
-      errorDiagnostic("missing-argument", "Missing command", "Set either run or script.", {
+      errorDiagnostic("missing-argument", "Missing command", 'Set either "run" or "script".', {
         attribute: at("run"),
       }),
     ];
@@ -34,7 +34,7 @@ export function checkCommand({
       errorDiagnostic(
         "interpreter-requires-script",
         "Interpreter requires a script",
-        "interpreter applies only to script, because run always uses /bin/sh. Use script instead of run, or remove interpreter.",
+        'The setting "interpreter" applies only to "script", because "run" always uses /bin/sh. Use "script" instead of "run", or remove "interpreter".',
         {
           attribute: at("interpreter"),
         },
@@ -46,7 +46,7 @@ export function checkCommand({
       errorDiagnostic(
         "stdin-conflict",
         "Standard input is already in use",
-        "stdin cannot be combined with interpreter, because the interpreter reads the script from standard input. Remove one of them, or pass the data in environment or secret_environment.",
+        'The settings "stdin" and "interpreter" cannot be used together, because the interpreter reads the script from standard input. Remove one of them, or pass the data in "environment" or "secret_environment".',
         { attribute: at("stdin") },
       ),
     ];

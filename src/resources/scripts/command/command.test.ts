@@ -106,8 +106,8 @@ test.each([
 });
 
 test.each([
-  [{ created: false }, "the path in creates does not exist"],
-  [{ unless: 3 }, "unless still exits with status 3"],
+  [{ created: false }, 'the path in "creates" does not exist'],
+  [{ unless: 3 }, 'the "unless" script still exits with status 3'],
 ])("names the guard that is still unmet after a successful run: %j", (facts, cause) => {
   expect(commandKind.explainMismatch?.(commandObject({}), present(facts), showValues)).toContain(cause);
 });

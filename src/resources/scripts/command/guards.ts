@@ -85,15 +85,15 @@ export function findUntrustedResult(
   const squatted = describeUntrustedEntry(definiteValue(creates) ?? "", squatter, definiteValue(user));
   return (
     squatted &&
-    `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If tar gave it to that user, remove it and add --no-same-owner. If you trust that user, use unless instead of creates.`
+    `On the host, ${squatted} is in a directory that every user can write to, and its owner may have created it to skip the command. Remove it, or use a path that other users cannot create. If tar set the owner when extracting an archive, remove the path and run tar with --no-same-owner. If you trust the owner, use "unless" instead of "creates".`
   );
 }
 
 /** Explains which guards are still unmet after the command has succeeded. Returns undefined if none is unmet. */
 export function explainUnmetGuards({ created, unless }: GuardFacts): string | undefined {
   const causes = [
-    ...(created === false ? ["the path in creates does not exist"] : []),
-    ...(unless ? [`unless still exits with status ${unless}`] : []),
+    ...(created === false ? ['the path in "creates" does not exist'] : []),
+    ...(unless ? [`the "unless" script still exits with status ${unless}`] : []),
   ];
   return causes.length === 0
     ? undefined

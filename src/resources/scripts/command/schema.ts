@@ -20,11 +20,11 @@ export const commandStepSettings = {
     occupies: () => ({ what: "anything", followsLinks: true }),
     hostEffect: false,
     description:
-      "The absolute path of a file or directory that the command creates. If the path exists, the command is skipped. If it is missing, the plan shows that the command will run, and the path must exist afterwards. In a world-writable directory such as `/tmp`, the path must belong to root or to the user that runs the command.",
+      "The absolute path of a file or directory that the command creates. If the path exists, the command is skipped. If it is missing, the command runs, and the step fails if the command does not create it. In a world-writable directory such as `/tmp`, the path must belong to root or to the user that runs the command.",
     check: checkAbsolutePath,
   }),
   unless: guardSetting(
-    "A `/bin/sh` script that checks whether the command's work is already done. If it exits with status 0, the command is skipped. The script must not change anything, because it runs before the command in every apply, and in every plan once the step is in the state. It must exit with status 0 after the command has run.",
+    "A `/bin/sh` script that checks whether the command's work is already done. If it exits with status 0, the command is skipped. The script must not change anything, because it also runs during plans. Conn3x runs it again after the command, and the step fails if its exit status is still not 0.",
   ),
   only_if: guardSetting(
     "A `/bin/sh` script that checks whether the command can run now. If it exits with a non-zero status, the command is postponed until the script succeeds in a later apply. The script must not change anything, because any plan may run it.",
@@ -33,7 +33,7 @@ export const commandStepSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "A regular expression in RE2 syntax, as for the `regex` function. If the command runs again and its standard output does not match, the step keeps its `revision` and notifies no handlers. OpenTofu and Terraform still run handlers that the plan has announced. By default, every run counts as a change.",
+      "A regular expression (RE2 syntax) that determines whether rerunning the command counts as a change. If the standard output does not match, the step's `revision` attribute stays the same and no handlers are notified. With OpenTofu or Terraform as the engine, handlers that appear in the plan run regardless. By default, every run counts as a change.",
     check: checkRegexp,
   }),
   stdout: string({

@@ -204,7 +204,7 @@ for name in ${content}; do echo secret >private/$name; done; echo ${created} >/r
       await settled("command", { run: `touch ${path}`, creates: path, user: "plain" });
       await settled("command", { run: `ln -s /srv ${path}-link`, creates: `${path}-link`, user: "plain" });
       const settings = { run: `install -o plain /dev/null ${path}2`, creates: `${path}2` };
-      expect(await fails("command", settings)).toContain("use unless instead of creates");
+      expect(await fails("command", settings)).toContain('use "unless" instead of "creates"');
     });
 
     test.each([
