@@ -64,7 +64,7 @@ export function readCases(path: string): CasesFile {
     errorDiagnostic(
       "invalid-conformance-cases",
       "Invalid test cases",
-      `${path}: ${problem} To generate an example, run conn3x plugin new NAME -language=python.`,
+      `${path}: ${problem} To generate an example, run "conn3x plugin new NAME -language=python".`,
     ),
   );
 }

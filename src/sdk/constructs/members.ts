@@ -175,7 +175,7 @@ export class Step<Settings = Record<string, unknown>, Attributes = unknown> exte
     if (scope.node.scopes.includes(this.owner)) return this.addressFrom(scope);
     throw new SynthesisError(
       scope,
-      `Cannot reference ${this.node.path} from outside its circuit without a host. Select an instance, for example: step.instances.web1.revision.`,
+      `Cannot reference ${this.node.path} from outside its circuit without specifying a host. Select the host by name, for example: step.instances.web1.revision.`,
     );
   }
 

@@ -146,7 +146,7 @@ test.each<[message: string, define: (web: Circuit, app: App) => unknown]>([
       web.step("a", run, { notify: [new Circuit(app, "db").handler("h", commandAction({ run: "true" }))] }),
   ],
   [
-    "[o] Cannot reference web/a from outside its circuit without a host",
+    "[o] Cannot reference web/a from outside its circuit without specifying a host",
     (web, app) => new Output(app, "o", { value: web.step("a", run).revision }),
   ],
   [

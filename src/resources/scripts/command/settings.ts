@@ -83,7 +83,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     ...flags,
     optional: true,
     description:
-      "The working directory. Defaults to the home directory of the user that runs the command. In a world-writable directory such as `/tmp`, it must belong to root or to that user.",
+      "The working directory. Defaults to the home directory of the user that runs the command. If the working directory is inside a world-writable directory such as `/tmp`, it must be owned by root or by that user.",
     check: checkAbsolutePath,
   }),
   user: string({

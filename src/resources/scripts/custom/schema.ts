@@ -42,7 +42,7 @@ export const customSettings = {
   read: string({
     required: true,
     description:
-      "A script that prints the current state of the object. Exit status 1 means that the object does not exist. A higher status is an error, and nothing is changed. The script runs during every plan, so it must not change anything.",
+      "A script that prints the current state of the object. Exit status 1 means that the object does not exist. Any higher exit status is an error, in which case Conn3x does not change the object. The script runs during every plan, so it must not change anything.",
     check: checkNotEmpty,
   }),
   want: string({
@@ -62,10 +62,10 @@ export const customSettings = {
   }),
   ...comparisonSettings("text"),
   create: changeScript(
-    "A script that creates the object. It receives the desired state on standard input. Defaults to `update`.",
+    "A script that creates the object. It receives the desired state on standard input. If unset, the `update` script is used instead.",
   ),
   update: changeScript(
-    "A script that updates the object. It receives the desired state on standard input. Defaults to `create`.",
+    "A script that updates the object. It receives the desired state on standard input. If unset, the `create` script is used instead.",
   ),
   delete: changeScript(
     "A script that deletes the object. It receives the current state on standard input. If unset, the object stays on the host when the step is removed.",

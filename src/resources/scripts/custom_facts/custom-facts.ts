@@ -63,7 +63,7 @@ type FactsSubject = Pick<Stored<CustomFactsSettings>, (typeof readSettings)[numb
 export const customFactsKind = defineStep({
   name: "custom_facts",
   description:
-    "Gathers custom facts from a script that prints JSON. The facts are unknown until the step is first applied, so earlier steps can install the script's dependencies. After that, every refresh reads them again, and keeps the stored facts if the script fails.",
+    "Gathers custom facts from a script that prints JSON. The facts are unknown until the step is first applied, so earlier steps can install the script's dependencies. After that, every refresh runs the script again. If the script fails during a refresh, the stored facts are kept.",
   example: `step "site" {
   custom_facts {
     read = "cat /etc/site.json"

@@ -109,7 +109,7 @@ function interpretResponse(result: ScriptResult, settings: HttpSubject): ReadRes
   if (part === undefined)
     return {
       state: "unreadable",
-      why: "could not be read: the response to GET has no value at the path in select",
+      why: 'could not be read: the response to GET has no value at the JSON path that "select" specifies',
     };
   return {
     state: "present",
@@ -159,5 +159,5 @@ function explainMismatch(
   if (after.state !== "present" || after.facts === null)
     return "Check that a GET request to url returns the object.";
   const returned = quoted(observedBody(after.facts, settings).slice(0, 500));
-  return `Add the values that the server rewrites or omits to ignore, and set select if the response wraps the object.${show(` The server returned ${returned}.`)}`;
+  return `If the server rewrites or omits some values, list their paths in "ignore". If the object is nested inside the response, set "select" to its path.${show(` The server returned ${returned}.`)}`;
 }

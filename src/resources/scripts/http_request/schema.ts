@@ -61,7 +61,7 @@ export const httpRequestSettings = {
   }),
   create_url: string({
     ...transportFlags,
-    description: "The URL to which the request that creates a missing object is sent. Defaults to `url`.",
+    description: "The URL to use when creating an object that does not exist yet. Defaults to `url`.",
     check: checkUrl,
   }),
   create_method: oneOf(methods, {
@@ -91,7 +91,7 @@ export const httpRequestSettings = {
   unix_socket: string({
     optional: true,
     description:
-      "The path of a Unix socket on the host to connect to instead of the URL's address. The socket may belong to a service account. Conn3x rejects a path that any user can create or redirect, such as a user's socket in `/tmp`.",
+      "The path of a Unix socket on the host. If set, requests are sent to this socket instead of the address in the URL. The socket may belong to a service account. Conn3x rejects the path if an arbitrary user could create or redirect it, as with a user's socket in `/tmp`.",
     check: checkAbsolutePath,
   }),
   ca_file: string({

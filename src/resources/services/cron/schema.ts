@@ -109,7 +109,7 @@ export const cronSettings = {
     inheritsHostValue: true,
     default: true,
     description:
-      "Whether the job is active. If false, the job is commented out. Defaults to `true`. The job is also reported as disabled if cron ignores its file because of the owner, the mode or a missing final newline.",
+      "Whether the job is active. If false, the job is commented out. Defaults to `true`. Cron ignores a file that has the wrong owner or mode or lacks a final newline, so a job in such a file is also reported as disabled.",
   }),
   on_remove: onRemove,
 };

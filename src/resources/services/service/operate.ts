@@ -30,7 +30,7 @@ interface PreconditionError {
 
 /** Returns the error detail for a service that does not exist, including a similar name if the host has one. */
 export const describeMissingService = (name: string, { similar }: ServiceFacts): string =>
-  `The service ${name} does not exist on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Check the name with \`systemctl list-unit-files\`, or install the service in an earlier step.`;
+  `The service ${name} does not exist on the host.${similar === undefined ? "" : ` ${suggestName(similar)}`} Check the name with "systemctl list-unit-files", or install the service in an earlier step.`;
 
 function findPreconditionError(desired: ServiceState, facts: ServiceFacts): PreconditionError | undefined {
   const { name } = desired;
@@ -58,7 +58,7 @@ function findPreconditionError(desired: ServiceState, facts: ServiceFacts): Prec
       attribute: starts ? "running" : "enabled",
       code: "service-runtime-masked",
       summary: "Service is masked until the next boot",
-      detail: `${name} is masked until the next boot, so it cannot be started or enabled. Run \`systemctl unmask --runtime ${name}\` on the host, or remove "running" and "enabled".`,
+      detail: `${name} is masked until the next boot, so it cannot be started or enabled. Run "systemctl unmask --runtime ${name}" on the host, or remove "running" and "enabled".`,
     };
   }
   if (enables && !facts.canEnable) {
@@ -167,7 +167,7 @@ const serviceOperation = (verb: string, name: string, script: Script): Operation
   purpose: `${verb} the service ${name}`,
   own: true,
   work: `service ${name}`,
-  advice: `Check \`systemctl status ${name}\` and \`journalctl -u ${name}\` on the host. Without systemd, check the service's log file.`,
+  advice: `Check "systemctl status ${name}" and "journalctl -u ${name}" on the host. Without systemd, check the service's log file.`,
 });
 
 /** The state that a service is left in when its step is removed with `on_remove = "delete"`. */

@@ -41,7 +41,7 @@ const actionSettings = {
     required: true,
     hostEffect: false,
     description:
-      "The action to perform: `restart` or `reload`. It is an error if the service does not exist. A reload is skipped if the service is not running, because the service reads its configuration when it starts. It is also skipped if the same run has just restarted the service and has done nothing else on the host since. With systemd, if a step has just started the service and nothing else was done on the host since, both actions only check that the service stays up. Restarting a socket also restarts its service if that is running, and restarting a service also restarts any of its sockets whose unit files changed. Changing only this setting does not run the handler.",
+      "The action to perform: `restart` or `reload`. The handler fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the running service behind it. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
   }),
   triggers: actionTriggers,
 };
@@ -51,7 +51,7 @@ type Action = Settings<ActionSettings>;
 export const serviceActionKind = defineAction({
   name: "service",
   description:
-    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports a failure of the service within one second. Planning reads the host only for a reload, to check that the service exists and supports reloading. Removing the handler does not change the host.",
+    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan checks that the service exists and supports reloading. For a restart, the plan does not read the host. Removing the handler does not change the host.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"
@@ -152,6 +152,6 @@ function actionOperation(
     purpose: `${settings.action} the service ${unit}`,
     own: true,
     work: `service ${unit}`,
-    advice: `Check \`systemctl status ${unit}\` and \`journalctl -u ${unit}\` on the host. Without systemd, check the service's log file.`,
+    advice: `Check "systemctl status ${unit}" and "journalctl -u ${unit}" on the host. Without systemd, check the service's log file.`,
   };
 }

@@ -71,7 +71,7 @@ export const timerSettings = {
     ),
   }),
   interval: timeSpan(
-    "The time between the starts of consecutive runs, such as `15min`. It is also the delay before the first run. systemd restarts that delay whenever it reloads its configuration, so use `on_calendar` for long intervals.",
+    "The time between the starts of consecutive runs, such as `15min`. The first run happens one interval after the timer starts. systemd resets this initial countdown whenever it reloads its configuration, so use `on_calendar` for long intervals.",
   ),
   on_boot: timeSpan(
     "The delay between booting the host and running the command. If this time has already passed when the timer starts, the command runs immediately.",

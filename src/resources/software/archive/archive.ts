@@ -40,7 +40,7 @@ import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings 
 export const archiveKind = defineStep({
   name: "archive",
   description:
-    "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time, mode or owner of a file is reported as drift, and files that a new archive no longer contains are removed. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. The setuid and setgid bits and write permission for group and others are removed.",
+    "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time, mode or owner of a file is reported as drift. When the archive changes, previously extracted files that it no longer contains are removed. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. Extracted files lose their setuid and setgid bits, and are not writable by the group or by others.",
   example: `step "app" {
   archive {
     url          = "https://example.com/app-1.4.2.tar.gz"

@@ -115,7 +115,7 @@ export const archiveSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to allow symbolic links that are absolute or point outside `path`. Defaults to `false`, which rejects such links if they would be owned by root or the effective user, because later steps follow the links of those users.",
+      "Whether to allow symbolic links that are absolute or point outside `path`. Defaults to `false`, in which case the step rejects such a link if it would be owned by root or the effective user. Later steps follow links with those owners, so the link could redirect them to other files.",
   }),
   source_sha256: string({
     computed: true,

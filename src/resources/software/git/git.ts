@@ -68,7 +68,7 @@ import { type GitSettings, gitSettings, isCommit } from "./schema.ts";
 export const gitKind = defineStep({
   name: "git",
   description:
-    "A checkout of a Git repository. When the remote branch has moved, the plan shows the new commit, and the apply checks out exactly that commit. Untracked and ignored files are never overwritten, so the step fails if the new commit has a file at the same path. Removing the step keeps the checkout if it or one of its submodules has modified, untracked or ignored files, local commits, stashes or linked worktrees, unless `on_remove` is `delete`. Git runs only if the directory, `.git` and the submodules are writable by no users other than root and the owner. Other directories in the checkout may belong to other users, as long as an update does not write to them. Discarding edits counts as writing to every tracked directory.",
+    "A checkout of a Git repository. When the remote branch has moved, the plan shows the new commit, and the apply checks out exactly that commit. Untracked and ignored files are never overwritten, so the step fails if the new commit has a file at the same path. When you remove the step, a checkout that contains local work is kept, unless `on_remove` is `delete`. Local work means modified, untracked or ignored files, local commits, stashes and linked worktrees, including those in submodules. The checkout directory, `.git` and the submodules must be writable only by root and the checkout's owner. Other directories in the checkout may belong to other users, as long as an update does not write to them. An update that discards local edits is assumed to write to every tracked directory.",
   example: `step "code" {
   git {
     url   = "https://example.com/shop.git"

@@ -80,7 +80,7 @@ export const gitSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "How to handle edits to tracked files and commits that were made on the host. With `refuse` (the default), they are reported as drift, and the step fails rather than lose them. With `discard`, they are reverted, but untracked and ignored files are kept. With `keep`, edits are not reported as drift, and they are preserved as long as Git can carry them over to the new commit.",
+      "How to handle local commits and local edits to tracked files. With `refuse` (the default), these changes are reported as drift, and the step fails instead of overwriting them. With `discard`, they are reverted, but untracked and ignored files are kept. With `keep`, edits are not reported as drift, and they are preserved as long as Git can carry them over to the new commit.",
   }),
   signed_by: stringList({
     optional: true,
@@ -96,7 +96,7 @@ export const gitSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "The path on the host of the private key to use for an SSH `url`. The server must be listed in the owner's or the system-wide `known_hosts` file. The step rejects a path that any user could create or redirect.",
+      "The path on the host of the private key to use for an SSH `url`. The server must be listed in the owner's or the system-wide `known_hosts` file. The step rejects the key's path if an arbitrary user could create or redirect it.",
     check: hostPath,
   }),
   timeout,
@@ -108,11 +108,11 @@ export const gitSettings = {
   upstream: string({
     ...checkoutFlags,
     description:
-      "The latest commit of the followed remote branch if it differs from the applied commit, and null otherwise.",
+      "The latest commit on the remote branch that the checkout follows. It is null unless that commit differs from the last applied commit.",
   }),
   modified: driftList(
     ["path"],
-    "The tracked files and submodules that differ from the commit. The list also has an entry if the directory is not owned by `owner`.",
+    "The tracked files and submodules that differ from the commit. If the directory is not owned by `owner`, the list also reports that difference.",
   ),
   on_remove: onRemove,
 };

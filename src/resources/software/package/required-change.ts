@@ -68,7 +68,7 @@ export const describeExternalHolds = (
 ): string => {
   const problem = `${names.join(", ")} ${names.length === 1 ? "has" : "have"} a hold that Conn3x did not set`;
   return isRemoval(planned)
-    ? `On the host, ${problem}. Set hold = false to release and remove ${names.length === 1 ? "it" : "them"}.`
+    ? `On the host, ${problem}. Set hold = false to release the hold and remove the ${names.length === 1 ? "package" : "packages"}.`
     : `On the host, ${problem}. Set hold = true to change the version and keep the hold, or hold = false to release the hold.`;
 };
 

@@ -111,7 +111,7 @@ export const packageSettings = {
     observed: true,
     follows: ["state"],
     description:
-      "Whether the package is marked as automatically installed, which allows `apt-get autoremove` to remove it once no other package depends on it. The step marks the packages that it requires as manually installed, even if they were already present, so the value is `false` after an apply.",
+      "Whether the package is marked as automatically installed, which allows `apt-get autoremove` to remove it once no other package depends on it. The step marks its packages as manually installed, even if they were already present. The value is therefore `false` after an apply.",
   }),
   allow_removal: stringList({
     optional: true,
@@ -133,7 +133,7 @@ export const packageSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether to update the host's package lists before an installation. The lists are updated if their last complete update is older than `cache_valid_time` or older than a change to the package sources. They are updated once more if a package is not found or cannot be downloaded. Defaults to `true`.",
+      "Whether to update the host's package lists before an installation. The lists are updated if they are older than `cache_valid_time`, or if the package sources have changed since the last complete update. They are also updated once if a package is not found or cannot be downloaded. Defaults to `true`.",
   }),
   cache_valid_time: number({
     optional: true,

@@ -145,7 +145,7 @@ function findPreconditionError({
       "device",
       "device-not-found",
       "Device not found",
-      `The device ${path} does not exist on the host. Run \`lsblk -p\` on the host to list its devices.`,
+      `The device ${path} does not exist on the host. Run "lsblk -p" on the host to list its devices.`,
     );
   if (device.state === "used" && device.type === type) return undefined;
   if (device.state === "used" && device.type !== desired.overwrite) {

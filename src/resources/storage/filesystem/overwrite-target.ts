@@ -48,7 +48,10 @@ export function findOverwriteMismatch(
 ): Diagnostic | undefined {
   const [planned, actual] = [desired.overwrite_target, describeTarget(desired, device)];
   if (planned === null || actual === none || actual === planned) return undefined;
-  const expected = planned === none ? "did not include overwriting any data" : `was to overwrite ${planned}`;
-  const detail = `${desired.device} contains ${desired.overwrite} with ${actual}, but the plan ${expected}. The device was not changed. Check the device name with \`lsblk -fp\`, and create a new plan.`;
+  const expected =
+    planned === none
+      ? "the plan did not select any data to overwrite"
+      : `the plan was to overwrite ${planned}`;
+  const detail = `${desired.device} contains ${desired.overwrite} with ${actual}, but ${expected}. The device was not changed. Check the device name with "lsblk -fp", and create a new plan.`;
   return errorAt("device", "device-changed-since-plan", "Device has changed since the plan", detail);
 }

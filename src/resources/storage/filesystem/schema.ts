@@ -62,7 +62,7 @@ export const filesystemSettings = {
     computed: true,
     hostEffect: false,
     description:
-      "The existing data that the step's first plan selected for overwriting, as `UUID=…` or `none`. The first apply refuses to destroy any other data. It is null if `overwrite` is unset.",
+      "Identifies the existing data that Conn3x planned to overwrite when the step was created. The value is `UUID=…`, or `none` if there was no data to overwrite. The first apply fails instead of destroying any other data. The value is null if `overwrite` is unset.",
   }),
   uuid: string({
     computed: true,

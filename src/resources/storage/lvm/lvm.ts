@@ -159,11 +159,11 @@ function explainUnusableDevice(path: string, { devices }: LvmFacts): string | un
     case "member":
       return device.group === "" ? undefined : `${path} already belongs to the volume group ${device.group}.`;
     case "missing":
-      return `The device ${path} does not exist on the host. Run \`lsblk -p\` on the host to list its devices.`;
+      return `The device ${path} does not exist on the host. Run "lsblk -p" on the host to list its devices.`;
     case "unknown":
       return `${path} ${device.why}.`;
     case "used":
-      return `${path} already contains data (${device.type}). If you no longer need the data, erase the device with \`wipefs -a\`.`;
+      return `${path} already contains data (${device.type}). If you no longer need the data, erase the device with "wipefs -a".`;
   }
 }
 
@@ -173,7 +173,7 @@ function warnOfLargerVolumes(desired: Settings<LvmSettings>, { groups }: LvmFact
   return knownEntries(desired.volumes).flatMap(([volume, size]) => {
     const bytes = group.volumes.get(volume)?.size ?? 0;
     if (size.includes("%") || bytes <= minimumSize(size, group)) return [];
-    const detail = `The logical volume ${volume} is ${formatSize(bytes)}, which is larger than the configured ${size}. Conn3x does not shrink volumes, because that can destroy data. Configure the current size, or run \`lvreduce --resizefs\` on the host.`;
+    const detail = `The logical volume ${volume} is ${formatSize(bytes)}, which is larger than the configured ${size}. Conn3x does not shrink volumes, because that can destroy data. Configure the current size, or run "lvreduce --resizefs" on the host.`;
     return [warningAt("volumes", "volume-shrink-refused", "Logical volume will not be shrunk", detail)];
   });
 }

@@ -78,7 +78,7 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
     const advice = isRequired
       ? ' If the source is optional, set mounted = false and add the option "nofail".'
       : "";
-    const detail = `${source} does not exist on the host.${consequence} Run \`lsblk -fp\` on the host to list its devices with their labels and UUIDs.${advice}`;
+    const detail = `${source} does not exist on the host.${consequence} Run "lsblk -fp" on the host to list its devices with their labels and UUIDs.${advice}`;
     return errorAt("source", "mount-source-not-found", "Mount source not found", detail);
   }
   const actual = findConflictingType(entry, facts);

@@ -52,7 +52,7 @@ export const mountKind = defineStorageStep(
   {
     name: "mount",
     description:
-      "Mounts a file system and manages its entry in `/etc/fstab`. An entry that is required at boot is written only after the mount has succeeded. With `mounted = false`, the mount is tested in a private mount namespace. Removing the step removes the entry, and unmounts the file system if Conn3x mounted it. The mount point and all data are kept.",
+      "Mounts a file system and manages its entry in `/etc/fstab`. An entry that is required at boot is written only after the mount has succeeded. With `mounted = false`, Conn3x tests such an entry by mounting it in a private mount namespace. Removing the step removes the entry, and unmounts the file system if Conn3x mounted it. The mount point and all data are kept.",
     example: `step "cache" {
   mount {
     path    = "/var/cache/web"

@@ -192,7 +192,7 @@ exit 1`,
 
 const unmount = ({ path, options }: Pick<FstabEntry, "path" | "options">): Operation =>
   slowScript(`unmount ${path}`, unmountScript(path, options.includes("rbind")), {
-    advice: `If the file system is busy, run \`fuser -vm ${path}\` on the host to list the processes that use it.`,
+    advice: `If the file system is busy, run "fuser -vm ${path}" on the host to list the processes that use it.`,
     work: `mount ${path}`,
   });
 

@@ -80,13 +80,13 @@ export const mountSettings = {
     optional: true,
     observed: true,
     description:
-      "Whether the file system is currently mounted. Defaults to `true`, except with the option `noauto` or `x-systemd.automount`, where either state is accepted. Only `options` determines whether it is mounted at boot.",
+      "Whether the file system is currently mounted. Defaults to `true`. If this is unset and `options` contains `noauto` or `x-systemd.automount`, the file system may be either mounted or unmounted. This setting does not affect mounting at boot, which depends only on `options`.",
   }),
   allow_replaceable_paths: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether to allow paths in directories that other users can modify, such as a home directory. This covers the mount point, a local source, and paths in options such as `lowerdir`. Those users could gain root access by replacing a path with a symbolic link that is followed at the next boot. This setting also allows mounting an image file that other users can modify without `nosuid` and `nodev`. Defaults to `false`, in which case Conn3x refuses to write or mount such an entry.",
+      "Whether to allow paths in directories that other users can modify, such as a home directory. This covers the mount point, a local source, and paths in options such as `lowerdir`. Those users could gain root access by replacing a path with a symbolic link that is followed at the next boot. This setting also lets you omit `nosuid` and `nodev` when you mount an image file that other users can modify. Defaults to `false`, in which case Conn3x refuses to write or mount such an entry.",
   }),
   uuid: deviceUuid,
   boot_error: string({

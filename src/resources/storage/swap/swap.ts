@@ -104,7 +104,7 @@ function findPreconditionError({
   if (isSwap(facts)) return undefined;
   if (device.state === "used")
     return refuse(
-      `already contains data (${device.type}). If you no longer need the data, erase it with \`wipefs -a\``,
+      `already contains data (${device.type}). If you no longer need the data, erase it with "wipefs -a"`,
     );
   return device.isFile
     ? refuse("already exists and is not a swap file. Remove the file, or choose another path")

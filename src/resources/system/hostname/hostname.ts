@@ -74,7 +74,7 @@ fi`,
 export const hostnameKind = defineStep({
   name: "hostname",
   description:
-    "Sets the host name, both immediately and for future boots. Removing the step does not change the name. This step does not edit `/etc/hosts`, so add the name with a `hosts_entry` step first. Otherwise `sudo` may be slow to resolve it.",
+    "Sets the host name, both immediately and for future boots. Removing the step does not change the name. This step does not edit `/etc/hosts`, so add the name with a `hosts_entry` step first. Otherwise `sudo` may be slow because it cannot resolve the host name.",
   example: `step "name" {
   hostname {
     name = "\${host.name}.example.com"

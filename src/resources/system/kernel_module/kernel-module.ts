@@ -105,7 +105,7 @@ function liveChange(
 
 function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignoresState: boolean): Problems {
   if (desired.state === "blocked" && facts.bootMount !== undefined && !facts.builtIn) {
-    const detail = `This module is required to mount ${quoted(facts.bootMount.path)} from /etc/fstab. If it is blocked, the host may boot into emergency mode, where sshd does not run. Skip this module on this host, or first remove the entry or add the option "nofail" to it.`;
+    const detail = `This module is required to mount ${quoted(facts.bootMount.path)} from /etc/fstab. If it is blocked, the host may boot into emergency mode, where sshd does not run. Skip this step on this host. Alternatively, first remove the /etc/fstab entry or add the option "nofail" to it.`;
     return [
       persistentErrorAt("state", "kernel-module-required-at-boot", "Module is required at boot", detail),
     ];
@@ -119,7 +119,7 @@ function checkModule(desired: Desired<ModuleSettings>, facts: ModuleFacts, ignor
     facts.installed.size === 0
       ? " No modules are installed for this kernel. Reboot the host if the kernel was upgraded, or set live = false in a container."
       : hint ||
-        ` If the name is an alias, run \`modprobe -R ${name}\` on the host to find the module's real name.`;
+        ` If the name is an alias, run "modprobe -R ${name}" on the host to find the module's real name.`;
   return [
     markPersistentIfMisspelled(
       hint !== "",
@@ -161,7 +161,7 @@ function configureModule({
   const atBoot = systemFile(loadFile(name));
   const staysLoaded = facts.loaded && desired.live && change === undefined;
   const advice =
-    "The module will be blocked after the next reboot. If it is in use until then, set live = false.";
+    "The module will be blocked after the next reboot. If it must stay loaded until then, set live = false.";
   return [
     ...(staysLoaded ? setParameters(name, stored, facts) : []),
     ...writeText(facts.options, formatOptionsFile(name, stored), systemFile(optionsFile(name))),

@@ -148,7 +148,7 @@ function checkParameterExists(
 
 function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }: SysctlFacts): Problems {
   if (override === undefined || normalizeValue(override.value) === normalizeValue(value)) return [];
-  const detail = `${override.path} sets ${name} to a different value, and takes precedence because \`sysctl --system\` reads it later. Remove the parameter from that file.`;
+  const detail = `${override.path} sets ${name} to a different value, and takes precedence because "sysctl --system" reads it later. Remove the parameter from that file.`;
   return [warningAt("value", "kernel-parameter-overridden", "Another file overrides the parameter", detail)];
 }
 
