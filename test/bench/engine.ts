@@ -30,7 +30,7 @@ export interface EngineRun {
 export const stateBudget = 2150;
 
 /** Returns the desired content of the file that a step of {@link simulatedCircuit} manages on a host. */
-const contentOf = (host: string, step: string): string => `${step} on ${host}\n`;
+const desiredContent = (host: string, step: string): string => `${step} on ${host}\n`;
 
 /**
  * Runs the engine once and returns the measurements.
@@ -44,7 +44,8 @@ export async function runEngine(directory: string, work: "first" | "plan"): Prom
   const hosts = simulatedHosts(
     work === "first"
       ? undefined
-      : (address, path) => contentOf(hostOf(address), path.slice(path.lastIndexOf("/") + 1)),
+      : (address, path) =>
+          desiredContent(hostNameFromAddress(address), path.slice(path.lastIndexOf("/") + 1)),
   );
   const configuration = await loadConfiguration(directory, { kinds });
   const provider = createProvider({ sessions: hosts.sessions });
@@ -74,22 +75,22 @@ export async function runEngine(directory: string, work: "first" | "plan"): Prom
     elapsed: performance.now() - started,
     processor: (user + system) / 1000,
     memory: process.resourceUsage().maxRSS / 1024,
-    questions: hosts.questions(),
+    questions: hosts.queryCount(),
     instances: plan.changes.length,
   };
 }
 
 const hostName = (index: number): string => `host${index}`;
-const addressOf = (index: number): string => `10.${index >> 16}.${(index >> 8) & 255}.${index & 255}`;
+const formatHostAddress = (index: number): string => `10.${index >> 16}.${(index >> 8) & 255}.${index & 255}`;
 
-function hostOf(address: string): string {
+function hostNameFromAddress(address: string): string {
   const [, high, middle, low] = address.split(".").map(Number);
   return hostName((high! << 16) | (middle! << 8) | low!);
 }
 
 /** Returns the source of a circuit with the given numbers of simulated hosts and file steps. */
 export function simulatedCircuit(hosts: number, steps: number): string {
-  const entries = Array.from({ length: hosts }, (_, i) => `    ${hostName(i)} = "${addressOf(i)}"\n`);
+  const entries = Array.from({ length: hosts }, (_, i) => `    ${hostName(i)} = "${formatHostAddress(i)}"\n`);
   const blocks = Array.from(
     { length: steps },
     (_, i) => `  step "s${i}" {

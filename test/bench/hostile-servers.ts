@@ -13,7 +13,7 @@ import {
   requests,
 } from "../integration/hostile-servers/attackers.ts";
 import { type Attacker, startHostileServer } from "../integration/hostile-servers/hostile-server.ts";
-import { judge } from "./judge.ts";
+import { checkBudget } from "./judge.ts";
 
 /** Prints three durations for each server against their budgets, and sets a failing exit status if one is exceeded. */
 export async function hostileServersBench(): Promise<void> {
@@ -38,11 +38,11 @@ async function measureAttack(attacker: Attacker, healthy: Login): Promise<void> 
   );
   const other = pools[0]!.session(healthy);
   for (let i = 0; i < 5; i++) await other.ask(script`echo ${i}`);
-  judge("  five queries of another host", secondsSince(start), 5, "s");
+  checkBudget("  five queries of another host", secondsSince(start), 5, "s");
   await outcomes;
-  judge("  all requests end", secondsSince(start), 3 * phaseTimeout + 2, "s");
+  checkBudget("  all requests end", secondsSince(start), 3 * phaseTimeout + 2, "s");
   const closing = performance.now();
   await Promise.all(pools.map((pool) => pool.close()));
-  judge("  the connections close", secondsSince(closing), 2.5, "s");
+  checkBudget("  the connections close", secondsSince(closing), 2.5, "s");
   await hostile.close();
 }

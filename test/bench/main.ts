@@ -5,10 +5,10 @@
 import { join } from "node:path";
 import { runEngine } from "./engine.ts";
 import { hostileServersBench } from "./hostile-servers.ts";
-import { type Candidate, measure, table } from "./measure.ts";
+import { type Candidate, formatTimingTable, measure } from "./measure.ts";
 import { budgetBench, peersBench } from "./peers/peers-bench.ts";
 import { scaleBench } from "./scale.ts";
-import { sshFigures, sshFiguresHost } from "./ssh-figures.ts";
+import { runSshBenchHost, sshBench } from "./ssh-figures.ts";
 
 const startUp: readonly Candidate[] = [
   { name: "node -e 0", command: [process.execPath, "-e", "0"] },
@@ -18,21 +18,21 @@ const startUp: readonly Candidate[] = [
 async function main([name, ...args]: string[]): Promise<void> {
   switch (name) {
     case undefined:
-      console.log(`Start-up:\n${table(await measure(startUp, 10))}`);
+      console.log(`Start-up:\n${formatTimingTable(await measure(startUp, 10))}`);
       return scaleBench();
     case "peers":
       return peersBench(args);
     case "budget":
       return budgetBench();
     case "ssh":
-      return sshFigures();
+      return sshBench();
     case "hostile":
       return hostileServersBench();
     // The benchmarks above start the following commands as child processes.
     case "engine":
       return console.log(JSON.stringify(await runEngine(args[0]!, args[1] as "first" | "plan")));
     case "ssh-host":
-      return sshFiguresHost();
+      return runSshBenchHost();
     default:
       throw new Error(`Unknown benchmark "${name}". Valid names are peers, budget, ssh and hostile.`);
   }

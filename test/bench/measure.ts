@@ -28,7 +28,7 @@ export async function measure(
   const runs = candidates.map(() => [] as number[]);
   for (let round = -1; round < rounds; round++) {
     for (const [i, candidate] of candidates.entries()) {
-      const elapsed = await timed(candidate);
+      const elapsed = await timeCommand(candidate);
       if (round >= 0) runs[i]!.push(elapsed);
     }
   }
@@ -42,7 +42,7 @@ export function median(numbers: readonly number[]): number {
 }
 
 /** Formats a table of each candidate's median, minimum and maximum time, and its median relative to the first row. */
-export function table(measurements: readonly Measurement[]): string {
+export function formatTimingTable(measurements: readonly Measurement[]): string {
   const base = median(measurements[0]!.runs);
   const rows = measurements.map(({ name, runs }) => [
     name,
@@ -61,7 +61,7 @@ export function table(measurements: readonly Measurement[]): string {
     .join("\n");
 }
 
-async function timed({ command }: Candidate): Promise<number> {
+async function timeCommand({ command }: Candidate): Promise<number> {
   const started = performance.now();
   await must(command);
   return performance.now() - started;

@@ -7,10 +7,10 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type EngineRun, simulatedCircuit, stateBudget } from "./engine.ts";
-import { judge } from "./judge.ts";
+import { checkBudget } from "./judge.ts";
 
 const steps = 40;
-const works = [
+const phases = [
   ["first", "first apply"],
   ["plan", "plan without changes"],
 ] as const;
@@ -19,26 +19,26 @@ const works = [
 export async function scaleBench(): Promise<void> {
   console.log(`\nEngine only, ${steps} steps on simulated hosts without latency:`);
   const [base, hundred, thousand] = [measureHosts(1), measureHosts(100), measureHosts(1000)];
-  for (const [work, name] of works) {
+  for (const [work, name] of phases) {
     const { memory, processor, instances } = thousand[work];
     const kilobytes = ((memory - base[work].memory) * 1024) / (instances - base[work].instances);
-    judge(`${name}, additional peak memory per instance`, kilobytes, 10, "KB");
-    judge(`${name}, CPU time from 100 to 1000 hosts`, processor / hundred[work].processor, 11, "×");
+    checkBudget(`${name}, additional peak memory per instance`, kilobytes, 10, "KB");
+    checkBudget(`${name}, CPU time from 100 to 1000 hosts`, processor / hundred[work].processor, 11, "×");
   }
-  judge("state per instance", thousand.stateBytes / thousand.first.instances, stateBudget, "bytes");
+  checkBudget("state per instance", thousand.stateBytes / thousand.first.instances, stateBudget, "bytes");
 }
 
-interface Figures {
+interface ScaleMeasurements {
   readonly first: EngineRun;
   readonly plan: EngineRun;
   readonly stateBytes: number;
 }
 
-function measureHosts(hosts: number): Figures {
+function measureHosts(hosts: number): ScaleMeasurements {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-bench-"));
   try {
     writeFileSync(join(directory, "main.circuit.hcl"), simulatedCircuit(hosts, steps));
-    const [first, plan] = works.map(([work, name]) => {
+    const [first, plan] = phases.map(([work, name]) => {
       // The bundle's `engine` command calls `runEngine` in a separate process.
       const printed = execFileSync(process.execPath, [__filename, "engine", directory, work]);
       const run = JSON.parse(printed.toString()) as EngineRun;

@@ -16,7 +16,7 @@ interface SimulatedFile {
 export interface SimulatedHosts {
   readonly sessions: SessionPool;
   /** Returns the number of queries that all hosts have received so far. */
-  readonly questions: () => number;
+  readonly queryCount: () => number;
 }
 
 /**
@@ -40,10 +40,10 @@ export function simulatedHosts(
       counters: { flushes: 0, requests: 0, channels: 0 },
       async ask({ text }) {
         questions++;
-        if (text.includes("/etc/machine-id")) return answer(`machine ,${login.address},net\n`);
-        return answer(
+        if (text.includes("/etc/machine-id")) return successResult(`machine ,${login.address},net\n`);
+        return successResult(
           pathGroups(text)
-            .map((paths) => answerAbout(paths, fileAt))
+            .map((paths) => formatFileFacts(paths, fileAt))
             .join(""),
         );
       },
@@ -63,7 +63,7 @@ export function simulatedHosts(
     };
   };
   return {
-    questions: () => questions,
+    queryCount: () => questions,
     sessions: {
       session(login) {
         const session = sessions.get(login.address) ?? open(login);
@@ -81,7 +81,7 @@ const describe = (bytes: Buffer, mode: number | undefined): SimulatedFile => ({
   mode: (mode ?? 0o644).toString(8),
 });
 
-const answer = (stdout: string): CommandResult => ({
+const successResult = (stdout: string): CommandResult => ({
   status: 0,
   stdout: Buffer.from(stdout),
   stderr: Buffer.alloc(0),
@@ -93,7 +93,10 @@ const pathGroups = (text: string): readonly (readonly string[])[] =>
     paths!.split(" ").map((word) => word.slice(1)),
   );
 
-function answerAbout(paths: readonly string[], fileAt: (path: string) => SimulatedFile | undefined): string {
+function formatFileFacts(
+  paths: readonly string[],
+  fileAt: (path: string) => SimulatedFile | undefined,
+): string {
   const files = paths.map(fileAt);
   const there = files.filter((file) => file !== undefined);
   return [

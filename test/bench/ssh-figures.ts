@@ -16,7 +16,7 @@ import type { LabHost } from "../support/lab/host.ts";
 import { openLab } from "../support/lab/lab.ts";
 
 /** The latency in milliseconds that is added in order to count round trips. */
-const farAway = 100;
+const addedLatency = 100;
 const megabyte = 1024 * 1024;
 
 interface Step {
@@ -46,7 +46,7 @@ const allSteps: readonly Step[] = [
   },
 ];
 
-export async function sshFigures(): Promise<void> {
+export async function sshBench(): Promise<void> {
   const lab = await openLab({ name: "bench-ssh" });
   try {
     const [host] = (await lab.up(["web1"])) as [LabHost];
@@ -58,9 +58,9 @@ export async function sshFigures(): Promise<void> {
       become: true,
     };
     const near = await measureSteps(host, login, 0, allSteps);
-    const far = await measureSteps(host, login, farAway, allSteps);
+    const far = await measureSteps(host, login, addedLatency, allSteps);
     for (const [i, { name }] of allSteps.entries()) {
-      const trips = ((far[i]!.elapsed - near[i]!.elapsed) / farAway).toFixed(1);
+      const trips = ((far[i]!.elapsed - near[i]!.elapsed) / addedLatency).toFixed(1);
       console.log(`${name}: ${row(near[i]!)}, ${trips} round trips`);
     }
     const [large] = await measureSteps(host, login, 0, [{ name: "", work: putLarge }]);
@@ -203,7 +203,7 @@ async function manySessions(count: number): Promise<void> {
  * Runs the host for {@link manySessions}. It sends its login settings to the parent process and runs until it is
  * terminated.
  */
-export async function sshFiguresHost(): Promise<void> {
+export async function runSshBenchHost(): Promise<void> {
   const host = await startDemoHost();
   process.once("SIGTERM", () => void host.close().then(() => process.exit()));
   process.send?.(host.login);

@@ -2,15 +2,15 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type Embedded, openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
 
-let embedded: Embedded;
+let embedded: EmbeddedFixture;
 beforeEach(async () => {
-  embedded = await openEmbedded();
+  embedded = await createEmbeddedFixture();
 });
 afterEach(() => embedded.remove());
 
-const lines = (name: string) => {
+const countLines = (name: string) => {
   try {
     return readFileSync(join(embedded.host.root, name), "utf8").split("\n").length - 1;
   } catch {
@@ -30,7 +30,7 @@ const circuit = ({ trigger = "a", said = "unchanged", handled = "handled", more 
   handler "restart" {
     command { run = "echo run >>'${embedded.host.root}/${handled}'" }
   }`;
-const isSettled = async (text: string) => {
+const expectEmptyPlan = async (text: string) => {
   const { changes } = await embedded.plan(text);
   expect(new Set(changes.map(({ decision: { action } }) => action))).toEqual(new Set(["none"]));
 };
@@ -42,7 +42,7 @@ const handlerEvents = () =>
 describe("a handler that is planned to run", () => {
   beforeEach(async () => {
     await embedded.apply(circuit());
-    expect([lines("runs"), lines("handled")]).toEqual([1, 1]);
+    expect([countLines("runs"), countLines("handled")]).toEqual([1, 1]);
   });
 
   test("is skipped if the command reports no change", async () => {
@@ -50,17 +50,17 @@ describe("a handler that is planned to run", () => {
     expect(plan.changes.map(({ decision: { action } }) => action)).toEqual(["update", "replace"]);
     // The skipped handler is displayed as "Updated", so it is counted as an update.
     expect([failed, updated, replaced]).toEqual([[], 2, 0]);
-    expect([lines("runs"), lines("handled")]).toEqual([2, 1]);
+    expect([countLines("runs"), countLines("handled")]).toEqual([2, 1]);
     expect(handlerEvents()).toEqual(["delete", "update"]);
-    await isSettled(circuit({ trigger: "b" }));
+    await expectEmptyPlan(circuit({ trigger: "b" }));
     // A later change still triggers the handler.
     await embedded.apply(circuit({ trigger: "c", said: "changed" }));
-    expect([lines("runs"), lines("handled")]).toEqual([3, 2]);
+    expect([countLines("runs"), countLines("handled")]).toEqual([3, 2]);
   });
 
   test("runs if the command reports a change", async () => {
     await embedded.apply(circuit({ trigger: "b", said: "changed" }));
-    expect([lines("runs"), lines("handled")]).toEqual([2, 2]);
+    expect([countLines("runs"), countLines("handled")]).toEqual([2, 2]);
     expect(handlerEvents()).toEqual(["delete", "create"]);
   });
 
@@ -73,23 +73,23 @@ describe("a handler that is planned to run", () => {
       notify = [handler.restart]
     }`;
     await embedded.apply(circuit({ more: more("one") }));
-    const before = lines("handled");
+    const before = countLines("handled");
     await embedded.apply(circuit({ trigger: "b", more: more("two") }));
-    expect(lines("handled")).toBe(before + 1);
+    expect(countLines("handled")).toBe(before + 1);
   });
 
   test("stores its new settings even if it is skipped", async () => {
     await embedded.apply(circuit({ trigger: "b", handled: "elsewhere" }));
-    expect([lines("handled"), lines("elsewhere")]).toEqual([1, 0]);
-    await isSettled(circuit({ trigger: "b", handled: "elsewhere" }));
+    expect([countLines("handled"), countLines("elsewhere")]).toEqual([1, 0]);
+    await expectEmptyPlan(circuit({ trigger: "b", handled: "elsewhere" }));
   });
 
   test("runs in the next apply if the command failed", async () => {
     const failing = circuit({ trigger: "b", said: "changed; exit 3" });
     expect((await embedded.apply(failing)).failed).toHaveLength(1);
-    expect(lines("handled")).toBe(1);
+    expect(countLines("handled")).toBe(1);
     rmSync(join(embedded.host.root, "runs"));
     await embedded.apply(circuit({ trigger: "b" }));
-    expect([lines("runs"), lines("handled")]).toEqual([1, 2]);
+    expect([countLines("runs"), countLines("handled")]).toEqual([1, 2]);
   });
 });

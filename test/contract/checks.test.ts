@@ -29,7 +29,7 @@ const provider = createProvider({
 });
 
 /** Settings that are invalid for both a host and a bastion, each with the name that the error reports. */
-const wrongEverywhere: readonly [PlainObject, string][] = [
+const invalidLoginSettings: readonly [PlainObject, string][] = [
   [{ user: "$(id)" }, "user"],
   [{ host_key_algorithms: "ssh-ed25519,,x" }, "host_key_algorithms"],
   [{ kex_algorithms: "curve25519-sha256," }, "kex_algorithms"],
@@ -40,9 +40,9 @@ const wrongEverywhere: readonly [PlainObject, string][] = [
 ];
 
 /** Invalid `ssh` blocks that every kind must reject, each with the path that the error reports. */
-const wrongLogins: readonly [PlainObject, string][] = [
-  ...wrongEverywhere.map(([login, name]): [PlainObject, string] => [login, `ssh.${name}`]),
-  ...wrongEverywhere.map(([login, name]): [PlainObject, string] => [
+const invalidSshBlocks: readonly [PlainObject, string][] = [
+  ...invalidLoginSettings.map(([login, name]): [PlainObject, string] => [login, `ssh.${name}`]),
+  ...invalidLoginSettings.map(([login, name]): [PlainObject, string] => [
     { bastion: [{ address: "b", ...login }] },
     `ssh.bastion[0].${name}`,
   ]),
@@ -64,23 +64,23 @@ const wrongLogins: readonly [PlainObject, string][] = [
 ];
 
 /** Returns the object with all of its omitted settings set to null. */
-function complete(schema: BlockSchema, given: PlainObject): PlainObject {
+function fillWithNulls(schema: BlockSchema, given: PlainObject): PlainObject {
   const attributes = Object.keys(schema.attributes).map((name) => [name, given[name] ?? null]);
   const blocks = Object.entries(schema.blocks).map(([name, block]): [string, Plain] => {
     const value = given[name] ?? null;
     if (block.repeated) {
       const elements = Array.isArray(value) ? value.filter(isPlainObject) : [];
-      return [name, elements.map((element) => complete(block, element))];
+      return [name, elements.map((element) => fillWithNulls(block, element))];
     }
-    return [name, isPlainObject(value) ? complete(block, value) : value];
+    return [name, isPlainObject(value) ? fillWithNulls(block, value) : value];
   });
   return Object.fromEntries([...attributes, ...blocks]);
 }
 
-function problems(type: string, settings: PlainObject) {
+function findInvalidPaths(type: string, settings: PlainObject) {
   const { schema } = kinds.get(type)!;
   const config = fromPlain(
-    complete(schema, { ...contracts.get(type)!.valid, ...settings }),
+    fillWithNulls(schema, { ...contracts.get(type)!.valid, ...settings }),
     schemaType(schema),
   );
   return provider
@@ -90,53 +90,58 @@ function problems(type: string, settings: PlainObject) {
 }
 
 /** Returns all strings in a value, including object keys. */
-function textsOf(value: Plain): readonly string[] {
+function collectStrings(value: Plain): readonly string[] {
   if (typeof value === "string") return [value];
-  if (Array.isArray(value)) return value.flatMap((element: Plain) => textsOf(element));
+  if (Array.isArray(value)) return value.flatMap((element: Plain) => collectStrings(element));
   return isPlainObject(value)
-    ? Object.entries(value).flatMap(([key, inner]) => [key, ...textsOf(inner)])
+    ? Object.entries(value).flatMap(([key, inner]) => [key, ...collectStrings(inner)])
     : [];
 }
 
 /** Returns the paths of all settings that have a `check` function, without list indexes. */
-const checked = (schema: BlockSchema, at = ""): readonly string[] => [
+const listValidatedSettings = (schema: BlockSchema, at = ""): readonly string[] => [
   ...Object.entries(schema.attributes).flatMap(([name, { check }]) =>
     check === undefined ? [] : [`${at}${name}`],
   ),
-  ...Object.entries(schema.blocks).flatMap(([name, block]) => checked(block, `${at}${name}.`)),
+  ...Object.entries(schema.blocks).flatMap(([name, block]) => listValidatedSettings(block, `${at}${name}.`)),
 ];
 
 describe.each([...kinds.keys()])("%s", (type) => {
   const rows = [
     ...contracts.get(type)!.invalid,
-    ...wrongLogins.map(([ssh, path]): [PlainObject, string] => [{ ssh: { address: "h", ...ssh } }, path]),
+    ...invalidSshBlocks.map(([ssh, path]): [PlainObject, string] => [
+      { ssh: { address: "h", ...ssh } },
+      path,
+    ]),
   ];
 
   test("accepts valid settings", () => {
-    expect(problems(type, {})).toEqual([]);
-    expect(problems(type, { ssh: { address: "h", port: 22 } })).toEqual([]);
+    expect(findInvalidPaths(type, {})).toEqual([]);
+    expect(findInvalidPaths(type, { ssh: { address: "h", port: 22 } })).toEqual([]);
   });
 
-  test.each(rows)("U4: rejects %j", (settings, path) => expect(problems(type, settings)).toContain(path));
+  test.each(rows)("U4: rejects %j", (settings, path) =>
+    expect(findInvalidPaths(type, settings)).toContain(path),
+  );
 
   test.each(rows)("omits the values of %j from the redacted error message", (settings) => {
     const { schema } = kinds.get(type)!;
     const config = fromPlain(
-      complete(schema, { ...contracts.get(type)!.valid, ...settings }),
+      fillWithNulls(schema, { ...contracts.get(type)!.valid, ...settings }),
       schemaType(schema),
     );
     for (const { detail, withoutValues = detail, attribute = [] } of provider.validateResourceConfig(
       type,
       config,
     )) {
-      const wrongs = textsOf(toPlain(getPath(config, attribute)!)).filter((text) => text.length > 1);
+      const wrongs = collectStrings(toPlain(getPath(config, attribute)!)).filter((text) => text.length > 1);
       for (const text of wrongs) expect(withoutValues).not.toContain(text);
     }
   });
 
   test("has an invalid test value for every validated setting", () => {
     const named = new Set(rows.map(([, path]) => path.replace(/\[\d+\]/g, "")));
-    expect(checked(kinds.get(type)!.schema).filter((path) => !named.has(path))).toEqual([]);
+    expect(listValidatedSettings(kinds.get(type)!.schema).filter((path) => !named.has(path))).toEqual([]);
   });
 
   test("accepts unknown values", () => {
@@ -147,11 +152,11 @@ describe.each([...kinds.keys()])("%s", (type) => {
       const others = Object.entries(contracts.get(type)!.valid).filter(
         ([other]) => group === undefined || schema.attributes[other]!.oneOf !== group,
       );
-      const settings = { ...complete(schema, {}), ...Object.fromEntries(others), [name]: new Unknown() };
+      const settings = { ...fillWithNulls(schema, {}), ...Object.fromEntries(others), [name]: new Unknown() };
       const config = fromPlain(settings, schemaType(schema));
-      const said = provider.validateResourceConfig(type, config);
+      const diagnostics = provider.validateResourceConfig(type, config);
       expect(
-        said.filter(({ severity }) => severity === "error").map(({ detail }) => `${name}: ${detail}`),
+        diagnostics.filter(({ severity }) => severity === "error").map(({ detail }) => `${name}: ${detail}`),
       ).toEqual([]);
     }
   });

@@ -14,7 +14,7 @@ export const prints = (command: string, output: string): string => `[ "$(${comma
  * Returns the invalid settings that all database kinds reject.
  * @param names additional settings that must not be empty
  */
-export const invalidInDatabases = (
+export const invalidDatabaseSettings = (
   ...names: readonly string[]
 ): readonly (readonly [PlainObject, string])[] => [
   ...[...names, "login_host", "login_user", "on_remove"].map((name) => [{ [name]: "" }, name] as const),
@@ -23,7 +23,7 @@ export const invalidInDatabases = (
 ];
 
 /** Returns the ownership case for `state`: the object `unwanted` is declared absent and then created externally. */
-export const ownedState = (create: string, exists: string) => ({
+export const stateOwnershipCase = (create: string, exists: string) => ({
   setting: "state",
   lab: true,
   settings: () => ({ name: "unwanted", state: "absent" }),

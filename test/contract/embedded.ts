@@ -19,7 +19,7 @@ import { lockPath } from "../../src/engine/state/lock.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../src/resources/index.ts";
 
-export interface Embedded {
+export interface EmbeddedFixture {
   readonly host: DemoHost;
   /** The directory that contains the configuration and the state. */
   readonly directory: string;
@@ -31,8 +31,8 @@ export interface Embedded {
    * Plans a circuit named `web` with the host `h1`.
    * @param circuit the steps and handlers of the circuit
    */
-  plan(circuit: string, more?: Configured): Promise<Plan>;
-  apply(circuit: string, more?: Configured): Promise<ApplyOutcome & { readonly plan: Plan }>;
+  plan(circuit: string, more?: FixtureRunOptions): Promise<Plan>;
+  apply(circuit: string, more?: FixtureRunOptions): Promise<ApplyOutcome & { readonly plan: Plan }>;
   /**
    * Simulates a killed apply. The first instance that matches `address` changes the host, but the engine never receives
    * the result.
@@ -41,7 +41,7 @@ export interface Embedded {
   remove(): Promise<void>;
 }
 
-export interface Configured {
+export interface FixtureRunOptions {
   /** HCL to insert before the circuit, such as variables and outputs. */
   readonly before?: string;
   /** Additional settings for the circuit's `ssh` block. */
@@ -57,17 +57,17 @@ export interface Configured {
   readonly key?: string;
 }
 
-export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embedded> {
+export async function createEmbeddedFixture(options: DemoHostOptions = {}): Promise<EmbeddedFixture> {
   const host = await startDemoHost(options);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-embedded-"));
   writeFileSync(join(directory, "key"), host.privateKey, { mode: 0o600 });
   let statePath = join(mkdtempSync(join(directory, "state-")), "terraform.tfstate");
   const events: Event[] = [];
 
-  const start = async (circuit: string, more: Configured, provider: Provider): Promise<Run> => {
+  const start = async (circuit: string, more: FixtureRunOptions, provider: Provider): Promise<Run> => {
     writeFileSync(join(directory, "web.circuit.hcl"), circuitText(host, directory, circuit, more));
     const configuration = await loadConfiguration(directory, { kinds });
-    refuse(configuration.diagnostics);
+    throwOnErrors(configuration.diagnostics);
     events.length = 0;
     const run = await startRun({
       configuration,
@@ -83,12 +83,12 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
       ...(more.signal && { signal: more.signal }),
     });
     if (run.plan === undefined) await run.close();
-    refuse(run.diagnostics);
+    throwOnErrors(run.diagnostics);
     return run;
   };
-  const during = async <T>(
+  const withRun = async <T>(
     circuit: string,
-    more: Configured,
+    more: FixtureRunOptions,
     work: (run: Run, plan: Plan) => Promise<T>,
   ): Promise<T> => {
     const provider = createProvider({ sessions: createSessionPool() });
@@ -111,9 +111,9 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
       return statePath;
     },
     events,
-    plan: (circuit, more = {}) => during(circuit, more, async (_, plan) => plan),
+    plan: (circuit, more = {}) => withRun(circuit, more, async (_, plan) => plan),
     apply: (circuit, more = {}) =>
-      during(circuit, more, async (run, plan) => {
+      withRun(circuit, more, async (run, plan) => {
         more.between?.();
         return { ...(await run.apply()), plan };
       }),
@@ -121,7 +121,7 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
       // Step batches are disabled, so that the run can be suspended after any instance.
       const { series: _, ...provider } = createProvider({ sessions: createSessionPool() });
       await new Promise<void>((resolve, reject) => {
-        const standing: Provider = {
+        const suspendingProvider: Provider = {
           ...provider,
           async applyResource(request) {
             const response = await provider.applyResource(request);
@@ -131,7 +131,7 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
             return new Promise(() => undefined);
           },
         };
-        start(circuit, {}, standing)
+        start(circuit, {}, suspendingProvider)
           .then((run) => run.apply())
           .then(() => reject(new Error("The apply finished without reaching a matching instance.")), reject);
       });
@@ -149,7 +149,7 @@ export async function openEmbedded(options: DemoHostOptions = {}): Promise<Embed
   };
 }
 
-function refuse(diagnostics: readonly Diagnostic[]): void {
+function throwOnErrors(diagnostics: readonly Diagnostic[]): void {
   const errors = diagnostics.filter(({ severity }) => severity === "error");
   if (errors.length > 0)
     throw new Error(errors.map(({ summary, detail }) => `${summary}: ${detail}`).join("\n"));
@@ -159,7 +159,7 @@ const circuitText = (
   host: DemoHost,
   directory: string,
   circuit: string,
-  { before = "", ssh = "", key = "key" }: Configured,
+  { before = "", ssh = "", key = "key" }: FixtureRunOptions,
 ): string => `${before}
 circuit "web" {
   hosts = {
@@ -176,7 +176,7 @@ ${circuit}
 `;
 
 /** Returns the summaries and details of all diagnostic events as one string. */
-export const saidIn = (events: readonly Event[]): string =>
+export const formatDiagnosticEvents = (events: readonly Event[]): string =>
   events
     .flatMap((event) =>
       event.kind === "diagnostic" ? [`${event.diagnostic.summary}\n${event.diagnostic.detail}`] : [],

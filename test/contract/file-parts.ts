@@ -16,7 +16,7 @@ export const invalidOwners: KindContract["invalid"] = [
   [{ on_remove: "x" }, "on_remove"],
 ];
 
-interface Part {
+interface FilePartOptions {
   readonly kind: string;
   /** The settings other than `path` that identify the part. `otherIdentity` has a second value for each of them. */
   readonly identity: PlainObject;
@@ -28,7 +28,14 @@ interface Part {
   readonly invalid: KindContract["invalid"];
 }
 
-export function partContract({ kind, identity, otherIdentity, holding, text, invalid }: Part): KindContract {
+export function partContract({
+  kind,
+  identity,
+  otherIdentity,
+  holding,
+  text,
+  invalid,
+}: FilePartOptions): KindContract {
   const names = Object.keys(holding(""));
   const settings = (root: string, word = "first", name = names[0]!) => ({
     path: `${root}/conf`,

@@ -37,7 +37,7 @@ afterAll(async () => {
   await host.close();
 });
 
-const idOf = (identity: string) => `ssh://${host.user}@${host.address}:${host.port}${identity}`;
+const buildImportId = (identity: string) => `ssh://${host.user}@${host.address}:${host.port}${identity}`;
 
 describe("import", () => {
   test("connects to a circuit's host with the login from the engine or from circuit_logins", async () => {
@@ -70,7 +70,7 @@ describe("import", () => {
     ["service", () => "/web", () => ({ name: "web", running: false })],
   ])("plans no changes for an imported %s", async (kind, identity, settings) => {
     const type = `conn3x_${kind}`;
-    const { imported, diagnostics } = await provider.importResource(type, idOf(identity()));
+    const { imported, diagnostics } = await provider.importResource(type, buildImportId(identity()));
     expect(diagnostics).toEqual([]);
     const [instance] = imported;
     expect(isWhollyKnown(instance!.state)).toBe(true);
@@ -96,7 +96,7 @@ describe("import", () => {
   ])("imports %s so that the next apply does not rewrite the file", async (_, bytes, form) => {
     const path = join(host.root, "form");
     writeFileSync(path, bytes);
-    const { imported, diagnostics } = await provider.importResource("conn3x_file", idOf(path));
+    const { imported, diagnostics } = await provider.importResource("conn3x_file", buildImportId(path));
     expect(diagnostics).toEqual([]);
     const none = { content: null, content_base64: null };
     expect(toPlain(imported[0]!.state)).toMatchObject({ ...none, ...form });
@@ -113,7 +113,7 @@ describe("import", () => {
   test("X1: attributes differences to the import until the first apply", async () => {
     const path = join(host.root, "imported");
     writeFileSync(path, "found\n");
-    const { imported } = await provider.importResource("conn3x_file", idOf(path));
+    const { imported } = await provider.importResource("conn3x_file", buildImportId(path));
     const driver = createDriver(provider, "conn3x_file");
     const applied = await driver.apply(await driver.read(imported[0]!), { path, content: "wanted\n", ssh });
     const changed = { kind: "config", paths: [[{ attribute: "content" }]] };
@@ -123,17 +123,17 @@ describe("import", () => {
   });
 
   test.each<[string, () => string, string]>([
-    ["file", () => idOf(join(host.root, "missing")), "Cannot import non-existent object"],
-    ["file", () => idOf(host.root), "Cannot import non-existent object"],
-    ["service", () => idOf("/nosuch"), "Cannot import non-existent object"],
+    ["file", () => buildImportId(join(host.root, "missing")), "Cannot import non-existent object"],
+    ["file", () => buildImportId(host.root), "Cannot import non-existent object"],
+    ["service", () => buildImportId("/nosuch"), "Cannot import non-existent object"],
     ["file", () => "web1:/etc/motd", "Invalid import ID"],
     ["file", () => "web/web9:/etc/motd", "Invalid import ID"],
     ["file", () => "secret/web1:/etc/motd", "Invalid import ID"],
     ["file", () => `here/one:${join(host.root, "missing")}`, "Cannot import non-existent object"],
-    ["service", () => idOf("/a b"), "Invalid import ID"],
+    ["service", () => buildImportId("/a b"), "Invalid import ID"],
     ["file", () => "ssh://web1:99999/etc/motd", "Invalid import ID"],
-    ["command", () => idOf("/x"), "Resource type does not support import"],
-    ["service_action", () => idOf("/web"), "Resource type does not support import"],
+    ["command", () => buildImportId("/x"), "Resource type does not support import"],
+    ["service_action", () => buildImportId("/web"), "Resource type does not support import"],
     ["file", () => "ssh://$(id)@127.0.0.1:1/etc/motd", "Invalid import ID"],
     ["file", () => "ssh://a;id/etc/motd", "Invalid import ID"],
     ["file", () => "ssh://127.0.0.1:1/etc/motd", "Host is unreachable"],
@@ -153,7 +153,7 @@ describe("import", () => {
     ["mysql_grant", "/shop@localhost on orders.*", "USER@HOST/DATABASE/TABLE"],
     ["postgresql_grant", "/shop on database orders", "ROLE/DATABASE/ON"],
   ])("%s: the error for %s shows the expected ID format", async (kind, identity, form) => {
-    for (const id of [idOf(identity), identity]) {
+    for (const id of [buildImportId(identity), identity]) {
       const { diagnostics } = await provider.importResource(`conn3x_${kind}`, id);
       expect(diagnostics[0]?.detail).toContain(
         `For ${kind}, the part of the import ID after the host is ${form}`,

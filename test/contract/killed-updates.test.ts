@@ -6,11 +6,11 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { journalPath } from "../../src/engine/state/store.ts";
-import { type Embedded, openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
 
-let embedded: Embedded;
+let embedded: EmbeddedFixture;
 beforeEach(async () => {
-  embedded = await openEmbedded();
+  embedded = await createEmbeddedFixture();
 });
 afterEach(() => embedded.remove());
 
@@ -29,7 +29,7 @@ const circuit = (content = "ours") => `
       triggers = { conf = step.conf.revision }
     }
   }`;
-const isSettled = async (text: string) => {
+const expectEmptyPlan = async (text: string) => {
   const { changes } = await embedded.plan(text);
   expect(changes.map(({ decision: { action } }) => action)).toEqual(["none", "none"]);
   expect(existsSync(journalPath(embedded.statePath))).toBe(false);
@@ -49,7 +49,7 @@ test("runs a dependent command once after a killed run has reverted drift", asyn
     { kind: "triggers", dependencies: ['conn3x_file.web__conf["h1"]'] },
   ]);
   expect([updated, runs()]).toEqual([2, 2]);
-  await isSettled(circuit());
+  await expectEmptyPlan(circuit());
 });
 
 test("runs a dependent command even if the killed edit is undone before the next run", async () => {
@@ -59,7 +59,7 @@ test("runs a dependent command even if the killed edit is undone before the next
   writeFileSync(conf(), "ours");
   await embedded.apply(circuit());
   expect(runs()).toBe(2);
-  await isSettled(circuit());
+  await expectEmptyPlan(circuit());
 });
 
 test("runs a dependent command once after two killed runs", async () => {
@@ -71,7 +71,7 @@ test("runs a dependent command once after two killed runs", async () => {
   expect(runs()).toBe(1);
   await embedded.apply(circuit());
   expect(runs()).toBe(2);
-  await isSettled(circuit());
+  await expectEmptyPlan(circuit());
 });
 
 test("keeps the dependent command pending across a refresh-only run", async () => {
@@ -91,7 +91,7 @@ test("clears the journal when the interrupted step is removed", async () => {
   await embedded.apply("");
   expect(existsSync(journalPath(embedded.statePath))).toBe(false);
   await embedded.apply(circuit());
-  await isSettled(circuit());
+  await expectEmptyPlan(circuit());
 });
 
 describe("an object whose ID was changed by a killed update", () => {

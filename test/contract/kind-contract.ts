@@ -19,7 +19,7 @@ export interface KindContract {
   /** Lifecycle cases that need a lab host. */
   readonly labLife?: readonly Omit<LifecycleCase, "type">[];
   /** One ownership case for each setting that `drift.ignore` accepts. */
-  readonly owned?: readonly Omit<OwnedCase, "type">[];
+  readonly owned?: readonly Omit<OwnershipCase, "type">[];
   /** The part of the import ID that identifies the object of the first case, if it differs from the object's `id`. */
   readonly importedAs?: string;
   /**
@@ -34,7 +34,7 @@ export interface KindContract {
    */
   readonly notRemoved?: string;
   /** For each lifecycle check that no case of the kind includes, the reason why it does not apply. */
-  readonly leftOut?: Readonly<Partial<Record<LifePart, string>>>;
+  readonly leftOut?: Readonly<Partial<Record<LifecycleCheck, string>>>;
   /**
    * The test file, relative to `test/e2e`, that runs the cases on a lab host by calling `labContractSuite`. This lets
    * kinds whose tools are slow to install share a host with their other tests. Default: `contract.test.ts`.
@@ -42,10 +42,10 @@ export interface KindContract {
   readonly labTest?: string;
 }
 
-export type LifePart = "proof" | "drift" | "vanish" | "edited" | "another";
+export type LifecycleCheck = "proof" | "drift" | "vanish" | "edited" | "another";
 
 /** A test case for an externally managed setting. Its scripts are POSIX sh and run on the host without Conn3x. */
-export interface OwnedCase {
+export interface OwnershipCase {
   readonly type: string;
   readonly setting: string;
   readonly prepare?: (root: string) => string;

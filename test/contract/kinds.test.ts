@@ -10,11 +10,11 @@ import { getKeepReason } from "../../src/core/objects/removes-object.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
-import type { LifePart } from "./kind-contract.ts";
-import { contracts, labCases, lifeCases } from "./kinds.ts";
+import type { LifecycleCheck } from "./kind-contract.ts";
+import { contracts, labCases, lifecycleCases } from "./kinds.ts";
 
-const rows: readonly LifecycleCase[] = [...lifeCases, ...labCases];
-const parts: readonly LifePart[] = ["proof", "drift", "vanish", "edited", "another"];
+const rows: readonly LifecycleCase[] = [...lifecycleCases, ...labCases];
+const parts: readonly LifecycleCheck[] = ["proof", "drift", "vanish", "edited", "another"];
 
 describe.each([...kinds.keys()])("%s", (type) => {
   const own = rows.filter((row) => row.type === type);

@@ -5,7 +5,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
-import type { KindContract, OwnedCase } from "./kind-contract.ts";
+import type { KindContract, OwnershipCase } from "./kind-contract.ts";
 
 const folder = join(import.meta.dirname, "kinds");
 const modules: readonly { readonly contract: KindContract }[] = await Promise.all(
@@ -17,11 +17,11 @@ export const contracts: ReadonlyMap<string, KindContract> = new Map(
   modules.map(({ contract }) => [contract.type, contract]),
 );
 
-const table = <Row>(rows: (contract: KindContract) => readonly Row[] | undefined) =>
+const collectCases = <Row>(rows: (contract: KindContract) => readonly Row[] | undefined) =>
   [...contracts.values()].flatMap((contract) =>
     (rows(contract) ?? []).map((row) => ({ ...row, type: contract.type })),
   );
 
-export const lifeCases: readonly LifecycleCase[] = table(({ life }) => life);
-export const labCases: readonly LifecycleCase[] = table(({ labLife }) => labLife);
-export const ownedCases: readonly OwnedCase[] = table(({ owned }) => owned);
+export const lifecycleCases: readonly LifecycleCase[] = collectCases(({ life }) => life);
+export const labCases: readonly LifecycleCase[] = collectCases(({ labLife }) => labLife);
+export const ownershipCases: readonly OwnershipCase[] = collectCases(({ owned }) => owned);

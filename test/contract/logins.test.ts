@@ -2,11 +2,11 @@
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { type Embedded, openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
 
-let embedded: Embedded;
+let embedded: EmbeddedFixture;
 beforeEach(async () => {
-  embedded = await openEmbedded();
+  embedded = await createEmbeddedFixture();
 });
 afterEach(() => embedded.remove());
 

@@ -4,11 +4,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { type Embedded, openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
 
-let embedded: Embedded;
+let embedded: EmbeddedFixture;
 beforeEach(async () => {
-  embedded = await openEmbedded();
+  embedded = await createEmbeddedFixture();
   return () => embedded.remove();
 });
 

@@ -1,8 +1,8 @@
 /** @module Builds the ownership cases for several settings of one object on a lab host. */
 import type { PlainObject } from "../../src/values/plain.ts";
-import type { OwnedCase } from "./kind-contract.ts";
+import type { OwnershipCase } from "./kind-contract.ts";
 
-interface Shared {
+interface SharedCaseOptions {
   readonly settings: PlainObject;
   readonly prepare?: string;
   /** The edit of other settings. The default edit also keeps the object for the next case. */
@@ -12,12 +12,12 @@ interface Shared {
 /**
  * Returns one ownership case for each entry of `scripts`.
  * @param scripts for each setting, a script that changes it externally and a script that verifies the change (see
- *   {@link OwnedCase})
+ *   {@link OwnershipCase})
  */
-export const ownedOnLab = (
-  { settings, prepare = "true", beside = { on_remove: "keep" } }: Shared,
+export const labOwnershipCases = (
+  { settings, prepare = "true", beside = { on_remove: "keep" } }: SharedCaseOptions,
   scripts: Readonly<Record<string, readonly [byHand: string, theirs: string]>>,
-): readonly Omit<OwnedCase, "type">[] =>
+): readonly Omit<OwnershipCase, "type">[] =>
   Object.entries(scripts).map(([setting, [byHand, theirs]]) => ({
     setting,
     lab: true,

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { ignorableSettings } from "../../src/values/schema/attribute-flags.ts";
-import { ownedCases } from "./kinds.ts";
+import { ownershipCases } from "./kinds.ts";
 import { ownershipSuite } from "./ownership-suite.ts";
 
 const stage = useDemoHost({ units: ["web.service"], clear: ["run/units/web.service"] });
@@ -15,12 +15,12 @@ test("has a case for every setting that drift.ignore accepts", () => {
   const able = [...providerSchema.resources]
     .filter(([, { blocks }]) => blocks.drift !== undefined)
     .flatMap(([type, schema]) => ignorableSettings(schema).map((setting) => `${type}.${setting}`));
-  expect(ownedCases.map(({ type, setting }) => `${type}.${setting}`).sort()).toEqual(able.sort());
+  expect(ownershipCases.map(({ type, setting }) => `${type}.${setting}`).sort()).toEqual(able.sort());
 });
 
 const isRoot = process.getuid?.() === 0;
 
 ownershipSuite(
   stage,
-  ownedCases.filter(({ lab, needsRoot }) => lab !== true && (isRoot || needsRoot !== true)),
+  ownershipCases.filter(({ lab, needsRoot }) => lab !== true && (isRoot || needsRoot !== true)),
 );

@@ -10,13 +10,13 @@ import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
 import { createDriver, type StoredInstance } from "../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
-import type { OwnedCase } from "./kind-contract.ts";
+import type { OwnershipCase } from "./kind-contract.ts";
 
 /**
  * Defines the ownership tests for the given cases.
  * @param stage returns the host, and is only called inside tests
  */
-export function ownershipSuite(stage: () => ContractHost, cases: readonly OwnedCase[]): void {
+export function ownershipSuite(stage: () => ContractHost, cases: readonly OwnershipCase[]): void {
   let provider: Provider;
   beforeAll(() => {
     provider = createProvider({ sessions: createSessionPool() });

@@ -67,14 +67,14 @@ const settings = (more: PlainObject = {}): PlainObject => ({
   ...more,
 });
 const field = (value: Value, name: string) => toPlain((value.data as ReadonlyMap<string, Value>).get(name)!);
-const modeOf = () => (statSync(path).mode & 0o7777).toString(8);
+const readMode = () => (statSync(path).mode & 0o7777).toString(8);
 
 describe("drift { ignore }", () => {
   const drift = { ignore: ["mode"] };
 
   test("D2: sets an ignored setting on create and does not enforce it afterwards", async () => {
     const made = await driver.apply(undefined, settings({ drift }));
-    expect(modeOf()).toBe("640");
+    expect(readMode()).toBe("640");
     chmodSync(path, 0o600);
     const read = await driver.read(made);
     const planned = await driver.plan(read, settings({ drift }));
@@ -88,7 +88,7 @@ describe("drift { ignore }", () => {
     const changed = await driver.apply(await driver.read(made), settings({ drift, content: "newer\n" }));
     expect(changed.diagnostics).toEqual([]);
     expect(readFileSync(path, "utf8")).toBe("newer\n");
-    expect(modeOf()).toBe("600");
+    expect(readMode()).toBe("600");
     expect(changed.decision.reasons).toMatchObject([{ kind: "config", paths: [[{ attribute: "content" }]] }]);
     expect(
       (await driver.plan(await driver.read(changed), settings({ drift, content: "newer\n" }))).decision
@@ -110,7 +110,7 @@ describe("drift { ignore }", () => {
       plannedPrivate: planned.private,
     });
     expect(applied.diagnostics).toEqual([]);
-    expect(modeOf()).toBe("444");
+    expect(readMode()).toBe("444");
     expect(field(applied.state, "mode")).toBe("0640");
   });
 
@@ -166,7 +166,7 @@ describe("drift { ignore }", () => {
     const changed = await driver.apply(await driver.read(made), settings({ drift: theirs, mode: "0600" }));
     expect(changed.diagnostics).toEqual([]);
     expect(readFileSync(path)).toEqual(Buffer.from([0xff, 0xfe, 0]));
-    expect(modeOf()).toBe("600");
+    expect(readMode()).toBe("600");
   });
 
   test("still writes a file from source if the ignored content setting is unset", async () => {
@@ -228,7 +228,7 @@ describe("drift { mode }", () => {
       plannedPrivate: second.private,
     });
     expect(applied.diagnostics).toEqual([]);
-    expect([readFileSync(path, "utf8"), modeOf()]).toEqual(["newer\n", "600"]);
+    expect([readFileSync(path, "utf8"), readMode()]).toEqual(["newer\n", "600"]);
     const third = await plan(await driver.read(applied), edited);
     expect(third.decision.action).toBe("none");
     expect(third.diagnostics).toHaveLength(1);
@@ -268,7 +268,7 @@ describe("drift { mode }", () => {
     expect((await driver.plan(read, ignoring)).decision.action).toBe("none");
     const changed = await driver.apply(read, { ...ignoring, mode: "0600" });
     expect(changed.diagnostics).toEqual([]);
-    expect([statSync(path).size, modeOf()]).toEqual([large.length, "600"]);
+    expect([statSync(path).size, readMode()]).toEqual([large.length, "600"]);
     expect(
       (await driver.plan(await driver.read(changed), { ...ignoring, mode: "0600" })).decision.action,
     ).toBe("none");
@@ -429,7 +429,7 @@ describe("an interrupted update", () => {
     chmodSync(path, 0o600);
     const drifted = await driver.read(made);
     const planned = await driver.plan(drifted, settings());
-    const losing = createProvider({ sessions: losingAfter(/chmod/) });
+    const losing = createProvider({ sessions: createDisconnectingPool(/chmod/) });
     const type = schemaType(provider.schema.resources.get("conn3x_file")!);
     const failed = await losing.applyResource({
       type: "conn3x_file",
@@ -440,7 +440,7 @@ describe("an interrupted update", () => {
     });
     await losing.close();
     expect(failed.diagnostics).toMatchObject([{ summary: "Connection to the host was lost" }]);
-    expect(modeOf()).toBe("640");
+    expect(readMode()).toBe("640");
 
     const repaired = await driver.apply(await driver.read(failed), settings());
     expect(repaired.decision).toMatchObject({ action: "update", reasons: [{ kind: "last_apply_failed" }] });
@@ -450,7 +450,7 @@ describe("an interrupted update", () => {
 });
 
 /** Returns a session pool that loses its connection immediately after running a script that matches `pattern`. */
-function losingAfter(pattern: RegExp): SessionPool {
+function createDisconnectingPool(pattern: RegExp): SessionPool {
   const pool = createSessionPool();
   let lost = false;
   return {

@@ -7,11 +7,11 @@ import { decodeStoredInstance, listStoredInstances } from "../../src/engine/stat
 import { at } from "../../src/values/path.ts";
 import { isMarked, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";
-import { type Embedded, openEmbedded, saidIn } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture, formatDiagnosticEvents } from "./embedded.ts";
 
-let embedded: Embedded;
+let embedded: EmbeddedFixture;
 beforeEach(async () => {
-  embedded = await openEmbedded();
+  embedded = await createEmbeddedFixture();
 });
 afterEach(() => embedded.remove());
 
@@ -51,7 +51,7 @@ test.each([
 ])("does not reveal the secret in %s", async (_, circuit, said) => {
   const outcome = await embedded.apply(circuit.replace("FILE", `${embedded.host.root}/file`), { before });
   expect(outcome.failed).toHaveLength(1);
-  expect(saidIn(embedded.events)).toContain(said);
+  expect(formatDiagnosticEvents(embedded.events)).toContain(said);
   // The `file` fields hold the configuration source, which contains the secret as a default value.
   const reported = JSON.stringify([embedded.events, outcome.diagnostics], (key, value) =>
     key === "file" ? undefined : value,
@@ -72,8 +72,8 @@ test("X11: hides the output of a handler command that contains a secret", async 
   }`;
   const outcome = await embedded.apply(circuit, { before });
   expect(outcome.failed).toHaveLength(1);
-  expect(saidIn(embedded.events)).toContain("status 3");
-  expect(saidIn(embedded.events)).not.toContain("t0ps3cret");
+  expect(formatDiagnosticEvents(embedded.events)).toContain("status 3");
+  expect(formatDiagnosticEvents(embedded.events)).not.toContain("t0ps3cret");
 });
 
 test("X11: marks the output of a command that contains a secret as sensitive", async () => {
@@ -98,5 +98,5 @@ test("X11: marks the output of a command that contains a secret as sensitive", a
 
 test("shows the output of a command that has no sensitive settings", async () => {
   await embedded.apply(step('command { run = "echo in the open >&2; exit 3" }'), { before });
-  expect(saidIn(embedded.events)).toContain("in the open");
+  expect(formatDiagnosticEvents(embedded.events)).toContain("in the open");
 });

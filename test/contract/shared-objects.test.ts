@@ -3,11 +3,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, wri
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { reasonData } from "../../src/engine/json/action-names.ts";
-import { type Embedded, openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
 
-let embedded: Embedded;
+let embedded: EmbeddedFixture;
 beforeEach(async () => {
-  embedded = await openEmbedded();
+  embedded = await createEmbeddedFixture();
   symlinkSync(".", at("link"));
 });
 afterEach(() => embedded.remove());

@@ -1,6 +1,6 @@
 /** @module Test cases and exemption reasons that the contracts of several kinds share. */
 import type { PlainObject } from "../../src/values/plain.ts";
-import type { OwnedCase } from "./kind-contract.ts";
+import type { OwnershipCase } from "./kind-contract.ts";
 
 export const noIdentity = "the kind has no identity settings, so every edit updates the same instance";
 export const runsOnce = "the kind only runs an action and has no state on the host that could drift";
@@ -22,12 +22,12 @@ export const invalidCommands: readonly [PlainObject, string][] = [
 ];
 
 /** Returns the ownership cases for the mode, owner and group of the path `name` below the test directory. */
-export function ownedMetadata(
+export function metadataOwnershipCases(
   settings: (root: string) => PlainObject,
   name: string,
   beside: PlainObject,
   done: ((path: string) => string) | undefined,
-): readonly Omit<OwnedCase, "type">[] {
+): readonly Omit<OwnershipCase, "type">[] {
   const at = (root: string) => `${root}/${name}`;
   const proof = done === undefined ? {} : { done: (root: string) => done(at(root)) };
   const row = (setting: string, byHand: (path: string) => string, theirs: (path: string) => string) => ({

@@ -27,7 +27,7 @@ import { createDriver, normalizeSettings, type StoredInstance } from "../../src/
 import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue } from "../../src/values/value.ts";
-import { type Embedded, openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
 
 const changedSince = "Host has changed since the plan";
 
@@ -237,9 +237,9 @@ describe("in the provider", () => {
 });
 
 describe("in the embedded engine", () => {
-  let embedded: Embedded;
+  let embedded: EmbeddedFixture;
   beforeEach(async () => {
-    embedded = await openEmbedded();
+    embedded = await createEmbeddedFixture();
     return () => embedded.remove();
   });
   const path = (name: string) => join(embedded.host.root, name);

@@ -1,9 +1,9 @@
 /** Tests a run that is interrupted during a `wait_for` step. */
 import { expect, test } from "vitest";
-import { openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture } from "./embedded.ts";
 
 test("stops immediately and reports the step that was waiting", async () => {
-  const embedded = await openEmbedded();
+  const embedded = await createEmbeddedFixture();
   const stop = new AbortController();
   // The interval is longer than the test's timeout, so the run must not wait for the next attempt.
   const step = `

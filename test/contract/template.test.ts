@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Embedded, openEmbedded } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
 
-let embedded: Embedded;
+let embedded: EmbeddedFixture;
 beforeAll(async () => {
-  embedded = await openEmbedded();
+  embedded = await createEmbeddedFixture();
 });
 afterAll(() => embedded.remove());
 

@@ -29,8 +29,8 @@ import type { Path } from "../../src/values/path.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue, type Value } from "../../src/values/value.ts";
 
-const typeOf = (name: string) => schemaType(providerSchema.resources.get(name)!);
-const toWire = (value: Value, type: string) => toWireValue(value, typeOf(type));
+const getResourceType = (name: string) => schemaType(providerSchema.resources.get(name)!);
+const toWire = (value: Value, type: string) => toWireValue(value, getResourceType(type));
 
 /**
  * Starts and configures a provider process.
@@ -52,40 +52,40 @@ export async function openWireProvider(program: string): Promise<ContractProvide
     schema: providerSchema,
     givesReasons: false,
     async validate(type, config) {
-      const answer = await client.call(validateResourceConfig, {
+      const response = await client.call(validateResourceConfig, {
         typeName: type,
         config: toWire(config, type),
         clientCapabilities: { writeOnlyAttributesAllowed: true },
       });
-      return answer.diagnostics.map(fromWire);
+      return response.diagnostics.map(fromWire);
     },
     async upgrade(type, json) {
       const { version } = providerSchema.resources.get(type)!;
-      const answer = await client.call(upgradeResourceState, {
+      const response = await client.call(upgradeResourceState, {
         typeName: type,
         version: BigInt(version),
         rawState: { json: Buffer.from(json) },
       });
       return {
-        value: fromWireValue(answer.upgradedState, typeOf(type)),
-        diagnostics: answer.diagnostics.map(fromWire),
+        value: fromWireValue(response.upgradedState, getResourceType(type)),
+        diagnostics: response.diagnostics.map(fromWire),
       };
     },
     async readResource({ type, current, private: kept }) {
-      const answer = await client.call(readResource, {
+      const response = await client.call(readResource, {
         typeName: type,
         currentState: toWire(current, type),
         private: kept,
       });
       return {
-        state: fromWireValue(answer.newState, typeOf(type)),
-        private: answer.private,
-        diagnostics: answer.diagnostics.map(fromWire),
+        state: fromWireValue(response.newState, getResourceType(type)),
+        private: response.private,
+        diagnostics: response.diagnostics.map(fromWire),
       };
     },
     planResource: (request) => plan(client, request),
     async applyResource({ type, prior, planned, config, plannedPrivate }) {
-      const answer = await client.call(applyResourceChange, {
+      const response = await client.call(applyResourceChange, {
         typeName: type,
         priorState: toWire(prior, type),
         plannedState: toWire(planned, type),
@@ -93,9 +93,9 @@ export async function openWireProvider(program: string): Promise<ContractProvide
         plannedPrivate,
       });
       return {
-        state: fromWireValue(answer.newState, typeOf(type)),
-        private: answer.private,
-        diagnostics: answer.diagnostics.map(fromWire),
+        state: fromWireValue(response.newState, getResourceType(type)),
+        private: response.private,
+        diagnostics: response.diagnostics.map(fromWire),
       };
     },
     async close() {
@@ -107,7 +107,7 @@ export async function openWireProvider(program: string): Promise<ContractProvide
 }
 
 async function plan(client: ProviderClient, { type, prior, config, priorPrivate }: PlanRequest) {
-  const answered = await client.raw(
+  const responseBytes = await client.raw(
     "/tfplugin6.Provider/PlanResourceChange",
     planResourceChange.request.encode({
       typeName: type,
@@ -116,16 +116,16 @@ async function plan(client: ProviderClient, { type, prior, config, priorPrivate 
       priorPrivate,
     }),
   );
-  const answer = fromBinary(PlanResourceChangeResponseSchema, answered);
+  const response = fromBinary(PlanResourceChangeResponseSchema, responseBytes);
   // The fields legacy_type_system and deferred are not in our .proto file, so they would show up as unknown fields.
-  expect(answer.$unknown, "E12").toBeUndefined();
-  const planned = fromWireValue(answer.plannedState, typeOf(type));
-  const requiresReplace = answer.requiresReplace.map(pathFrom);
+  expect(response.$unknown, "E12").toBeUndefined();
+  const planned = fromWireValue(response.plannedState, getResourceType(type));
+  const requiresReplace = response.requiresReplace.map(fromWirePath);
   return {
     planned,
     requiresReplace,
-    private: answer.plannedPrivate,
-    diagnostics: answer.diagnostics.map(fromWire),
+    private: response.plannedPrivate,
+    diagnostics: response.diagnostics.map(fromWire),
     decision: {
       action: deriveAction(prior, planned, requiresReplace),
       reasons: [],
@@ -136,7 +136,7 @@ async function plan(client: ProviderClient, { type, prior, config, priorPrivate 
   };
 }
 
-const pathFrom = ({ steps }: AttributePath): Path =>
+const fromWirePath = ({ steps }: AttributePath): Path =>
   steps.map(({ selector }) => {
     if (selector.case === "attributeName") return { attribute: selector.value };
     return selector.case === "elementKeyString" ? { key: selector.value } : { index: Number(selector.value) };
@@ -148,5 +148,5 @@ const fromWire = ({ severity, summary, detail, attribute }: WireDiagnostic): Dia
   code: "engine-diagnostic",
   summary,
   detail,
-  ...(attribute === undefined ? {} : { attribute: pathFrom(attribute) }),
+  ...(attribute === undefined ? {} : { attribute: fromWirePath(attribute) }),
 });

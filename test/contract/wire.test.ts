@@ -4,7 +4,7 @@ import { afterAll, beforeAll, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import { defineContractTests } from "../../src/sdk/testing/lifecycle.ts";
-import { lifeCases } from "./kinds.ts";
+import { lifecycleCases } from "./kinds.ts";
 import { openWireProvider } from "./wire-provider.ts";
 
 // Each kind starts its own provider process, which takes time.
@@ -16,6 +16,6 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(bundled.directory, { recursive: true, force: true }));
 
-defineContractTests(useDemoHost({ units: ["web.service", "worker.service"] }), lifeCases, () =>
+defineContractTests(useDemoHost({ units: ["web.service", "worker.service"] }), lifecycleCases, () =>
   openWireProvider(bundled.program),
 );

@@ -42,7 +42,7 @@ const unknowns = objectValue({
 
 const scope = createScope({ local: unknowns }, createFunctionTable({ baseDirectory: "/nonexistent" }));
 
-export function ourAnswer(text: string): string {
+export function evaluateLikeConsole(text: string): string {
   const { expression, diagnostics } = parseExpression(new SourceFile("expression", text));
   if (hasErrors(diagnostics)) return `not parsed: ${diagnostics[0]!.detail}`;
   const outcome = evaluate(expression, scope);
@@ -53,7 +53,7 @@ export function ourAnswer(text: string): string {
  * Reads the expressions for an engine from `expressions.txt`, which has one per line. Lines that start with `#` are
  * comments. `# only: tofu` or `# only: terraform` restricts a paragraph to that engine.
  */
-export function expressionsFor(engine: string): readonly string[] {
+export function loadExpressions(engine: string): readonly string[] {
   const source = readFileSync(new URL("expressions.txt", import.meta.url), "utf8");
   return source.split(/\n\n+/).flatMap((paragraph) => {
     const only = /^# only: (\w+)$/m.exec(paragraph)?.[1];

@@ -12,11 +12,11 @@ const fixtures = join(import.meta.dirname, "../fixtures/circuits");
 /**
  * The circuits that are excluded because they need another provider, or a reachable host to determine their instances.
  */
-const needMore = new Set(["hosts-of-another-provider", "facts-in-for-each"]);
+const excludedCircuits = new Set(["hosts-of-another-provider", "facts-in-for-each"]);
 
 /** The directory names of the included circuits. */
 export const circuitNames: readonly string[] = readdirSync(fixtures)
-  .filter((name) => !needMore.has(name))
+  .filter((name) => !excludedCircuits.has(name))
   .sort();
 
 /** Values for variables without a default, as HCL, by circuit. */
@@ -28,22 +28,22 @@ export const inputs: Readonly<Record<string, { readonly name: string; readonly t
 const modules = { "own-dependencies-of-a-first-step/network/main.tf": "" };
 
 /** A provider block with a short timeout, because the hosts of these circuits are unreachable. */
-const impatience = 'provider "conn3x" {\n  ssh {\n    connect_timeout = 0.1\n  }\n}\n';
+const shortTimeoutProvider = 'provider "conn3x" {\n  ssh {\n    connect_timeout = 0.1\n  }\n}\n';
 
 export function compileCircuit(name: string): Configuration {
   const written = readFileSync(join(fixtures, name, "main.circuit.hcl"), "utf8");
   const text = written.replace(/(connect_timeout\s*=) \d+/g, "$1 0.1");
   const files = [new SourceFile("main.circuit.hcl", text)];
-  if (!text.includes('provider "conn3x"')) files.push(new SourceFile("provider.tf", impatience));
+  if (!text.includes('provider "conn3x"')) files.push(new SourceFile("provider.tf", shortTimeoutProvider));
   return compileFiles(files, { directory: ".", kinds });
 }
 
 /** Returns the files, by path, of a configuration that calls each circuit as a module of the same name. */
-export function asModules(
+export function compileAsModules(
   emit: (configuration: Configuration) => ReadonlyMap<string, string>,
 ): Readonly<Record<string, string>> {
   const files: Record<string, string> = { ...modules };
-  let root = `terraform {\n  required_providers {\n    conn3x = {\n      source = "${providerSource}"\n    }\n  }\n}\n${impatience}`;
+  let root = `terraform {\n  required_providers {\n    conn3x = {\n      source = "${providerSource}"\n    }\n  }\n}\n${shortTimeoutProvider}`;
   for (const name of circuitNames) {
     const input = inputs[name];
     const given = input === undefined ? "" : `  ${input.name} = ${input.text}\n`;

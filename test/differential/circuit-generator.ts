@@ -74,7 +74,7 @@ interface Step {
   readonly once: boolean;
 }
 
-interface Place {
+interface StepContext {
   readonly circuit: string;
   readonly earlier: readonly Step[];
 }
@@ -96,7 +96,7 @@ function circuit(name: string, before: readonly string[]): fc.Arbitrary<string> 
   const drawn = fc.record({
     hosts: fc.constantFrom(...hosts),
     ssh: maybe(login("host.name")),
-    waits: maybe(fc.constantFrom(...waits(before))),
+    waits: maybe(fc.constantFrom(...dependsOnVariants(before))),
     settings: fc.constantFrom(
       "",
       'order = "host"',
@@ -156,13 +156,13 @@ const login = (host: string): fc.Arbitrary<string> =>
     "ssh {\n}",
   );
 
-const waits = (before: readonly string[]): readonly string[] => [
+const dependsOnVariants = (before: readonly string[]): readonly string[] => [
   "depends_on = [terraform_data.base]",
   "depends_on = null",
   ...before.map((name) => `depends_on = [circuit.${name}, terraform_data.base]`),
 ];
 
-function step(drawn: Step, place: Place, handlers: readonly string[]): fc.Arbitrary<string> {
+function step(drawn: Step, place: StepContext, handlers: readonly string[]): fc.Arbitrary<string> {
   const { name, keys, once } = drawn;
   const forEach = {
     none: fc.constant(""),
@@ -226,7 +226,7 @@ const notify = (handlers: readonly string[]): string =>
     ? ""
     : `notify = [${handlers.map((name, index) => (index % 2 === 0 ? `handler.${name}` : `"${name}"`)).join(", ")}]`;
 
-const condition = (place: Place): fc.Arbitrary<string> =>
+const condition = (place: StepContext): fc.Arbitrary<string> =>
   fc.constantFrom(
     "when = var.flag",
     'when = host.facts.os.family == "debian" && host.name != ""',
@@ -243,7 +243,7 @@ const filePath = (number: number, keyed: boolean): string =>
   `/srv/${number}/\${host.name}${keyed ? "/${md5(each.key)}" : ""}`;
 
 /** Generates the block of a kind, with settings from every possible source of values. */
-function kind(place: Place, keyed: boolean): fc.Arbitrary<string> {
+function kind(place: StepContext, keyed: boolean): fc.Arbitrary<string> {
   const each = keyed
     ? ["each.key", '"${each.key}=${jsonencode(each.value)}"']
     : ["each.key", "each.value.address"];
@@ -289,7 +289,7 @@ function kind(place: Place, keyed: boolean): fc.Arbitrary<string> {
 /**
  * Returns references to the earlier steps of a circuit, each as an expression of any type and as a string expression.
  */
-const references = ({ circuit, earlier }: Place): readonly { whole: string; text: string }[] =>
+const references = ({ circuit, earlier }: StepContext): readonly { whole: string; text: string }[] =>
   earlier.flatMap(({ name, keys }) => {
     const [whole, one] = [`step.${name}`, `step.${name}[${JSON.stringify("k 1")}].revision`];
     if (keys === "none") return [{ whole: `${whole}.id`, text: `${whole}.revision` }];

@@ -48,7 +48,7 @@ function evaluate(
   try {
     writeFileSync(join(directory, "main.tf"), configuration);
     // Terraform's console prints only the result of the last line, so each line needs its own process.
-    const outputs = objectsOf(expressions, mayFail).map((input) =>
+    const outputs = packExpressions(expressions, mayFail).map((input) =>
       spawnSync(name, ["console"], {
         cwd: directory,
         input,
@@ -78,7 +78,7 @@ function evaluate(
 }
 
 /** Packs expressions into a few large objects with one attribute each, because starting a process is slow. */
-function objectsOf(
+function packExpressions(
   expressions: readonly string[],
   mayFail: (expression: string) => boolean,
 ): readonly string[] {

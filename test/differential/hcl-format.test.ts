@@ -27,7 +27,7 @@ const losesLabels = ({ items }: Body): boolean =>
 /**
  * Generates formatted HCL and alters its insignificant whitespace. Lines with strings or heredocs are left unchanged.
  */
-const disturbed = fc
+const misformattedSources = fc
   .tuple(
     fc.array(
       bodies.filter((body) => !losesLabels(body)),
@@ -55,7 +55,7 @@ const disturbed = fc
 const losesKey = (text: string): boolean => /\[(?:true|false|null)\]/.test(text);
 
 /** Formats all sources with a single run of the engine's formatter. */
-function formatReally(texts: readonly string[]): string[] {
+function formatWithEngine(texts: readonly string[]): string[] {
   const directory = mkdtempSync(join(tmpdir(), "hcl-format-"));
   try {
     const files = texts.map((_, index) => join(directory, `${index}.tf`));
@@ -77,8 +77,8 @@ function formatReally(texts: readonly string[]): string[] {
 const name = `formats generated files like ${command ?? "tofu or terraform (neither is installed)"}`;
 
 test.skipIf(command === undefined)(name, { timeout: 60_000 }, () => {
-  const texts = fc.sample(disturbed, 150).filter((text) => !losesKey(text));
-  const wanted = formatReally(texts);
+  const texts = fc.sample(misformattedSources, 150).filter((text) => !losesKey(text));
+  const wanted = formatWithEngine(texts);
   texts.forEach((text, index) => {
     expect(formatText(text)).toBe(wanted[index]);
   });

@@ -11,7 +11,7 @@ import type { Body, Expression } from "../../src/lang/hcl/tree.ts";
 import { bodyToJson } from "./hcl-json.ts";
 import { bodies } from "./hcl-trees.ts";
 
-function ours(text: string): unknown {
+function parseWithOurParser(text: string): unknown {
   const { body, diagnostics } = parseFile(new SourceFile("test.hcl", text));
   expect(diagnostics).toEqual([]);
   return JSON.parse(JSON.stringify(bodyToJson(body)));
@@ -39,7 +39,7 @@ function viaGopher(text: string): unknown {
 }
 
 async function expectAgreement(text: string): Promise<void> {
-  const json = withoutEscapes(ours(text));
+  const json = withoutEscapes(parseWithOurParser(text));
   expect(json).toEqual(await viaWasm(text));
   expect(json).toEqual(viaGopher(text) ?? json);
 }
@@ -78,7 +78,7 @@ const isPlainKey = ({ kind }: Expression): boolean => kind !== "attributeAccess"
  * Checks whether a body is representable in JSON. All blocks of a type need the same number of labels, and no attribute
  * may share their name.
  */
-function hasForm(body: Body): boolean {
+function isRepresentableInJson(body: Body): boolean {
   const labels = new Map<string, number>();
   return body.items.every((item) => {
     const count = item.kind === "attribute" ? -1 : item.labels.length;
@@ -86,13 +86,15 @@ function hasForm(body: Body): boolean {
     labels.set(item.kind === "attribute" ? item.name : item.type, count);
     return (
       (known === undefined || (known === count && count >= 0)) &&
-      (item.kind === "attribute" || hasForm(item.body))
+      (item.kind === "attribute" || isRepresentableInJson(item.body))
     );
   });
 }
 
 test("parses generated files like the reference parsers", async () => {
-  const generated = bodies.filter((body) => body.items.length > 0 && hasForm(body) && isConvertible(body));
+  const generated = bodies.filter(
+    (body) => body.items.length > 0 && isRepresentableInJson(body) && isConvertible(body),
+  );
   await fc.assert(
     fc.asyncProperty(generated, async (body) => {
       await expectAgreement(printBody(body));

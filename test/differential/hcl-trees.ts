@@ -16,7 +16,7 @@ import type {
   TemplatePart,
 } from "../../src/lang/hcl/tree.ts";
 
-const place = { file: new SourceFile("", ""), start: 0, end: 0 } as const;
+const emptyRange = { file: new SourceFile("", ""), start: 0, end: 0 } as const;
 
 const identifiers = fc
   .oneof(
@@ -76,13 +76,13 @@ const parenthesized = new Set<Expression["kind"]>(["binary", "conditional", "una
  */
 const operand = (expression: Expression): Expression =>
   parenthesized.has(expression.kind) || expression.kind === "splat" || expression.kind === "number"
-    ? { kind: "parentheses", inner: expression, ...place }
+    ? { kind: "parentheses", inner: expression, ...emptyRange }
     : expression;
 
-const literal = (value: string): TemplatePart => ({ kind: "literal", value, ...place });
+const literal = (value: string): TemplatePart => ({ kind: "literal", value, ...emptyRange });
 
 /** Drops each literal that directly follows another, because the parser would merge them. */
-function separated(parts: readonly TemplatePart[]): TemplatePart[] {
+function dropAdjacentLiterals(parts: readonly TemplatePart[]): TemplatePart[] {
   return parts.filter((part, index) => part.kind !== "literal" || parts[index - 1]?.kind !== "literal");
 }
 
@@ -95,13 +95,14 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
     const keyName = fc.option(identifiers, { nil: undefined });
     const node = <T extends object>(
       model: { [K in keyof T]: fc.Arbitrary<T[K]> },
-    ): fc.Arbitrary<T & typeof place> => fc.record(model).map((record) => ({ ...(record as T), ...place }));
+    ): fc.Arbitrary<T & typeof emptyRange> =>
+      fc.record(model).map((record) => ({ ...(record as T), ...emptyRange }));
     const steps = (form: Splat["form"]): fc.Arbitrary<Splat["steps"]> =>
       fc.array(
         fc.oneof(
-          identifiers.map((name) => ({ kind: "attribute", name, ...place }) as const),
+          identifiers.map((name) => ({ kind: "attribute", name, ...emptyRange }) as const),
           ...(form === "full"
-            ? [inner.map((key) => ({ kind: "index", key, legacy: false, ...place }) as const)]
+            ? [inner.map((key) => ({ kind: "index", key, legacy: false, ...emptyRange }) as const)]
             : []),
         ),
         { maxLength: 3 },
@@ -118,7 +119,7 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
         kind: fc.constant("attributeAccess"),
         object: inner.map(operand),
         name: identifiers,
-        nameRange: fc.constant(place),
+        nameRange: fc.constant(emptyRange),
       }),
       node({
         kind: fc.constant("index"),
@@ -131,7 +132,7 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
       node({
         kind: fc.constant("call"),
         name: fc.oneof(identifiers, fc.constant("provider::a::b")),
-        nameRange: fc.constant(place),
+        nameRange: fc.constant(emptyRange),
         args: list,
         expandFinal: fc.boolean(),
       }).map((call) => ({ ...call, expandFinal: call.expandFinal && call.args.length > 0 })),
@@ -155,7 +156,7 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
         items: fc.array(
           fc.record({
             key: fc.oneof(
-              identifiers.map((name) => ({ kind: "variable", name, ...place }) as const),
+              identifiers.map((name) => ({ kind: "variable", name, ...emptyRange }) as const),
               inner.map(operand),
             ),
             value: inner,
@@ -193,11 +194,13 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
         fc.oneof(
           fc
             .constantFrom("0", "1.5", "1e3", "007", "12345678901234567890")
-            .map((text) => ({ kind: "number", text, ...place }) as const),
-          fc.constantFrom(true, false, null).map((value) => ({ kind: "keyword", value, ...place }) as const),
-          identifiers.map((name) => ({ kind: "variable", name, ...place }) as const),
+            .map((text) => ({ kind: "number", text, ...emptyRange }) as const),
+          fc
+            .constantFrom(true, false, null)
+            .map((value) => ({ kind: "keyword", value, ...emptyRange }) as const),
+          identifiers.map((name) => ({ kind: "variable", name, ...emptyRange }) as const),
           texts.map(
-            (text) => ({ kind: "template", form: "quoted", parts: [literal(text)], ...place }) as const,
+            (text) => ({ kind: "template", form: "quoted", parts: [literal(text)], ...emptyRange }) as const,
           ),
           texts.map(
             (text) =>
@@ -206,7 +209,7 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
                 form: "heredoc",
                 heredoc: { marker: "EOT", indented: text.length % 2 === 0 },
                 parts: [literal(`${text}\n`)],
-                ...place,
+                ...emptyRange,
               }) as const,
           ),
         ),
@@ -217,12 +220,12 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
           fc.oneof(
             { maxDepth: 3 },
             texts.map(literal),
-            node<Omit<TemplatePart & { kind: "interpolation" }, keyof typeof place>>({
+            node<Omit<TemplatePart & { kind: "interpolation" }, keyof typeof emptyRange>>({
               kind: fc.constant("interpolation"),
               expression: inner,
               strip,
             }),
-            node<Omit<TemplatePart & { kind: "if" }, keyof typeof place>>({
+            node<Omit<TemplatePart & { kind: "if" }, keyof typeof emptyRange>>({
               kind: fc.constant("if"),
               condition: inner,
               then: parts,
@@ -233,7 +236,7 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
                 ? { ...part, strips: { if: part.strips.if, endif: part.strips.endif } }
                 : part,
             ),
-            node<Omit<TemplatePart & { kind: "for" }, keyof typeof place>>({
+            node<Omit<TemplatePart & { kind: "for" }, keyof typeof emptyRange>>({
               kind: fc.constant("for"),
               keyName,
               valueName: identifiers,
@@ -244,7 +247,7 @@ export const { expression: expressions } = fc.letrec<{ expression: Expression; p
           ),
           { maxLength: 3 },
         )
-        .map(separated),
+        .map(dropAdjacentLiterals),
     };
   },
 );
@@ -261,9 +264,9 @@ const isWrapped = (expression: Expression): boolean =>
 const attributes: fc.Arbitrary<Attribute> = fc.record({
   kind: fc.constant("attribute"),
   name: fc.oneof(identifiers, fc.constant("for")),
-  nameRange: fc.constant(place),
+  nameRange: fc.constant(emptyRange),
   expression: expressions.filter((expression) => !isWrapped(expression)),
-  file: fc.constant(place.file),
+  file: fc.constant(emptyRange.file),
   start: fc.constant(0),
   end: fc.constant(0),
 });
@@ -273,14 +276,14 @@ export const { body: bodies } = fc.letrec<{ body: Body; block: Block }>((tie) =>
     kind: fc.constant("block" as const),
     // A variable's type is rewritten by `tofu fmt`.
     type: identifiers.filter((name) => name !== "variable"),
-    typeRange: fc.constant(place),
+    typeRange: fc.constant(emptyRange),
     labels: fc.array(
-      fc.oneof(identifiers, texts).map((value) => ({ value, quoted: true, ...place })),
+      fc.oneof(identifiers, texts).map((value) => ({ value, quoted: true, ...emptyRange })),
       { maxLength: 3 },
     ),
-    header: fc.constant(place),
+    header: fc.constant(emptyRange),
     body: tie("body"),
-    file: fc.constant(place.file),
+    file: fc.constant(emptyRange.file),
     start: fc.constant(0),
     end: fc.constant(0),
   }),
@@ -288,12 +291,12 @@ export const { body: bodies } = fc.letrec<{ body: Body; block: Block }>((tie) =>
     { maxDepth: 3 },
     fc
       .uniqueArray(attributes, { maxLength: 4, selector: (attribute) => attribute.name })
-      .map((items) => ({ items, ...place })),
+      .map((items) => ({ items, ...emptyRange })),
     fc
       .tuple(
         fc.uniqueArray(attributes, { maxLength: 3, selector: (attribute) => attribute.name }),
         fc.array(tie("block"), { maxLength: 3 }),
       )
-      .map(([set, blocks]) => ({ items: [...set, ...blocks], ...place })),
+      .map(([set, blocks]) => ({ items: [...set, ...blocks], ...emptyRange })),
   ),
 }));

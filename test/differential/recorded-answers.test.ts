@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { expressionsFor, ourAnswer } from "./answers.ts";
+import { evaluateLikeConsole, loadExpressions } from "./answers.ts";
 
 describe("OpenTofu 1.12", () => {
   const recorded = JSON.parse(readFileSync(new URL("recorded.json", import.meta.url), "utf8")) as Record<
@@ -13,14 +13,14 @@ describe("OpenTofu 1.12", () => {
   >;
 
   it("has a recorded result for every expression", () => {
-    const missing = expressionsFor("tofu").filter((expression) => !Object.hasOwn(recorded, expression));
+    const missing = loadExpressions("tofu").filter((expression) => !Object.hasOwn(recorded, expression));
     expect(missing).toEqual([]);
   });
 
   it.each(Object.entries(recorded))(
     "evaluates %s to the same result as our evaluator",
     (expression, answer) => {
-      expect(ourAnswer(expression)).toBe(answer);
+      expect(evaluateLikeConsole(expression)).toBe(answer);
     },
   );
 });

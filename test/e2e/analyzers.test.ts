@@ -2,10 +2,10 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { findEngines, titled } from "../engines/engine.ts";
+import { findEngines, withTitles } from "../engines/engine.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { conn3x } from "./conn3x.ts";
-import { webSite } from "./engines/web.ts";
+import { createWebFixture } from "./engines/web.ts";
 
 const module = `variable "secret" {}
 circuit "db" {
@@ -27,7 +27,7 @@ const spy = `import { appendFileSync } from "node:fs";
 export const rules = [{ id: "r", description: "Nothing", analyze: (all) => appendFileSync("seen", JSON.stringify(all)) }];`;
 
 describeLab("analyzers", () => {
-  const { directory, write, hosts, login } = webSite(labHosts(2));
+  const { directory, write, hosts, login } = createWebFixture(labHosts(2));
   const path = (name: string) => join(directory(), name);
 
   function configure(more = ""): void {
@@ -55,7 +55,7 @@ circuit "web" {
 `);
   }
 
-  const engines = titled(findEngines()).map(([title, { program }]) => [title, program]);
+  const engines = withTitles(findEngines()).map(([title, { program }]) => [title, program]);
   describe.each([["embedded", "embedded"], ...engines])("%s", (_, engine) => {
     /** Runs a command line and returns its exit code, followed by the rules of all findings that are not allowed. */
     async function run(line: string): Promise<readonly unknown[]> {

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { conn3x } from "../bench/peers/conn3x.ts";
-import { runContest, type Setup } from "../bench/peers/contest.ts";
-import { floors } from "../bench/peers/floor.ts";
+import { runComparison, type Setup } from "../bench/peers/contest.ts";
+import { createBaselines } from "../bench/peers/floor.ts";
 import type { Tool } from "../bench/peers/tool.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
@@ -14,10 +14,10 @@ describeLab("the comparison benchmark", () => {
   const stage = labHosts(2);
 
   async function measured(tool: Tool, scenarios: Setup["scenarios"]): Promise<readonly string[]> {
-    const bare = floors(join(import.meta.dirname, "../../node_modules/ssh2"));
+    const bare = createBaselines(join(import.meta.dirname, "../../node_modules/ssh2"));
     const contest = { lab: stage.lab, tools: [tool], floors: bare, rounds: 1, patience: Infinity };
     const runs: string[] = [];
-    for await (const sample of runContest(contest, { delay: 10, scenarios }, stage.hosts)) {
+    for await (const sample of runComparison(contest, { delay: 10, scenarios }, stage.hosts)) {
       expect(Math.min(sample.controller, sample.hosts, sample.memory)).toBeGreaterThan(0);
       runs.push(`${sample.tool} ${sample.scenario}`);
     }

@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
-import { commonKinds, stepsOf } from "./common-kinds.ts";
-import { fleetBlocks } from "./faults/interrupted-circuit.ts";
-import { roundTrips } from "./round-trips.ts";
+import { commonKinds, renderSteps } from "./common-kinds.ts";
+import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
+import { countRoundTrips } from "./round-trips.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
 const program = bundledProgram();
@@ -35,7 +35,7 @@ systemctl restart ssh`),
   afterEach(() => rmSync(directory, { recursive: true }));
 
   function configure(steps: readonly string[]): void {
-    const login = fleetBlocks(lab.lab, lab.hosts)
+    const login = renderHostBlocks(lab.lab, lab.hosts)
       .replace('"deploy"', '"root"')
       .replace(/ *become.*\n/, "");
     writeFileSync(join(directory, "main.circuit.hcl"), `circuit "c" {\n${login}${steps.join("")}}\n`);
@@ -60,7 +60,7 @@ systemctl restart ssh`),
     const programs = trace.match(/(?<=execve\(")[^"]*/g)!;
     expect(programs.join(" ")).toContain("sha256sum");
     const cost = {
-      roundTrips: roundTrips(join(directory, "log")),
+      roundTrips: countRoundTrips(join(directory, "log")),
       processes: 1 + trace.match(/^\d+ +(?:clone3?|v?fork)\(/gm)!.length,
       kilobytes: Number(await must("wc -c </run/input")) / 1000,
     };
@@ -71,7 +71,7 @@ systemctl restart ssh`),
   }
 
   test("a no-op plan of 60 steps of 20 kinds stays within its budget", async () => {
-    const steps = stepsOf(commonKinds, upTo(3));
+    const steps = renderSteps(commonKinds, upTo(3));
     expect(steps).toHaveLength(60);
     configure(steps);
     await run("apply", "-auto-approve");
@@ -80,7 +80,7 @@ systemctl restart ssh`),
 
   test("a login does not make sshd sign with the host keys that it announces", async () => {
     await must("echo LogLevel DEBUG1 >/etc/ssh/sshd_config.d/log.conf; systemctl restart ssh");
-    configure(stepsOf({ directory: () => ({ path: "/srv" }) }, [0]));
+    configure(renderSteps({ directory: () => ({ path: "/srv" }) }, [0]));
     await run("plan");
     const log = await must(
       "rm /etc/ssh/sshd_config.d/log.conf; systemctl restart ssh; journalctl --sync; journalctl -q -o cat -t sshd",
@@ -91,19 +91,19 @@ systemctl restart ssh`),
 
   test("a first apply of 21 file-related steps stays within its budget", async () => {
     configure([
-      ...stepsOf({ directory: (n) => ({ path: `/srv/d${n}` }) }, upTo(2)),
-      ...stepsOf({ file: (n) => ({ path: `/srv/d0/f${n}`, content: "text" }) }, upTo(12)),
-      ...stepsOf({ line: (n) => ({ path: "/srv/d1/lines", line: `line ${n}`, create: true }) }, upTo(5)),
-      ...stepsOf({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
+      ...renderSteps({ directory: (n) => ({ path: `/srv/d${n}` }) }, upTo(2)),
+      ...renderSteps({ file: (n) => ({ path: `/srv/d0/f${n}`, content: "text" }) }, upTo(12)),
+      ...renderSteps({ line: (n) => ({ path: "/srv/d1/lines", line: `line ${n}`, create: true }) }, upTo(5)),
+      ...renderSteps({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
     ]);
     await expectAtMost({ roundTrips: 5, processes: 85, kilobytes: 132 }, "apply", "-auto-approve");
   });
 
   test("a first apply of a package, a service and a handler stays within its budget", async () => {
     configure([
-      ...stepsOf({ package: () => ({ name: "tree" }) }, [0]),
+      ...renderSteps({ package: () => ({ name: "tree" }) }, [0]),
       'step "config" {\nfile {\npath = "/etc/lab-web/config"\ncontent = "a"\n}\nnotify = [handler.web]\n}\n',
-      ...stepsOf({ service: () => ({ name: "lab-web", running: true, enabled: true }) }, [0]),
+      ...renderSteps({ service: () => ({ name: "lab-web", running: true, enabled: true }) }, [0]),
       'handler "web" {\nservice {\nname = "lab-web"\naction = "restart"\n}\n}\n',
     ]);
     const programs = await expectAtMost(
@@ -122,7 +122,7 @@ systemctl restart ssh`),
       mkdirSync(join(directory, `site/${n}`), { recursive: true });
       writeFileSync(join(directory, `site/${n}/f`), "text");
     }
-    configure(stepsOf({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
+    configure(renderSteps({ tree: () => ({ path: "/srv/site", source: join(directory, "site") }) }, [0]));
     await expectAtMost({ roundTrips: 8, processes: 113, kilobytes: 80 }, "apply", "-auto-approve");
   });
 });

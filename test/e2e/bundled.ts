@@ -4,19 +4,19 @@ import { rmSync } from "node:fs";
 import { beforeAll } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { bundleProgram } from "../support/program.ts";
-import type { Outcome } from "./scenario.ts";
+import type { CommandOutcome } from "./scenario.ts";
 
-export interface Bundled {
+export interface BundledProgram {
   /** The path of the CLI bundle. It is only available inside tests and hooks. */
   readonly file: string;
   /** Path of the provider. */
   provider(): string;
   /** Runs the command in a directory, without a terminal. */
-  run(directory: string, args: readonly string[]): Promise<Outcome>;
+  run(directory: string, args: readonly string[]): Promise<CommandOutcome>;
 }
 
 /** Registers a hook that builds the bundles. Call it at the top level of a test file. */
-export function bundledProgram(): Bundled {
+export function bundledProgram(): BundledProgram {
   let file: string;
   let provider: Awaited<ReturnType<typeof bundleProvider>>;
   beforeAll(async () => {

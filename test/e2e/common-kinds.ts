@@ -4,11 +4,11 @@
  */
 
 /** Maps each kind to a function that returns the settings of its nth step. */
-type Kinds = Readonly<Record<string, (n: number) => object>>;
+type SettingsByKind = Readonly<Record<string, (n: number) => object>>;
 
 const created = (name: string) => ({ path: `/etc/app/${name}`, create: true });
 
-export const commonKinds: Kinds = {
+export const commonKinds: SettingsByKind = {
   package: (n) => ({ name: ["cron", "sudo", "dash"][n] }),
   group: (n) => ({ name: `team${n}` }),
   user: (n) => ({ name: `app${n}`, groups: [`team${n}`] }),
@@ -32,7 +32,7 @@ export const commonKinds: Kinds = {
 };
 
 /** Renders one step for each kind and number, with names such as `file0`. */
-export const stepsOf = (kinds: Kinds, numbers: readonly number[]): readonly string[] =>
+export const renderSteps = (kinds: SettingsByKind, numbers: readonly number[]): readonly string[] =>
   Object.entries(kinds).flatMap(([kind, settings]) =>
     numbers.map((n) => {
       const body = Object.entries(settings(n)).map(([name, value]) => `${name} = ${JSON.stringify(value)}\n`);

@@ -1,12 +1,12 @@
 /** @module Runs the built CLI as a child process. */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import type { Outcome } from "./scenario.ts";
+import type { CommandOutcome } from "./scenario.ts";
 
 const program = join(import.meta.dirname, "../../dist/conn3x.cjs");
 
 /** Runs the command in a directory, without a terminal. */
-export function conn3x(directory: string, ...args: readonly string[]): Promise<Outcome> {
+export function conn3x(directory: string, ...args: readonly string[]): Promise<CommandOutcome> {
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [program, ...args], {
       cwd: directory,

@@ -5,58 +5,58 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
-import { fleetBlocks } from "./faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
 interface Case {
   readonly name: string;
   /** The script that creates the existing files in `/srv/d`. */
-  readonly there: string;
+  readonly setupScript: string;
   readonly step: string;
   /** The expected text in the plan, or undefined if nothing is removed. */
-  readonly said: string | undefined;
+  readonly expectedText: string | undefined;
 }
 
 const link = (more: string) => `link {\n path = "/srv/d/x"\n target = "t"\n ${more}\n }`;
 const cases: readonly Case[] = [
   {
     name: "file_by_link",
-    there: "echo precious >x",
+    setupScript: "echo precious >x",
     step: link("force = true"),
-    said: "also removes a file at this path",
+    expectedText: "also removes a file at this path",
   },
   {
     name: "directory_by_link",
-    there: "mkdir x",
+    setupScript: "mkdir x",
     step: link("force = true"),
-    said: "also removes an empty directory at this path",
+    expectedText: "also removes an empty directory at this path",
   },
   {
     name: "link_by_link",
-    there: "ln -s other x",
+    setupScript: "ln -s other x",
     step: link(""),
-    said: 'also removes a symbolic link to "other" at this path',
+    expectedText: 'also removes a symbolic link to "other" at this path',
   },
-  { name: "same_link", there: "ln -s t x", step: link(""), said: undefined },
-  { name: "nothing", there: ":", step: link("force = true"), said: undefined },
+  { name: "same_link", setupScript: "ln -s t x", step: link(""), expectedText: undefined },
+  { name: "nothing", setupScript: ":", step: link("force = true"), expectedText: undefined },
   {
     name: "file_by_hard_link",
-    there: "echo precious >x; echo t >t",
+    setupScript: "echo precious >x; echo t >t",
     step: 'link {\n path = "/srv/d/x"\n target = "/srv/d/t"\n kind = "hard"\n force = true\n }',
-    said: "also removes a file at this path",
+    expectedText: "also removes a file at this path",
   },
   {
     name: "link_by_file",
-    there: "echo precious >t; ln -s t x",
+    setupScript: "echo precious >t; ln -s t x",
     step: 'file {\n path = "/srv/d/x"\n content = "new"\n }',
-    said: "also removes a symbolic link at this path",
+    expectedText: "also removes a symbolic link at this path",
   },
   {
     name: "purged",
-    there: "mkdir x; echo precious >x/theirs",
+    setupScript: "mkdir x; echo precious >x/theirs",
     step: 'directory {\n path = "/srv/d/x"\n purge = true\n }',
-    said: '"purge" will remove them: theirs',
+    expectedText: '"purge" will remove them: theirs',
   },
 ];
 
@@ -71,18 +71,21 @@ describeLab("removals as a side effect of an apply", () => {
   const write = (steps: string) =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "d" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
+      `circuit "d" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
     );
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
   const run = async (...args: readonly string[]) => flat((await program.run(directory, args)).output);
 
-  test.each(cases)("the plan lists the removed objects, if any: $name", async ({ there, step, said }) => {
-    await lab.hosts[0].must(`rm -rf /srv/d; mkdir /srv/d; cd /srv/d; ${there}`);
-    write(`step "x" {\n ${step}\n }\n`);
-    const plan = await run("plan");
-    if (said === undefined) expect(plan).not.toContain("removes");
-    else expect(plan).toContain(said);
-  });
+  test.each(cases)(
+    "the plan lists the removed objects, if any: $name",
+    async ({ setupScript: there, step, expectedText: said }) => {
+      await lab.hosts[0].must(`rm -rf /srv/d; mkdir /srv/d; cd /srv/d; ${there}`);
+      write(`step "x" {\n ${step}\n }\n`);
+      const plan = await run("plan");
+      if (said === undefined) expect(plan).not.toContain("removes");
+      else expect(plan).toContain(said);
+    },
+  );
 
   test("the plan lists the contents of a directory that will be deleted", async () => {
     await lab.hosts[0].must("rm -rf /srv/d");

@@ -110,7 +110,7 @@ ${hostsText()}
     );
 
   /** Lists all files on each host with their timestamps, except in directories that a login writes to. */
-  const hostMarks = () =>
+  const snapshotHosts = () =>
     Promise.all(
       lab.hosts.map((host) =>
         host.must(
@@ -121,7 +121,7 @@ ${hostsText()}
         ),
       ),
     );
-  const hereMarks = () =>
+  const snapshotDirectory = () =>
     readdirSync(directory)
       .sort()
       .map((name) => {
@@ -131,10 +131,10 @@ ${hostsText()}
       });
 
   async function drift(...args: string[]) {
-    const [hosts, here] = [await hostMarks(), hereMarks()];
+    const [hosts, here] = [await snapshotHosts(), snapshotDirectory()];
     const result = await program.run(directory, ["drift", ...args]);
-    expect(hereMarks()).toEqual(here);
-    const after = await hostMarks();
+    expect(snapshotDirectory()).toEqual(here);
+    const after = await snapshotHosts();
     for (const [i, text] of after.entries()) expect(changedLines(hosts[i]!, text)).toEqual([]);
     return result;
   }
@@ -222,10 +222,10 @@ ${hostsText()}
     await web1.must("echo warned > /srv/drift/warned");
     await web2.cut();
     try {
-      const here = hereMarks();
+      const here = snapshotDirectory();
       const { status, output } = await program.run(directory, ["drift", "-json"]);
       expect([status, JSON.parse(output).unread_hosts]).toEqual([3, ["web2"]]);
-      expect(hereMarks()).toEqual(here);
+      expect(snapshotDirectory()).toEqual(here);
     } finally {
       await web2.mend();
     }

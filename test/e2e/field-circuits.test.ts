@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
-import { fleetBlocks } from "./faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -29,7 +29,7 @@ describeLab("circuits that other tools handle incorrectly", () => {
   const write = (body: string) =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "web" {\n${fleetBlocks(lab.lab, lab.hosts)}\n${body}}\n`,
+      `circuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}\n${body}}\n`,
     );
   const apply = async (body: string): Promise<string> => {
     write(body);

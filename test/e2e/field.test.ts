@@ -5,10 +5,10 @@
 import { createHash } from "node:crypto";
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../support/lab/for-tests.ts";
-import { kindStage } from "./kind-stage.ts";
+import { createKindFixture } from "./kind-stage.ts";
 
 describeLab("cases that other tools handle incorrectly", () => {
-  const { host, ssh, driver, apply, made, planProblems, again, problem, object, cat } = kindStage();
+  const { host, ssh, driver, apply, made, planProblems, again, problem, object, cat } = createKindFixture();
   const must = (script: string) => host().must(script);
 
   describe("files", () => {
@@ -119,11 +119,11 @@ describeLab("cases that other tools handle incorrectly", () => {
       "installs nothing for a name that apt would treat as a pattern or modifier: %s",
       async (name) => {
         const before = await must("dpkg-query -W -f '${Package} ${db:Status-Abbrev}\\n' | sort | sha256sum");
-        const said = [
+        const reported = [
           ...(await planProblems("package", { name })),
           ...(await apply("package", { name })).diagnostics,
         ];
-        expect(said.some(({ severity }) => severity === "error")).toBe(true);
+        expect(reported.some(({ severity }) => severity === "error")).toBe(true);
         expect(await must("dpkg-query -W -f '${Package} ${db:Status-Abbrev}\\n' | sort | sha256sum")).toBe(
           before,
         );
@@ -163,7 +163,7 @@ describeLab("cases that other tools handle incorrectly", () => {
 
     describe("virtual packages", () => {
       /** Publishes empty packages, given as pairs of name and `Provides` value, in a separate apt repository. */
-      const offer = (packages: readonly (readonly [string, string])[]) =>
+      const publishPackages = (packages: readonly (readonly [string, string])[]) =>
         must(`mkdir -p /srv/virtual-apt && cd /srv/virtual-apt && rm -f -- *
 ${packages
   .map(
@@ -181,7 +181,7 @@ echo 'deb [trusted=yes] file:/srv/virtual-apt ./' >/etc/apt/sources.list.d/virtu
 apt-get -q update`);
       const installed = () => must("dpkg-query -W -f '${db:Status-Abbrev} ${Package} ${Version}\n' | sort");
       beforeAll(() =>
-        offer([
+        publishPackages([
           ["lab-mail-one", "lab-mail"],
           ["lab-mail-two", "lab-mail"],
           ["lab-only", "lab-sole"],
@@ -212,9 +212,9 @@ apt-get -q update`);
 
       test("fails and lists the providers if there are several", async () => {
         const before = await installed();
-        const said = problem(await apply("package", { name: "lab-mail" }));
-        expect(said).toContain("lab-mail-one");
-        expect(said).toContain("lab-mail-two");
+        const reported = problem(await apply("package", { name: "lab-mail" }));
+        expect(reported).toContain("lab-mail-one");
+        expect(reported).toContain("lab-mail-two");
         expect(await installed()).toBe(before);
       });
 
@@ -248,8 +248,8 @@ apt-get -q update`);
 
     test("the plan rejects starting a masked service, and a template instance can be masked", async () => {
       await must("systemctl mask cron");
-      const said = await planProblems("service", { name: "cron", running: true });
-      expect(said).toMatchObject([{ severity: "error", detail: expect.stringContaining("masked") }]);
+      const reported = await planProblems("service", { name: "cron", running: true });
+      expect(reported).toMatchObject([{ severity: "error", detail: expect.stringContaining("masked") }]);
       await must("systemctl unmask cron");
       const settings = { name: "getty@tty9", masked: true, running: false };
       const masked = await made("service", settings);

@@ -10,7 +10,7 @@ import { schemaType } from "../../src/values/schema/schema.ts";
 import { labHosts } from "../support/lab/for-tests.ts";
 
 /** Registers the fixture's hooks and returns its helpers. Call it once at the top of `describeLab`. */
-export function kindStage() {
+export function createKindFixture() {
   const lab = labHosts(1);
   let provider: Provider;
   // The provider caches planning data for its lifetime, so each test needs a new one.

@@ -4,7 +4,7 @@
 import { relative } from "node:path";
 import { describe } from "vitest";
 import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
-import { contracts, labCases, lifeCases, ownedCases } from "../contract/kinds.ts";
+import { contracts, labCases, lifecycleCases, ownershipCases } from "../contract/kinds.ts";
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
@@ -40,13 +40,16 @@ export function labContractSuite(lab: ReturnType<typeof labHosts>, file: string)
   };
   const runsHere = ({ type }: { readonly type: string }): boolean =>
     (contracts.get(type)!.labTest ?? "contract.test.ts") === relative(import.meta.dirname, file);
-  const lives = [...lifeCases.filter(({ type }) => contracts.get(type)!.labLife === undefined), ...labCases];
+  const lives = [
+    ...lifecycleCases.filter(({ type }) => contracts.get(type)!.labLife === undefined),
+    ...labCases,
+  ];
   describe("contract", () => {
     fullSuite(stage, lives.filter(runsHere), ["exhaustive"]);
     adoptionSuite(stage, lives.filter(runsHere), ["exhaustive"]);
     ownershipSuite(
       stage,
-      ownedCases.filter((row) => runsHere(row) && (row.lab === true || row.needsRoot === true)),
+      ownershipCases.filter((row) => runsHere(row) && (row.lab === true || row.needsRoot === true)),
     );
   });
   return stage;

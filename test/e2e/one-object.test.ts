@@ -12,7 +12,7 @@ import { openWorkspace } from "../engines/workspace.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
 import { basicCases } from "./removal/cases.ts";
-import { removalSuite } from "./removal/removal-suite.ts";
+import { defineRemovalTests } from "./removal/removal-suite.ts";
 
 const program = bundledProgram();
 
@@ -84,7 +84,7 @@ describeLab("one object under two names", () => {
   });
   afterAll(() => lab.hosts[0].must("rm -rf /run/c3x-one /run/c3x-two /lib/c3x-one"));
 
-  removalSuite(lab, basicCases);
+  defineRemovalTests(lab, basicCases);
 
   const login = () => `user             = "deploy"
     private_key_file = "${lab.lab.keyFile}"

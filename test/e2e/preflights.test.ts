@@ -39,7 +39,7 @@ ${blocks.join("")}}
     return { status, text: output.replace(/\s+/g, " ") };
   };
   /** Lists the path, size and change time of the host's files, to detect any modification. */
-  const marks = () =>
+  const snapshotHost = () =>
     lab.hosts[0].must("find /etc /srv /root /home /var/lib -xdev -printf '%p %s %C@\\n' | sort");
 
   const file = (more: string) => `file {\n      path = "/srv/x"\n      ${more}\n    }`;
@@ -47,7 +47,7 @@ ${blocks.join("")}}
 
   let before: string;
   beforeEach(async () => {
-    before = await marks();
+    before = await snapshotHost();
   });
 
   test.each([
@@ -72,16 +72,16 @@ ${blocks.join("")}}
       "do not contain version 9.9 of conn3x-demo",
     ],
     ["name", 'service {\n      name    = "no-such-unit"\n      running = true\n    }', "no-such-unit"],
-  ])("report a value of %s that does not exist on the host", async (attribute, step, said) => {
+  ])("report a value of %s that does not exist on the host", async (attribute, step, expectedText) => {
     write([step]);
     const alone = await plan();
-    expect([alone.status, alone.text]).toEqual([1, expect.stringContaining(said)]);
+    expect([alone.status, alone.text]).toEqual([1, expect.stringContaining(expectedText)]);
     expect(alone.text).toContain(attribute);
     // In a first plan, the earlier step may create the missing object.
     write([unrelated, step]);
     const first = await plan();
     expect([first.status, first.text]).toEqual([0, expect.stringContaining(" 2 to create.")]);
-    expect(await marks()).toBe(before);
+    expect(await snapshotHost()).toBe(before);
   });
 
   test("accept existing users and numeric group IDs", async () => {
@@ -123,6 +123,6 @@ ${blocks.join("")}}
     }
     write(['command {\n      run = "true"\n    }']);
     expect((await plan()).status).toBe(0);
-    expect(await marks()).toBe(before);
+    expect(await snapshotHost()).toBe(before);
   });
 });

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** Counts the requests that were sent while no other request was in flight. */
-export function roundTrips(logDirectory: string): number {
+export function countRoundTrips(logDirectory: string): number {
   const log = readdirSync(logDirectory, { recursive: true, encoding: "utf8" }).find((name) =>
     name.endsWith(".log"),
   );

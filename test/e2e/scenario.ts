@@ -16,12 +16,12 @@ export interface EngineDriver {
   /** Prepares the directory each time the circuit file has been written. */
   prepare(directory: string): Promise<void>;
   /** Runs a plan with `-detailed-exitcode`: 0 means no changes, 1 an error, and 2 pending changes. */
-  plan(directory: string, ...options: string[]): Promise<Outcome>;
-  apply(directory: string, ...options: string[]): Promise<Outcome>;
-  destroy(directory: string): Promise<Outcome>;
+  plan(directory: string, ...options: string[]): Promise<CommandOutcome>;
+  apply(directory: string, ...options: string[]): Promise<CommandOutcome>;
+  destroy(directory: string): Promise<CommandOutcome>;
 }
 
-export interface Outcome {
+export interface CommandOutcome {
   readonly status: number;
   /** Standard output and standard error, combined. */
   readonly output: string;
@@ -83,20 +83,20 @@ ${entries.join("")}  }
 `;
 }
 
-interface Seen {
+interface ServiceStatus {
   readonly invocation: string;
   readonly served: string;
 }
 
 /** Reads the service's status. A new invocation ID means that the service was restarted. */
-async function look(host: LabHost): Promise<Seen> {
+async function readServiceStatus(host: LabHost): Promise<ServiceStatus> {
   const invocation = await host.must("systemctl show -p InvocationID --value lab-web");
   const served = await host.must("cat /run/lab-web/served 2>/dev/null || true");
   return { invocation: invocation.trim(), served: served.trim() };
 }
 
 /** Defines the core workflow tests. `lab` returns two fresh hosts and is only called inside tests. */
-export function mainJob(
+export function defineWorkflowTests(
   driver: EngineDriver,
   lab: () => { readonly lab: Lab; readonly hosts: readonly [LabHost, LabHost] },
 ): void {
@@ -105,7 +105,7 @@ export function mainJob(
     writeFileSync(join(directory, "main.circuit.hcl"), webCircuit(lab().lab, lab().hosts, greeting));
     await driver.prepare(directory);
   };
-  const both = () => Promise.all(lab().hosts.map(look));
+  const both = () => Promise.all(lab().hosts.map(readServiceStatus));
   const greetings = (first: string, second: string) => {
     const [one, two] = lab().hosts;
     return { [one.name]: first, [two.name]: second };
@@ -138,7 +138,7 @@ export function mainJob(
         "640 root regular file\n750 root directory\n755 root directory\n",
       );
       expect(await host.must("cat /srv/pages/site/note")).toBe(`kept by Conn3x on ${host.address}\n`);
-      const seen = await look(host);
+      const seen = await readServiceStatus(host);
       expect(seen.invocation).not.toBe(before[i]!.invocation);
       expect(seen.served).toContain("greeting = hello");
     }

@@ -9,15 +9,15 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";
-import { stepsOf } from "./common-kinds.ts";
-import { fleetBlocks } from "./faults/interrupted-circuit.ts";
-import { roundTrips } from "./round-trips.ts";
+import { renderSteps } from "./common-kinds.ts";
+import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
+import { countRoundTrips } from "./round-trips.ts";
 
 const program = bundledProgram();
 
 /** Renders one step for each settings object, named `KIND0`, `KIND1`, and so on. */
 const steps = (kind: string, ...all: readonly object[]) =>
-  stepsOf({ [kind]: (n) => all[n]! }, [...all.keys()]).join("");
+  renderSteps({ [kind]: (n) => all[n]! }, [...all.keys()]).join("");
 const packages = (...names: readonly string[]) => steps("package", ...names.map((name) => ({ name })));
 
 describeLab("step batches", () => {
@@ -32,7 +32,7 @@ describeLab("step batches", () => {
   const configure = (body: string) =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${body}}\n`,
+      `circuit "c" {\n${renderHostBlocks(lab.lab, lab.hosts)}${body}}\n`,
     );
 
   async function apply(body: string) {
@@ -89,7 +89,7 @@ describeLab("step batches", () => {
     );
     // Plan, preflight, read and write take 4 round trips, or more if the host responds while requests are still being
     // sent. Without batching they take 8.
-    expect(roundTrips(join(directory, "log"))).toBeLessThanOrEqual(6);
+    expect(countRoundTrips(join(directory, "log"))).toBeLessThanOrEqual(6);
   });
 
   test("kernel parameters are set in one batch, including one that an earlier parameter resets", async () => {
@@ -112,7 +112,7 @@ describeLab("step batches", () => {
     expect(
       await must("cd /proc/sys/net/ipv4; cat conf/all/accept_redirects tcp_retries2 /etc/sysctl.d/s.conf"),
     ).toBe("1\n15\nnet.ipv4.ip_forward = 1\nnet.ipv4.conf.all.accept_redirects = 1\n");
-    expect(roundTrips(join(directory, "log"))).toBeLessThanOrEqual(6);
+    expect(countRoundTrips(join(directory, "log"))).toBeLessThanOrEqual(6);
   });
 
   test("restarted services are watched together, and other handlers wait for the result", async () => {

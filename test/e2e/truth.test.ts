@@ -44,7 +44,7 @@ describeLab("reported host status", () => {
     );
   }
 
-  async function exits(status: number, ...args: readonly string[]): Promise<string> {
+  async function runExpectingStatus(status: number, ...args: readonly string[]): Promise<string> {
     const ran = await conn3x(directory, ...args);
     expect(ran.status, `${args.join(" ")}\n${ran.output}`).toBe(status);
     return ran.output;
@@ -54,7 +54,7 @@ describeLab("reported host status", () => {
 
   test("a denied permission suggests become", async () => {
     write(1, note("a"), "");
-    expect((await exits(1, "apply", "-auto-approve")).replace(/\s+/g, " ")).toMatch(
+    expect((await runExpectingStatus(1, "apply", "-auto-approve")).replace(/\s+/g, " ")).toMatch(
       /Permission denied.*set become = true/,
     );
   });
@@ -73,25 +73,25 @@ describeLab("reported host status", () => {
       ].join(""),
     );
     for (const engine of engines) {
-      const shown = await exits(0, "plan", `-engine=${engine}`);
+      const shown = await runExpectingStatus(0, "plan", `-engine=${engine}`);
       expect(shown).toMatch(/~ version 2\.0 -> 1\.0\n.*~ names \[cron\] -> \[cron, tree\]\n/s);
       expect(shown).toContain("2 to create, 2 to adopt and update, 1 to adopt.");
     }
-    expect(await exits(0, "apply", "-auto-approve")).toContain(
+    expect(await runExpectingStatus(0, "apply", "-auto-approve")).toContain(
       "changed. 2 created, 2 adopted and updated, 1 adopted.",
     );
     await host.must(
       "mount -t tmpfs none /srv/data; chmod 600 /etc/note; echo '#' >>/etc/default/cron; systemctl start lab-worker",
     );
-    for (const engine of engines) await exits(0, "drift", `-engine=${engine}`);
-    await exits(0, "plan", "-detailed-exitcode");
+    for (const engine of engines) await runExpectingStatus(0, "drift", `-engine=${engine}`);
+    await runExpectingStatus(0, "plan", "-detailed-exitcode");
   });
 
   describe("a stopped sshd, a refused login, a wrong become password, a changed key", () => {
     beforeAll(async () => {
       rmSync(join(directory, "terraform.tfstate"), { force: true });
       write(5, note("a"));
-      await exits(0, "apply", "-auto-approve");
+      await runExpectingStatus(0, "apply", "-auto-approve");
       const troubles = [
         "systemctl stop ssh",
         "echo 'DenyUsers deploy' >/etc/ssh/sshd_config.d/deny.conf && systemctl restart ssh",
@@ -108,7 +108,7 @@ describeLab("reported host status", () => {
         [3, "drift"],
         [1, "apply", "-auto-approve"],
       ] as const)
-        expect(await exits(status, ...args, `-engine=${engine}`)).toMatch(
+        expect(await runExpectingStatus(status, ...args, `-engine=${engine}`)).toMatch(
           /4 of 5 hosts were not read: h2, h3, h4 and h5\..*\n$/,
         );
     });
@@ -118,18 +118,24 @@ describeLab("reported host status", () => {
 
     test("on_unreachable skips only the host whose sshd is stopped", async () => {
       skipping("a");
-      const shown = await exits(3, "drift");
+      const shown = await runExpectingStatus(3, "drift");
       expect(shown).toContain("not read: h3, h4 and h5.");
       expect(shown).toContain(skipped);
-      expect(await exits(0, "run", "-limit=h1,h2", "--", "true")).toContain("h2: unreachable, skipped");
+      expect(await runExpectingStatus(0, "run", "-limit=h1,h2", "--", "true")).toContain(
+        "h2: unreachable, skipped",
+      );
     });
 
     test.each(engines)(
       "a skipped host does not fail the run (ansible/ansible#76895), even with a saved plan (%s)",
       async (engine) => {
         skipping(engine);
-        expect(await exits(0, "plan", "-limit=h1,h2", "-out=saved", `-engine=${engine}`)).toContain(skipped);
-        expect(await exits(0, "apply", `-engine=${engine}`, "saved")).toContain(`1 updated. ${skipped}`);
+        expect(
+          await runExpectingStatus(0, "plan", "-limit=h1,h2", "-out=saved", `-engine=${engine}`),
+        ).toContain(skipped);
+        expect(await runExpectingStatus(0, "apply", `-engine=${engine}`, "saved")).toContain(
+          `1 updated. ${skipped}`,
+        );
         expect(await lab.hosts[0]!.must("cat /etc/note")).toBe(engine);
       },
     );
@@ -137,7 +143,7 @@ describeLab("reported host status", () => {
     test("a skipped host is updated once it is reachable again", async () => {
       skipping("last");
       await lab.hosts[1]!.must("systemctl start ssh");
-      expect(await exits(0, "apply", "-auto-approve", "-limit=h1,h2")).toMatch(
+      expect(await runExpectingStatus(0, "apply", "-auto-approve", "-limit=h1,h2")).toMatch(
         /2 of 2 hosts changed\. 2 updated\.\n$/,
       );
     });

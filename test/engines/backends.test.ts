@@ -14,10 +14,10 @@ import { startHttpStateServer } from "../../src/engine/testing/http-state-server
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 /** A running server that stores a state. */
-interface Keeper {
+interface StateServer {
   /** The non-secret arguments of the backend block. */
   readonly settings: string;
   /** The secret argument, which is passed with `-backend-config`. */
@@ -29,7 +29,7 @@ interface Keeper {
 
 const secret = "pass word/1";
 
-async function httpKeeper(): Promise<Keeper> {
+async function startHttpServer(): Promise<StateServer> {
   const server = await startHttpStateServer();
   const login = `Basic ${Buffer.from(`keeper:${secret}`).toString("base64")}`;
   server.respond = ({ headers }) => (headers.authorization === login ? undefined : { status: 401 });
@@ -46,7 +46,7 @@ async function httpKeeper(): Promise<Keeper> {
   };
 }
 
-async function pgKeeper(programs: string): Promise<Keeper> {
+async function startPgServer(programs: string): Promise<StateServer> {
   const server = await startPostgres(programs);
   return {
     settings: "",
@@ -58,8 +58,8 @@ async function pgKeeper(programs: string): Promise<Keeper> {
 
 const postgres = findPostgres();
 const backends = [
-  { type: "http", start: httpKeeper },
-  ...(postgres === undefined ? [] : [{ type: "pg", start: () => pgKeeper(postgres) }]),
+  { type: "http", start: startHttpServer },
+  ...(postgres === undefined ? [] : [{ type: "pg", start: () => startPgServer(postgres) }]),
 ];
 
 /** Each test runs about a dozen commands, possibly on a busy machine. */
@@ -67,7 +67,7 @@ vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
 
 let program: Program;
 let site: Site;
-let keeper: Keeper;
+let stateServer: StateServer;
 
 /** The working directory for the local files of the locks that the test process acquires. */
 const folder = mkdtempSync(join(tmpdir(), "conn3x-backends-"));
@@ -88,22 +88,22 @@ const resourcesIn = (text: string) => JSON.parse(text).resources;
 
 describe.each(backends.map(({ type, start }) => [type, start] as const))("backend %s", (type, start) => {
   beforeEach(async () => {
-    keeper = await start();
+    stateServer = await start();
     site = await openSite();
-    writeFileSync(join(site.directory, "backend.tf"), block(keeper.settings));
+    writeFileSync(join(site.directory, "backend.tf"), block(stateServer.settings));
   });
   afterEach(async () => {
     await site?.remove();
-    await keeper?.close();
+    await stateServer?.close();
   });
 
   const block = (settings: string): string => `terraform {\n  backend "${type}" {\n${settings}\n  }\n}\n`;
 
   const init = async (...more: readonly string[]) => {
-    const said = await conn3x("init", `-backend-config=${keeper.secret}`, ...more);
-    expect(said, said.stderr).toMatchObject({ status: 0, stderr: "" });
-    expect(said.stdout).not.toContain("word/1");
-    return said;
+    const result = await conn3x("init", `-backend-config=${stateServer.secret}`, ...more);
+    expect(result, result.stderr).toMatchObject({ status: 0, stderr: "" });
+    expect(result.stdout).not.toContain("word/1");
+    return result;
   };
 
   test("requires init, which stores the settings privately and never prints them", async () => {
@@ -139,13 +139,13 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
   test("makes every command that writes the state fail while another process holds the lock", async () => {
     await init();
     await conn3x("apply", "-auto-approve");
-    const other = keeper.backend();
+    const other = stateServer.backend();
     const { lock } = await other.lock({ operation: "OperationTypeApply", timeout: 0 });
     try {
       for (const args of [["plan"], ["apply", "-auto-approve"], ["state", "rm", "conn3x_file.web__page"]]) {
-        const said = await conn3x(...args);
-        expect(said.status).toBe(1);
-        expect(said.stderr).toContain("Error acquiring the state lock");
+        const result = await conn3x(...args);
+        expect(result.status).toBe(1);
+        expect(result.stderr).toContain("Error acquiring the state lock");
       }
       // The drift command only reads the state, so it needs no lock.
       expect((await conn3x("drift")).status).toBe(0);
@@ -159,8 +159,8 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
   test("migrates a local state to the backend and back with -migrate-state", async () => {
     rmSync(join(site.directory, "backend.tf"));
     await conn3x("apply", "-auto-approve");
-    writeFileSync(join(site.directory, "backend.tf"), block(keeper.settings));
-    const undecided = await conn3x("init", `-backend-config=${keeper.secret}`);
+    writeFileSync(join(site.directory, "backend.tf"), block(stateServer.settings));
+    const undecided = await conn3x("init", `-backend-config=${stateServer.secret}`);
     expect(undecided.status).toBe(1);
     expect(undecided.stderr).toContain("-migrate-state");
     expect((await init("-migrate-state")).stdout).toContain("Copied the state (4 instances)");
@@ -174,48 +174,50 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
   });
 
-  describe.each(titled(findEngines()))("shared with %s", (_, engine) => {
+  describe.each(withTitles(findEngines()))("shared with %s", (_, engine) => {
     /** Runs the engine directly, without Conn3x. */
-    const alone = (...args: readonly string[]) =>
+    const runEngineDirectly = (...args: readonly string[]) =>
       program.spawn(engine.program, args, {
         cwd: site.directory,
         env: { HOME: site.directory, ...environment },
       });
-    const driven = (command: string, ...args: readonly string[]) =>
+    const runWithEngine = (command: string, ...args: readonly string[]) =>
       conn3x(command, `-engine=${engine.program}`, ...args);
 
     test("each engine plans no changes after the other has applied", async () => {
       await init();
       expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0, stderr: "" });
-      const theirs = await driven("init", `-backend-config=${keeper.secret}`);
+      const theirs = await runWithEngine("init", `-backend-config=${stateServer.secret}`);
       expect(theirs, theirs.stdout + theirs.stderr).toMatchObject({ status: 0 });
-      const same = await driven("plan", "-detailed-exitcode");
+      const same = await runWithEngine("plan", "-detailed-exitcode");
       expect(same, same.stdout + same.stderr).toMatchObject({ status: 0 });
-      expect(resourcesIn((await alone("state", "pull")).stdout)).toEqual(
+      expect(resourcesIn((await runEngineDirectly("state", "pull")).stdout)).toEqual(
         resourcesIn((await conn3x("state", "pull")).stdout),
       );
 
-      expect(await driven("apply", "-auto-approve", "-var=text=theirs")).toMatchObject({ status: 0 });
+      expect(await runWithEngine("apply", "-auto-approve", "-var=text=theirs")).toMatchObject({ status: 0 });
       expect(await conn3x("plan", "-detailed-exitcode", "-var=text=theirs")).toMatchObject({ status: 0 });
       expect(await conn3x("apply", "-auto-approve", "-var=text=ours")).toMatchObject({ status: 0 });
-      expect(await driven("plan", "-detailed-exitcode", "-var=text=ours")).toMatchObject({ status: 0 });
-      expect(await driven("destroy", "-auto-approve")).toMatchObject({ status: 0 });
+      expect(await runWithEngine("plan", "-detailed-exitcode", "-var=text=ours")).toMatchObject({
+        status: 0,
+      });
+      expect(await runWithEngine("destroy", "-auto-approve")).toMatchObject({ status: 0 });
       expect((await conn3x("state", "list")).stdout).toBe("");
       expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 2 });
     });
 
     test("force-unlock releases a stale lock through the engine and prints its message", async () => {
       await init();
-      await driven("init", `-backend-config=${keeper.secret}`);
-      const ours = keeper.backend();
+      await runWithEngine("init", `-backend-config=${stateServer.secret}`);
+      const ours = stateServer.backend();
       const { lock } = await ours.lock({ operation: "OperationTypeApply", timeout: 0 });
       try {
-        const ended = await driven("force-unlock", "-force", lock!.info.ID);
+        const ended = await runWithEngine("force-unlock", "-force", lock!.info.ID);
         expect(ended, ended.stderr).toMatchObject({ status: 0, stdout: expect.stringContaining("unlocked") });
         // A PostgreSQL lock belongs to a connection and is released only when that connection closes.
         if (type === "pg") return;
-        expect((await alone("state", "pull")).status).toBe(0);
-        expect((await driven("plan")).status).toBe(0);
+        expect((await runEngineDirectly("state", "pull")).status).toBe(0);
+        expect((await runWithEngine("plan")).status).toBe(0);
       } finally {
         await lock!.release();
         await ours.close();
@@ -225,17 +227,17 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     test("the engine respects a lock held by Conn3x", async () => {
       await init();
       await conn3x("apply", "-auto-approve");
-      await driven("init", `-backend-config=${keeper.secret}`);
-      const ours = keeper.backend();
+      await runWithEngine("init", `-backend-config=${stateServer.secret}`);
+      const ours = stateServer.backend();
       const { lock } = await ours.lock({ operation: "OperationTypeApply", timeout: 0 });
       try {
-        const refused = await alone("state", "rm", "conn3x_file.web__page");
+        const refused = await runEngineDirectly("state", "rm", "conn3x_file.web__page");
         expect(refused.stderr).toContain("Error acquiring the state lock");
       } finally {
         await lock!.release();
         await ours.close();
       }
-      expect((await alone("state", "rm", "conn3x_file.web__page")).status).toBe(0);
+      expect((await runEngineDirectly("state", "rm", "conn3x_file.web__page")).status).toBe(0);
       expect((await conn3x("state", "list")).stdout).not.toContain("web__page");
     });
   });

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { step } from "../integration/plan/step-text.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 let program: Program;
 let root: string;
@@ -34,7 +34,7 @@ const main = (members: string, outside = "") =>
     `circuit "web" {\nhosts = { a = "a" }\nssh {\ntransport = "local"\n}\n${members}}\n${outside}`,
   );
 
-describe.each(titled(findEngines()))(
+describe.each(withTitles(findEngines()))(
   "%s",
   { timeout: 600_000, tags: ["exhaustive"] },
   (_, { program: engine }) => {

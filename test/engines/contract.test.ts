@@ -10,9 +10,9 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
-import { lifeCases } from "../contract/kinds.ts";
-import { type Engine, findEngines, titled } from "../engines/engine.ts";
-import { actionOf, type PlanJson } from "../engines/json.ts";
+import { lifecycleCases } from "../contract/kinds.ts";
+import { type Engine, findEngines, withTitles } from "../engines/engine.ts";
+import { findPlannedAction, type PlanJson } from "../engines/json.ts";
 import { jsonConfiguration } from "../engines/json-syntax.ts";
 import { openWorkspace, type Workspace } from "../engines/workspace.ts";
 
@@ -44,7 +44,7 @@ interface Instance<R extends LifecycleCase = LifecycleCase> {
 }
 
 /** Creates one instance per row, each with its own directory. */
-const instancesOf = <R extends LifecycleCase>(rows: readonly R[]): readonly Instance<R>[] =>
+const createInstances = <R extends LifecycleCase>(rows: readonly R[]): readonly Instance<R>[] =>
   rows.map((row, i) => {
     const name = `row${i}`;
     return { row, name, address: `${row.type}.${name}`, root: mkdtempSync(join(host.root, "case-")) };
@@ -53,21 +53,21 @@ const instancesOf = <R extends LifecycleCase>(rows: readonly R[]): readonly Inst
 type ContractCase = LifecycleCase & Required<Pick<LifecycleCase, "edited" | "drift" | "proof" | "vanish">>;
 const isBasic = (row: LifecycleCase): row is ContractCase =>
   /^conn3x_(file|directory|link|line)$/.test(row.type) && row.title === undefined;
-const contractCases = lifeCases.filter(isBasic);
+const contractCases = lifecycleCases.filter(isBasic);
 
-const instances = (): readonly Instance<ContractCase>[] => instancesOf(contractCases);
+const instances = (): readonly Instance<ContractCase>[] => createInstances(contractCases);
 
 /** Runs a script with POSIX sh on the host, which is this machine, and returns the exit status. */
 const shell = (script: string): number => spawnSync("/bin/sh", ["-c", script]).status ?? 128;
 
-type Which = "settings" | "edited" | "another";
+type SettingsVariant = "settings" | "edited" | "another";
 
 /**
  * Returns a JSON configuration for the instances.
  *
  * @param later whether the settings come from another resource, which makes them unknown during the plan
  */
-function configuration(all: readonly Instance[], which: Which, later = false): string {
+function configuration(all: readonly Instance[], which: SettingsVariant, later = false): string {
   const ssh = {
     address: host.address,
     port: host.port,
@@ -94,14 +94,14 @@ function open(engine: Engine, all: readonly Instance[]): Workspace {
 }
 
 const actions = (all: readonly Instance[], plan: PlanJson | undefined) =>
-  Object.fromEntries(all.map(({ address }) => [address, actionOf(plan, address)]));
+  Object.fromEntries(all.map(({ address }) => [address, findPlannedAction(plan, address)]));
 const each = (all: readonly Instance[], action: string) =>
   Object.fromEntries(all.map(({ address }) => [address, action]));
 const proofs = (all: readonly Instance<ContractCase>[]) =>
   all.map(({ row, root }) => shell(row.proof(root)) === 0);
 
 /** Returns the top-level attributes of an instance that have drifted. */
-function driftOf(plan: PlanJson | undefined, address: string): readonly string[] {
+function listDriftedAttributes(plan: PlanJson | undefined, address: string): readonly string[] {
   const change = plan?.resource_drift?.find((drifted) => drifted.address === address)?.change;
   const [before, after] = [attributes(change?.before), attributes(change?.after)];
   return Object.keys(after).filter((name) => JSON.stringify(before[name]) !== JSON.stringify(after[name]));
@@ -114,7 +114,7 @@ it.skipIf(engines.length === 0)("the contract table contains basic kinds", () =>
   expect(contractCases.length).toBeGreaterThan(1);
 });
 
-describe.each(titled(engines))("%s", (_, engine) => {
+describe.each(withTitles(engines))("%s", (_, engine) => {
   const apply = async (): Promise<void> => {
     const { status, stdout, stderr } = await workspace!.apply();
     expect(status, stdout + stderr).toBe(0);
@@ -136,7 +136,9 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const drifted = await plan();
     expect(actions(all, drifted.plan)).toEqual(each(all, "update"));
     for (const { row, address } of all) {
-      expect([...driftOf(drifted.plan, address)].sort(), address).toEqual([...row.drift.paths].sort());
+      expect([...listDriftedAttributes(drifted.plan, address)].sort(), address).toEqual(
+        [...row.drift.paths].sort(),
+      );
     }
     await apply();
     expect(proofs(all)).toEqual(all.map(() => true));
@@ -161,11 +163,11 @@ describe.each(titled(engines))("%s", (_, engine) => {
   });
 });
 
-describe.each(titled(engines))("%s", (_, engine) => {
+describe.each(withTitles(engines))("%s", (_, engine) => {
   it("creates, updates, replaces and destroys the remaining kinds, with an empty plan after each apply", {
     tags: ["exhaustive"],
   }, async () => {
-    const all = instancesOf(lifeCases.filter((row) => !isBasic(row)));
+    const all = createInstances(lifecycleCases.filter((row) => !isBasic(row)));
     for (const { row, root } of all) expect(shell(row.prepare?.(root) ?? "true")).toBe(0);
     const { plan, apply, write, destroy } = open(engine, all);
     for (const which of ["settings", "edited", "another"] as const) {

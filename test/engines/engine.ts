@@ -38,5 +38,7 @@ function identify(name: Engine["name"], program: string): Engine | undefined {
 }
 
 /** Pairs each engine with a test title, for use in `describe.each(titled(engines))("%s", (_, engine) => …)`. */
-export const titled = (engines: readonly Engine[]): readonly (readonly [title: string, engine: Engine])[] =>
+export const withTitles = (
+  engines: readonly Engine[],
+): readonly (readonly [title: string, engine: Engine])[] =>
   engines.map((engine) => [`${engine.name} ${engine.version}`, engine]);

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
@@ -18,7 +18,7 @@ afterAll(async () => {
   await site?.remove();
 });
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   const apply = async (step: string) => {
     site.write(site.circuit.replace('handler "restart"', `${step}\n  handler "restart"`));
     const { status, stdout, stderr } = await program.run(
@@ -37,20 +37,20 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
 
   test("hides the output of a command that uses a sensitive value", async () => {
     expect(await apply(command('"plain"'))).toContain("answer-plain");
-    const said = await apply(command("var.secret"));
-    expect(said).not.toContain("s3cret");
-    expect(said).toContain("output hidden because");
+    const output = await apply(command("var.secret"));
+    expect(output).not.toContain("s3cret");
+    expect(output).toContain("output hidden because");
   });
 
   test("hides the validation output of a file with sensitive content", async () => {
-    const said = await apply(`step "checked" {
+    const output = await apply(`step "checked" {
     file {
       path     = "${site.host.root}/srv/checked"
       content  = "token = \${var.secret}"
       validate = "cat %s && exit 1 #"
     }
   }`);
-    expect(said).not.toContain("s3cret");
-    expect(said).toContain("output of the validation command is hidden");
+    expect(output).not.toContain("s3cret");
+    expect(output).toContain("output of the validation command is hidden");
   });
 });

@@ -13,14 +13,14 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import {
   type Change,
   changes,
-  type Edited,
-  type Form,
-  filesOf,
-  type Secret,
-  type Stage,
+  generateFiles,
+  type HostScenario,
+  type HostsForm,
+  type ScenarioEnvironment,
+  type SecretLocation,
 } from "../integration/engine/host-changes.ts";
 import { compileDirectory } from "./compile-directory.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 });
@@ -35,29 +35,29 @@ afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
  * The combinations to test, each starting with two hosts. Per-host secrets are omitted, because removing such a host
  * always fails.
  */
-const cells: readonly (readonly [Form, Secret])[] = [
+const cells: readonly (readonly [HostsForm, SecretLocation])[] = [
   ["iterated", "none"],
   ["resource", "none"],
 ];
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test.each(cells)("applies host changes (host form: %s, secret: %s)", async (form, secret) => {
     // All simulated hosts are this machine, so each one needs its own directory.
     const root = mkdtempSync(join(tmpdir(), "conn3x-hosts-"));
-    const stage: Stage = {
+    const stage: ScenarioEnvironment = {
       password: "S3CRET",
       kind: (step) =>
         `file {\n      path    = "${root}/\${host.address}/${step}"\n      content = "x"\n    }`,
       ssh: 'user = "one"',
-      isOurs: false,
+      usesConn3xResource: false,
       resource: (name, value) => ({
         text: `resource "terraform_data" "${name}" {\n  input = "${value}"\n}\n`,
         value: `terraform_data.${name}.output`,
       }),
     };
     const workspace = openWorkspace({ engine, files: {}, provider });
-    const write = async (edited: Edited) => {
-      for (const [name, text] of Object.entries(filesOf(edited, stage))) workspace.write(name, text);
+    const write = async (edited: HostScenario) => {
+      for (const [name, text] of Object.entries(generateFiles(edited, stage))) workspace.write(name, text);
       await compileDirectory(workspace.directory);
       // Local modules and built-in resources need no network access.
       const got = await workspace.run(["get"]);
@@ -71,8 +71,8 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
         ]),
       );
     try {
-      const before: Edited = { hosts: { h1: "a1", h2: "a2" }, form, secret, steps: ["s1", "s2"] };
-      const apply = async (edited: Edited, what: string) => {
+      const before: HostScenario = { hosts: { h1: "a1", h2: "a2" }, form, secret, steps: ["s1", "s2"] };
+      const apply = async (edited: HostScenario, what: string) => {
         await write(edited);
         const applied = await workspace.apply();
         expect(applied.status, `${what}: ${applied.stdout}${applied.stderr}`).toBe(0);

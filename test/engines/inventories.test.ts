@@ -8,7 +8,7 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { capturedInventories } from "../../src/host/inventory/testing/captured-inventories.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 let program: Program;
 beforeAll(async () => {
@@ -62,7 +62,7 @@ circuit "web" {
 
 const engines = [
   ["the embedded engine", "embedded"],
-  ...titled(findEngines()).map(([title, engine]) => [title, engine.program]),
+  ...withTitles(findEngines()).map(([title, engine]) => [title, engine.program]),
 ];
 
 test.each(engines)("%s reads inventories and ssh_config", { timeout: 180_000 }, async (_, engine) => {

@@ -46,11 +46,11 @@ export interface ResourceJson {
 /**
  * Returns the planned actions for an address, joined by commas, or undefined if the plan does not contain the address.
  */
-export function actionOf(plan: PlanJson | undefined, address: string): string | undefined {
+export function findPlannedAction(plan: PlanJson | undefined, address: string): string | undefined {
   return plan?.resource_changes?.find((change) => change.address === address)?.change.actions.join(",");
 }
 
 /** Finds an instance of the root module in the state by its address. */
-export function instanceOf(state: StateJson, address: string): ResourceJson | undefined {
+export function findStateInstance(state: StateJson, address: string): ResourceJson | undefined {
   return state.values?.root_module.resources?.find((resource) => resource.address === address);
 }

@@ -10,7 +10,7 @@ export interface Size {
 }
 
 /** Writes the circuit and the host directories to `directory`, which must exist and be empty. */
-export function layOut(directory: string, size: Size): void {
+export function writeLargeCircuit(directory: string, size: Size): void {
   for (let host = 0; host < size.hosts; host++)
     mkdirSync(join(directory, "hosts", `h${host}`), { recursive: true });
   writeFileSync(join(directory, "main.circuit.hcl"), circuit(directory, size));

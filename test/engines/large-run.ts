@@ -4,7 +4,7 @@
  *     node large-run.cjs PHASE ENGINE DIRECTORY
  *
  * PHASE is `first` for a plan and an apply, or `second` for a plan that must be empty. ENGINE is `embedded` or the path
- * of an engine. DIRECTORY must have been prepared by {@link layOut}. The program prints a {@link Measured} as JSON.
+ * of an engine. DIRECTORY must have been prepared by {@link layOut}. The program prints a {@link RunMeasurements} as JSON.
  * With an external engine, this process acts as both the CLI and the attached provider.
  */
 import { loadConfiguration } from "../../src/compiler/source/load.ts";
@@ -17,7 +17,7 @@ import { kinds } from "../../src/resources/index.ts";
 import { type LocalSessions, localSessions } from "./local-sessions.ts";
 import { peakMemory } from "./peak-memory.ts";
 
-export interface Measured {
+export interface RunMeasurements {
   readonly instances: number;
   /** The duration of the plan in milliseconds. */
   readonly plan: number;
@@ -32,7 +32,7 @@ export interface Measured {
 async function main([phase, engine = "embedded", directory = "."]: readonly string[]): Promise<void> {
   keepHeapSmall();
   process.chdir(directory);
-  const { run, time, sessions } = await planned(engine);
+  const { run, time, sessions } = await createTimedPlan(engine);
   const { plan } = run;
   if (plan === undefined) throw new Error(JSON.stringify(run.diagnostics));
   const roundTrips = sessions.flushes();
@@ -40,7 +40,7 @@ async function main([phase, engine = "embedded", directory = "."]: readonly stri
   const apply = phase === "first" ? (await timed(() => run.apply())).time : undefined;
   await run.close();
   await sessions.close();
-  const measured: Measured = {
+  const measured: RunMeasurements = {
     instances: plan.changes.length,
     plan: time,
     ...(apply === undefined ? {} : { apply }),
@@ -50,13 +50,13 @@ async function main([phase, engine = "embedded", directory = "."]: readonly stri
   process.stdout.write(`${JSON.stringify(measured)}\n`);
 }
 
-interface Planned {
+interface TimedPlan {
   readonly run: Run;
   readonly time: number;
   readonly sessions: LocalSessions;
 }
 
-async function planned(engine: string): Promise<Planned> {
+async function createTimedPlan(engine: string): Promise<TimedPlan> {
   const sessions = localSessions();
   const { result: run, time } = await timed(async () => {
     const configuration = await loadConfiguration(".", { kinds });

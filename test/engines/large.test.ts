@@ -12,17 +12,17 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { compileDirectory } from "./compile-directory.ts";
-import { findEngines, titled } from "./engine.ts";
-import { layOut } from "./large-circuit.ts";
-import type { Measured } from "./large-run.ts";
-import { mirrorOf, openWorkspace } from "./workspace.ts";
+import { findEngines, withTitles } from "./engine.ts";
+import { writeLargeCircuit } from "./large-circuit.ts";
+import type { RunMeasurements } from "./large-run.ts";
+import { createMirror, openWorkspace } from "./workspace.ts";
 
 const instances = Number(process.env.CONN3X_LARGE ?? 200);
 const hosts = 20;
 /**
  * The provider's memory budget in MiB for up to 2,000 instances. It also applies if the CLI runs in the same process.
  */
-const most = 150;
+const memoryBudget = 150;
 
 let run: { readonly directory: string; readonly program: string };
 let provider: { readonly directory: string; readonly program: string };
@@ -41,52 +41,53 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Runs one phase in a child process and returns its measurements. Rejects with the process's stderr if it fails. */
-function measure(phase: "first" | "second", engine: string): Promise<Measured> {
+function measure(phase: "first" | "second", engine: string): Promise<RunMeasurements> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [run.program, phase, engine, directory]);
     let output = "";
-    let complaint = "";
+    let errorOutput = "";
     child.stdout.on("data", (chunk) => {
       output += chunk;
     });
     child.stderr.on("data", (chunk) => {
-      complaint += chunk;
+      errorOutput += chunk;
     });
     child.on("close", (status) =>
-      status === 0 ? resolve(JSON.parse(output) as Measured) : reject(new Error(complaint)),
+      status === 0 ? resolve(JSON.parse(output) as RunMeasurements) : reject(new Error(errorOutput)),
     );
   });
 }
 
-const reported = (what: string, figures: object) => console.log(`${what}: ${JSON.stringify(figures)}`);
+const printMeasurements = (what: string, figures: object) =>
+  console.log(`${what}: ${JSON.stringify(figures)}`);
 
-describe.each([["embedded", { name: "embedded", program: "embedded" }] as const, ...titled(findEngines())])(
-  "%s",
-  (_, { program, name }) => {
-    test("plans in one round trip per host and little memory", { timeout: 1_800_000 }, async () => {
-      layOut(directory, { hosts, steps: instances / hosts, bytes: 1 });
-      const first = await measure("first", program);
-      const second = await measure("second", program);
-      reported(name, { first, second });
-      expect([first.instances, second.instances]).toEqual([instances, instances]);
-      expect(second.roundTrips).toBe(hosts);
-      if (program !== "embedded")
-        expect(Math.max(first.peakMemory, second.peakMemory)).toBeLessThanOrEqual(most);
-    });
+describe.each([
+  ["embedded", { name: "embedded", program: "embedded" }] as const,
+  ...withTitles(findEngines()),
+])("%s", (_, { program, name }) => {
+  test("plans in one round trip per host and little memory", { timeout: 1_800_000 }, async () => {
+    writeLargeCircuit(directory, { hosts, steps: instances / hosts, bytes: 1 });
+    const first = await measure("first", program);
+    const second = await measure("second", program);
+    printMeasurements(name, { first, second });
+    expect([first.instances, second.instances]).toEqual([instances, instances]);
+    expect(second.roundTrips).toBe(hosts);
+    if (program !== "embedded")
+      expect(Math.max(first.peakMemory, second.peakMemory)).toBeLessThanOrEqual(memoryBudget);
+  });
 
-    test("handles file contents of five megabytes", { timeout: 300_000 }, async () => {
-      layOut(directory, { hosts: 2, steps: 1, bytes: 5_000_000 });
-      expect((await measure("first", program)).instances).toBe(2);
-      expect((await measure("second", program)).instances).toBe(2);
-    });
-  },
-);
+  test("handles file contents of five megabytes", { timeout: 300_000 }, async () => {
+    writeLargeCircuit(directory, { hosts: 2, steps: 1, bytes: 5_000_000 });
+    expect((await measure("first", program)).instances).toBe(2);
+    expect((await measure("second", program)).instances).toBe(2);
+  });
+});
 
-describe.each(titled(findEngines()))("%s, which starts the provider", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s, which starts the provider", (_, engine) => {
   test("handles many instances within the memory budget", { timeout: 1_800_000 }, async () => {
-    layOut(directory, { hosts, steps: instances / hosts, bytes: 1 });
+    writeLargeCircuit(directory, { hosts, steps: instances / hosts, bytes: 1 });
     await compileDirectory(directory);
-    const mirror = mirrorOf(join(directory, "mirror"), provider.program);
+    const mirror = createMirror(join(directory, "mirror"), provider.program);
     const peaks = join(directory, "peaks");
     const { run: command } = openWorkspace({
       engine,
@@ -112,7 +113,7 @@ describe.each(titled(findEngines()))("%s, which starts the provider", (_, engine
       all.push({ command: args[0], time: ended.time });
     }
     const memory = readFileSync(peaks, "utf8").trim().split("\n").map(Number);
-    reported(`${engine.name}, from a mirror`, { all, memory });
-    expect(Math.max(...memory)).toBeLessThanOrEqual(most);
+    printMeasurements(`${engine.name}, from a mirror`, { all, memory });
+    expect(Math.max(...memory)).toBeLessThanOrEqual(memoryBudget);
   });
 });

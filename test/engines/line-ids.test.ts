@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
@@ -30,14 +30,14 @@ afterAll(async () => {
 const conn3x = (...args: readonly string[]) => program.run(args, { cwd: site.directory });
 const secret = "hunter2";
 const statePath = () => join(site.directory, "terraform.tfstate");
-const idOf = () => {
+const readVersionAndId = () => {
   const { resources } = JSON.parse(readFileSync(statePath(), "utf8"));
   const line = resources.find(({ type }: { type: string }) => type === "conn3x_line").instances[0];
   return [line.schema_version, line.attributes.id];
 };
 
 /** Downgrades the state to schema version 0, in which the ID contains the line's text. Returns the current ID. */
-function age(): string {
+function downgradeState(): string {
   const state = JSON.parse(readFileSync(statePath(), "utf8"));
   const { instances } = state.resources.find(({ type }: { type: string }) => type === "conn3x_line");
   const { attributes } = instances[0];
@@ -48,7 +48,7 @@ function age(): string {
   return today;
 }
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test("keeps the line's text out of its ID, and upgrades an older state without planning changes", async () => {
     const path = `${site.host.root}/srv/site/app`;
     const line = `  step "entry" {
@@ -68,15 +68,15 @@ describe.each(titled(findEngines()))("%s", (_, engine) => {
     expect(refreshed.stdout).toContain(`[id=${path}:`);
     expect(refreshed.stdout).not.toContain(secret);
 
-    const today = age();
-    expect(idOf()).toEqual([0, expect.stringContaining(secret)]);
+    const today = downgradeState();
+    expect(readVersionAndId()).toEqual([0, expect.stringContaining(secret)]);
     for (const words of [[], [`-engine=${engine.program}`]]) {
       const planned = await conn3x("plan", "-detailed-exitcode", ...words);
       expect(planned, planned.stdout + planned.stderr).toMatchObject({ status: 0 });
     }
     expect(await alone.plan("-detailed-exitcode")).toMatchObject({ status: 0 });
     expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
-    expect(idOf()).toEqual([1, today]);
+    expect(readVersionAndId()).toEqual([1, today]);
     expect((await alone.destroy()).status).toBe(0);
   });
 });

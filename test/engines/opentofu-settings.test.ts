@@ -6,7 +6,7 @@ import { compileFiles } from "../../src/compiler/testing/compile-files.ts";
 import { SourceFile } from "../../src/diagnostics/source.ts";
 import { openSite } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 let program: Program;
 beforeAll(async () => {
@@ -48,7 +48,7 @@ plan {
   enforced = true
 }`;
 
-describe.each(titled(findEngines().filter(({ name }) => name === "tofu")))("%s", (_, engine) => {
+describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("%s", (_, engine) => {
   test("rejects the same version constraints as the embedded engine", async () => {
     const { directory, remove } = await openSite();
     onTestFinished(remove);

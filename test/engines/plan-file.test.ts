@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readEnginePlan, saveEnginePlan } from "../../src/engine/external/run/plan-file.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 const configuration = `
 resource "terraform_data" "given" {
@@ -16,7 +16,7 @@ resource "terraform_data" "second" {
 }
 `;
 
-describe.each(titled(findEngines()))("%s", (_, { program }) => {
+describe.each(withTitles(findEngines()))("%s", (_, { program }) => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-plan-file-"));
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
   const engine = (...args: readonly string[]) => {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
@@ -33,7 +33,7 @@ interface PlanJson {
   };
 }
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   const run = async (args: readonly string[], workspace = "default") => {
     const { status, stdout, stderr } = await program.run(args, {
       cwd: site.directory,

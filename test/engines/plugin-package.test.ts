@@ -18,7 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
@@ -289,7 +289,7 @@ test("the embedded engine detects and reverts drift if plug-ins are allowed", as
   expect(readFileSync(written(), "utf8")).toBe("export EDITOR=vim\n");
 });
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test("uses the plug-in's kind through the provider that it starts", async () => {
     expect(await conn3x(["compile"], allowed)).toMatchObject({ status: 0 });
     const alone = openWorkspace({

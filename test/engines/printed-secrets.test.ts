@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 
 // An engine starts several processes for each of its commands.
@@ -94,7 +94,7 @@ resource "conn3x_command" "proxy" {
 `;
 }
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test("masks secrets from program output in the engine's output and log", async () => {
     writeFileSync(join(host.root, "spilled"), `${content}\n${password} ${variable} ${input}\n`);
     const files = { "main.tf": main(), key: host.privateKey };

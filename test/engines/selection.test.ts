@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { bundleProgram, type Outcome, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 60_000 });
 
@@ -43,7 +43,7 @@ const circuit = (name: string, path: string, hosts = "h1") => `circuit "${name}"
 const variable = 'variable "name" {\n  type = string\n}\n';
 
 /** The names of the files that the circuits create. Each name identifies the circuit's location. */
-const made = ["root", "one", "one-other", "east", "west", "inner"];
+const fileNames = ["root", "one", "one-other", "east", "west", "inner"];
 
 const choices: readonly (readonly string[])[] = [
   ["-circuit=site"],
@@ -74,7 +74,7 @@ const inAnyOrder = ({ stdout, ...rest }: Outcome) => ({
 /** Caches the embedded engine's result for each selection, since all external engines are compared with it. */
 const embedded = new Map<readonly string[], ReturnType<typeof inAnyOrder>>();
 
-describe.each(titled(findEngines()))("%s", (_, { program: engine }) => {
+describe.each(withTitles(findEngines()))("%s", (_, { program: engine }) => {
   const run = (where: string, ...args: readonly string[]) =>
     program.run(args, { cwd: where, env: { TF_CLI_CONFIG_FILE: "/dev/null" } });
 
@@ -102,7 +102,7 @@ module "outer" {
     mkdirSync(join(directory, "made"), { recursive: true });
     const applied = await run(directory, "apply", "-auto-approve", `-engine=${engine}`);
     expect(applied.status, applied.stdout + applied.stderr).toBe(0);
-    for (const name of made) writeFileSync(file(name), "by hand");
+    for (const name of fileNames) writeFileSync(file(name), "by hand");
 
     const differing: string[] = [];
     const compare = async (choice: readonly string[]): Promise<void> => {
@@ -129,6 +129,10 @@ module "outer" {
     expect(nothing).toEqual(["-circuit=site -limit=h2", "-circuit=top -limit=h2", "-circuit=nosuch"]);
     const drift = await run(directory, "drift", "-circuit=site", `-engine=${engine}`);
     expect(drift.status, drift.stdout + drift.stderr).toBe(2);
-    expect(made.filter((name) => drift.stdout.includes(`${file(name)} `))).toEqual(["one", "east", "west"]);
+    expect(fileNames.filter((name) => drift.stdout.includes(`${file(name)} `))).toEqual([
+      "one",
+      "east",
+      "west",
+    ]);
   });
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 
 let program: Program;
 beforeAll(async () => {
@@ -120,7 +120,7 @@ const stepCircuits = ({ circuit, host }: Site): readonly string[] => {
   );
 };
 
-async function runSilently(site: Site, engine: string, args: readonly string[]): Promise<string> {
+async function runWithoutLeaks(site: Site, engine: string, args: readonly string[]): Promise<string> {
   const env = Object.fromEntries(Object.entries(variables).map(([name, value]) => [`TF_VAR_${name}`, value]));
   const [command, ...rest] = args;
   const { stdout, stderr } = await program.run([command!, "-v", "-log=log", ...rest], {
@@ -136,7 +136,7 @@ async function runSilently(site: Site, engine: string, args: readonly string[]):
 
 const engines = [
   ["the embedded engine", "embedded"],
-  ...titled(findEngines()).map(([title, engine]) => [title, engine.program]),
+  ...withTitles(findEngines()).map(([title, engine]) => [title, engine.program]),
 ];
 
 test.each(engines)("%s masks sensitive parts of login settings", { timeout: 180_000 }, async (_, engine) => {
@@ -151,7 +151,7 @@ test.each(engines)("%s masks sensitive parts of login settings", { timeout: 180_
         ]
       : [];
   for (const args of [["plan"], ...commands]) {
-    const output = await runSilently(site, engine, args);
+    const output = await runWithoutLeaks(site, engine, args);
     for (const { name } of failingLogins) expect(output).toContain(name);
     expect(output).toContain("denied: --token=(");
   }
@@ -161,7 +161,7 @@ test.each(engines)("%s masks sensitive parts of steps", { timeout: 180_000 }, as
   const site = await openSite();
   onTestFinished(site.remove);
   site.write([declarations, ...stepCircuits(site)].join("\n"));
-  expect(await runSilently(site, engine, ["apply", "-auto-approve"])).toContain("status 3");
+  expect(await runWithoutLeaks(site, engine, ["apply", "-auto-approve"])).toContain("status 3");
 });
 
 test.each(engines)(
@@ -175,9 +175,9 @@ test.each(engines)(
         site.circuit.replace(`"${site.host.address}"`, `sensitive(base64decode("${btoa(address)}"))`),
       );
     withAddress("LocalHost");
-    const applied = await runSilently(site, engine, ["apply", "-auto-approve"]);
+    const applied = await runWithoutLeaks(site, engine, ["apply", "-auto-approve"]);
     withAddress("Other-HUSH.invalid");
-    const planned = await runSilently(site, engine, ["plan"]);
+    const planned = await runWithoutLeaks(site, engine, ["plan"]);
     expect(planned).toContain("Host address changed");
     expect(applied + planned).not.toMatch(/localhost/i);
   },

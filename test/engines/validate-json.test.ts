@@ -10,7 +10,7 @@ import { SourceFile } from "../../src/diagnostics/source.ts";
 import { validateConfiguration } from "../../src/engine/validate.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../src/resources/index.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
 
 const versions = `terraform {\n  required_providers {\n    conn3x = {\n      source = "${providerSource}"\n    }\n  }\n}\n`;
@@ -18,7 +18,7 @@ const versions = `terraform {\n  required_providers {\n    conn3x = {\n      sou
 const ephemeral = 'variable "e" {\n  default   = "s"\n  ephemeral = true\n}\n';
 
 /** Configurations with exactly one error each, by test label. */
-const mistakes: Readonly<Record<string, string>> = {
+const invalidConfigurations: Readonly<Record<string, string>> = {
   "an unknown argument": 'output "o" {\n  value = 1\n  valu  = 3\n}\n',
   "a default of the wrong type": 'variable "ü" {\n  type    = number\n  default = "mäny"\n}\n',
   "an undefined reference after multi-byte characters": 'locals {\n  ünï = "é 👩‍👩‍👧 ${local.nope} x"\n}\n',
@@ -30,14 +30,14 @@ const mistakes: Readonly<Record<string, string>> = {
   "Windows line endings": 'output "o" {\r\n  value = var.missing\r\n}\r\n',
 };
 
-function ours(text: string): ValidateJson {
+function validateEmbedded(text: string): ValidateJson {
   const configuration = compileFiles([new SourceFile("main.tf", text)], { directory: ".", kinds });
   const provider = createProvider({ sessions: createSessionPool() });
   const beyond = validateConfiguration({ configuration, provider, variables: [] });
   return validateJson([...configuration.diagnostics, ...beyond]);
 }
 
-const withoutWords = ({ diagnostics, ...rest }: ValidateJson) => ({
+const withoutMessages = ({ diagnostics, ...rest }: ValidateJson) => ({
   ...rest,
   warning_count: 0,
   // Warnings are ignored because the engine warns about the provider's development override.
@@ -53,12 +53,17 @@ it.skipIf(engines.length > 0)("no engine is installed to compare with", () => {
   expect(engines).toEqual([]);
 });
 
-describe.each(titled(engines))("%s", (_, engine) => {
+describe.each(withTitles(engines))("%s", (_, engine) => {
   const open = providerWorkspaces();
 
-  it.each(Object.entries(mistakes))("reports the same location as Conn3x for %s", async (_, text) => {
-    const workspace = open(engine, { "main.tf": text });
-    const { stdout } = await workspace.run(["validate", "-json"]);
-    expect(withoutWords(ours(text))).toEqual(withoutWords(JSON.parse(stdout) as ValidateJson));
-  });
+  it.each(Object.entries(invalidConfigurations))(
+    "reports the same location as Conn3x for %s",
+    async (_, text) => {
+      const workspace = open(engine, { "main.tf": text });
+      const { stdout } = await workspace.run(["validate", "-json"]);
+      expect(withoutMessages(validateEmbedded(text))).toEqual(
+        withoutMessages(JSON.parse(stdout) as ValidateJson),
+      );
+    },
+  );
 });

@@ -60,7 +60,7 @@ export interface Workspace {
 }
 
 /** The default timeout of a command in milliseconds. */
-const usualLimit = 180_000;
+const defaultTimeout = 180_000;
 
 /** Opens a workspace, and writes the given files and the engine's CLI configuration to its directory. */
 export function openWorkspace(options: WorkspaceOptions): Workspace {
@@ -73,7 +73,7 @@ export function openWorkspace(options: WorkspaceOptions): Workspace {
   write("engine.tfrc", cliConfiguration(options));
   const environment = engineEnvironment(options, join(directory, "engine.tfrc"));
 
-  const start = (args: readonly string[], limit = usualLimit) => {
+  const start = (args: readonly string[], limit = defaultTimeout) => {
     const child = spawn(options.engine.program, args, {
       cwd: directory,
       env: environment,
@@ -146,7 +146,7 @@ function cliConfiguration({ provider }: WorkspaceOptions): string {
  * @param directory the mirror's directory, which is created if necessary
  * @returns `directory`
  */
-export function mirrorOf(directory: string, program: string): string {
+export function createMirror(directory: string, program: string): string {
   const architecture = process.arch === "x64" ? "amd64" : process.arch;
   const place = join(directory, providerAddress, "0.1.0", `linux_${architecture}`);
   mkdirSync(place, { recursive: true });

@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi 
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../support/program.ts";
-import { findEngines, titled } from "./engine.ts";
+import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });
@@ -52,7 +52,7 @@ function expectNoTrace(what: string, text: string): void {
   for (const trace of traces) expect(text.includes(trace), `${what} contains ${trace}`).toBe(false);
 }
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test("writes an ephemeral value to the host without storing it", { tags: ["exhaustive"] }, async () => {
     site.write(circuit(site, "ephemeral = true"));
     const compiled = await program.run(["compile"], { cwd: site.directory });

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { counterpart, medians, type Results, withResults } from "../bench/peers/results.ts";
+import { findRow, medians, type Results, withResults } from "../bench/peers/results.ts";
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
 const results = JSON.parse(read("test/bench/peers/results.json")) as Results;
@@ -23,7 +23,7 @@ test.each([
   (title, size, delay, scenario) => {
     const rows = medians(results.samples);
     const cells = ["Conn3x", "pyinfra", "Mitogen", "Ansible"].map((tool) => {
-      const seconds = counterpart(rows, { size, delay, scenario, tool })!.elapsed / 1000;
+      const seconds = findRow(rows, { size, delay, scenario, tool })!.elapsed / 1000;
       return `${seconds.toFixed(seconds < 10 ? 2 : 1)} s`;
     });
     expect(read("docs/concepts/comparison.md")).toContain(`| ${title} | ${cells.join(" | ")} |`);

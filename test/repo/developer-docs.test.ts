@@ -18,7 +18,7 @@ const defined = [...read("docs/dev/rules.md").matchAll(/^\| ([A-Z]\d+) \|/gm)].m
  * Finds rule citations such as `(C3)`, `(C1–C4)`, `(C9, C10)` and `(A1 to A3)` in comments, and `"E10, E11: …"` in test
  * titles.
  */
-function citationsIn(text: string): readonly string[] {
+function findCitations(text: string): readonly string[] {
   const code = String.raw`[CXDPUARE]\d{1,2}`;
   const codes = `${code}(?:(?:–|, | to | and )${code})*`;
   const group = new RegExp(`(?<=\\((?:rules? )?)${codes}(?=\\))|(?<=["\`])${codes}(?=: )`, "g");
@@ -27,7 +27,7 @@ function citationsIn(text: string): readonly string[] {
 
 test("every rule that the code cites is defined", () => {
   const sources = ["src", "provider", "test"].flatMap((folder) => filesIn(folder, ".ts"));
-  const cited = sources.flatMap((file) => citationsIn(read(file)).map((code) => ({ file, code })));
+  const cited = sources.flatMap((file) => findCitations(read(file)).map((code) => ({ file, code })));
   expect(cited.length).toBeGreaterThan(200);
   expect(cited.filter(({ code }) => !defined.includes(code))).toEqual([]);
 });

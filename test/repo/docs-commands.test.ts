@@ -29,7 +29,7 @@ const words = (line: string): readonly string[] =>
   [...line.matchAll(/((?:'[^']*'|[^\s'])+)/g)].map(([word]) => word.replaceAll("'", ""));
 
 /** Extracts the `conn3x` command lines from inline code and code blocks. */
-function commandsOf(text: string): readonly string[] {
+function extractCommands(text: string): readonly string[] {
   const inText = text.replace(/^```[\s\S]*?^```$/gm, "").matchAll(/`conn3x ([^`]+)`/g);
   const inBlocks = text.matchAll(/^(?:\$ )?conn3x (.+)$/gm);
   return [...inText, ...inBlocks].map(([, command]) =>
@@ -61,7 +61,7 @@ describe.each(pages)("%s", (page) => {
   const text = readFileSync(join(root, page), "utf8");
 
   test("mentions only existing commands", () => {
-    const unknown = commandsOf(text)
+    const unknown = extractCommands(text)
       .filter((command) => !command.startsWith("-") && !command.includes("…"))
       .map((command) => parseCommandLine(words(command), commandSet))
       .flatMap((parsed) => (parsed.kind === "problem" ? parsed.problem.summary : []))

@@ -3,7 +3,7 @@
  * host, and it skips fact gathering and interpreter discovery.
  */
 import { connectTimeout, type Fleet, type Tool } from "./tool.ts";
-import { contentOf, notifyingFile, workload } from "./workload.ts";
+import { fileContent, notifyingFile, workload } from "./workload.ts";
 
 /**
  * Returns the benchmark definition for Ansible.
@@ -44,7 +44,7 @@ const play = (release: number) => ({
     { apt: { name: workload.package } },
     ...workload.directories.map((path) => ({ file: { path, state: "directory", mode: "0755" } })),
     ...workload.files.map((dest) => ({
-      copy: { dest, content: `${contentOf(dest, release)}\n`, mode: "0640" },
+      copy: { dest, content: `${fileContent(dest, release)}\n`, mode: "0640" },
       notify: dest === notifyingFile ? ["restart"] : [],
     })),
     ...workload.lines.map(({ pattern, line }) => ({

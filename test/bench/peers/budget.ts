@@ -3,19 +3,21 @@
  * benchmark, so that the budgets apply on any machine. `test/e2e/budgets.test.ts` covers the costs that can be counted
  * exactly.
  */
-import { judge } from "../judge.ts";
+import { checkBudget } from "../judge.ts";
 import type { Sample, SizedSetup } from "./contest.ts";
-import { counterpart, medians, roundTrips } from "./results.ts";
+import { findRow, medians, roundTrips } from "./results.ts";
 
 const fleet = { size: 8, delay: 0 };
-const farHost = { size: 1, delay: 100 };
+const highLatencyHost = { size: 1, delay: 100 };
 
-export const budgetSetups: readonly SizedSetup[] = [{ ...farHost, delay: 0 }, farHost, fleet].map(
-  (setup) => ({
-    ...setup,
-    scenarios: ["no-op"],
-  }),
-);
+export const budgetSetups: readonly SizedSetup[] = [
+  { ...highLatencyHost, delay: 0 },
+  highLatencyHost,
+  fleet,
+].map((setup) => ({
+  ...setup,
+  scenarios: ["no-op"],
+}));
 
 /** The time budgets are about 20% above the measured values, and the round trip budgets about 10%. */
 const budgets = [
@@ -24,18 +26,23 @@ const budgets = [
 ] as const;
 
 /** Checks samples against the budgets. The samples must cover Conn3x and the baseline in {@link budgetSetups}. */
-export function judgeBudgets(samples: readonly Sample[]): void {
+export function checkBudgets(samples: readonly Sample[]): void {
   const rows = medians(samples);
-  const floor = counterpart(rows, { ...fleet, scenario: "no-op", tool: "floor" })!;
+  const floor = findRow(rows, { ...fleet, scenario: "no-op", tool: "floor" })!;
   for (const { scenario, trips, ...limits } of budgets) {
-    const ours = (setup: typeof fleet) => counterpart(rows, { ...setup, scenario, tool: "Conn3x" })!;
+    const ours = (setup: typeof fleet) => findRow(rows, { ...setup, scenario, tool: "Conn3x" })!;
     for (const side of ["controller", "hosts"] as const)
-      judge(
+      checkBudget(
         `${scenario}, CPU time of the ${side}`,
         ours(fleet)[side] / floor[side],
         limits[side],
         "× baseline",
       );
-    judge(`${scenario}, including the login`, roundTrips(ours(farHost), rows)!, trips, "round trips");
+    checkBudget(
+      `${scenario}, including the login`,
+      roundTrips(ours(highLatencyHost), rows)!,
+      trips,
+      "round trips",
+    );
   }
 }

@@ -1,6 +1,6 @@
 /** @module The benchmark workload as a Conn3x circuit. */
 import { connectTimeout, type Fleet, type Tool } from "./tool.ts";
-import { contentOf, notifyingFile, workload } from "./workload.ts";
+import { fileContent, notifyingFile, workload } from "./workload.ts";
 
 /** Returns the benchmark definition for Conn3x. `program` is the path of `conn3x.cjs`. */
 export const conn3x = (program: string): Tool => ({
@@ -20,7 +20,7 @@ function circuit({ hosts, keyFile, knownHostsFile }: Fleet, release: number): st
     ...workload.directories.map((path) => block("directory", { path, mode: "0755" })),
     ...workload.files.map(
       (path) =>
-        block("file", { path, content: `${contentOf(path, release)}\n`, mode: "0640" }) +
+        block("file", { path, content: `${fileContent(path, release)}\n`, mode: "0640" }) +
         (path === notifyingFile ? "notify = [handler.restart]\n" : ""),
     ),
     ...workload.lines.map(({ pattern, line }) =>

@@ -6,8 +6,8 @@ import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { delayingRelay } from "../../support/lab/relay.ts";
 import { sleep } from "../../support/lab/run.ts";
-import { type Cost, costOf } from "./cost.ts";
-import type { Floors } from "./floor.ts";
+import { type Cost, measureCost } from "./cost.ts";
+import type { Baselines } from "./floor.ts";
 import { type Scenario, type ScenarioName, scenarios } from "./scenarios.ts";
 import type { Fleet, Tool } from "./tool.ts";
 import { verify } from "./workload.ts";
@@ -24,12 +24,12 @@ export interface Setup {
 /** A benchmark setup together with its number of hosts. */
 export type SizedSetup = Setup & { readonly size: number };
 
-export interface Contest {
+export interface Comparison {
   readonly lab: Lab;
   /** The tools to compare. Conn3x must be first. */
   readonly tools: readonly Tool[];
   /** The baseline for each scenario. It runs after each Conn3x run of that scenario. */
-  readonly floors: Floors;
+  readonly floors: Baselines;
   readonly rounds: number;
   /** The time limit per tool and setup, in seconds. A tool that exceeds it skips the remaining rounds. */
   readonly patience: number;
@@ -47,8 +47,8 @@ export interface Sample extends Cost {
  *
  * @throws Error if a run has an unexpected exit status or leaves a host in the wrong state
  */
-export async function* runContest(
-  contest: Contest,
+export async function* runComparison(
+  contest: Comparison,
   setup: Setup,
   hosts: readonly LabHost[],
 ): AsyncGenerator<Sample> {
@@ -56,7 +56,7 @@ export async function* runContest(
   const tools = contest.tools.filter(({ name }) => !setup.without?.includes(name));
   const relays =
     setup.delay > 0 ? await Promise.all(hosts.map((host) => delayingRelay(host, setup.delay))) : [];
-  const fleet = fleetOf(
+  const fleet = createFleet(
     lab,
     hosts.map((host, n) => ({ ...host, ...relays[n] })),
   );
@@ -65,7 +65,7 @@ export async function* runContest(
     for (let round = 0; round < rounds; round++) {
       for (const tool of tools.filter((one) => spent.get(one)! < patience * 1000)) {
         const started = performance.now();
-        yield* takeTurn({ contest, setup, hosts, fleet }, tool);
+        yield* runRound({ contest, setup, hosts, fleet }, tool);
         spent.set(tool, spent.get(tool)! + performance.now() - started);
       }
     }
@@ -74,7 +74,7 @@ export async function* runContest(
   }
 }
 
-function fleetOf(lab: Lab, hosts: readonly (Fleet["hosts"][number] & Pick<LabHost, "hostKey">)[]): Fleet {
+function createFleet(lab: Lab, hosts: readonly (Fleet["hosts"][number] & Pick<LabHost, "hostKey">)[]): Fleet {
   const knownHostsFile = join(lab.directory, "bench_known_hosts");
   const lines = hosts.map(
     ({ address, port, hostKey }) => `${port === 22 ? address : `[${address}]:${port}`} ${hostKey}\n`,
@@ -87,14 +87,14 @@ function fleetOf(lab: Lab, hosts: readonly (Fleet["hosts"][number] & Pick<LabHos
   };
 }
 
-interface Stage {
-  readonly contest: Contest;
+interface RoundContext {
+  readonly contest: Comparison;
   readonly setup: Setup;
   readonly hosts: readonly LabHost[];
   readonly fleet: Fleet;
 }
 
-async function* takeTurn(stage: Stage, tool: Tool): AsyncGenerator<Sample> {
+async function* runRound(stage: RoundContext, tool: Tool): AsyncGenerator<Sample> {
   const { contest, setup } = stage;
   const directory = mkdtempSync(join(tmpdir(), "conn3x-bench-"));
   let release = 1;
@@ -116,7 +116,7 @@ async function* takeTurn(stage: Stage, tool: Tool): AsyncGenerator<Sample> {
 const serviceStart = 200;
 
 async function verifiedRun(
-  { contest, hosts, fleet }: Stage,
+  { contest, hosts, fleet }: RoundContext,
   tool: Tool,
   scenario: Scenario,
   directory: string,
@@ -125,7 +125,7 @@ async function verifiedRun(
   for (const [name, text] of Object.entries(tool.files(fleet, release)))
     writeFileSync(join(directory, name), text);
   await scenario.before?.(hosts);
-  const { status, output, cost } = await costOf(contest.lab, tool.command, directory);
+  const { status, output, cost } = await measureCost(contest.lab, tool.command, directory);
   await scenario.after?.(hosts);
   const failure = (what: string) => new Error(`${tool.name}, "${scenario.title}": ${what}\n${output}`);
   if ((status !== 0) !== "fails" in scenario) throw failure(`exit status ${status}`);

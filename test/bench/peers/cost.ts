@@ -23,9 +23,9 @@ export interface Cost {
  * terminated, so that every run has to log in.
  * @param directory the command's working directory and home directory
  */
-export async function costOf(lab: Lab, command: Command, directory: string) {
-  const all = accounted(groupDirectories(lab.names.cgroup));
-  const own = accounted(await makeGroup(`${lab.names.cgroup}/controller`));
+export async function measureCost(lab: Lab, command: Command, directory: string) {
+  const all = findAccountingGroup(groupDirectories(lab.names.cgroup));
+  const own = findAccountingGroup(await makeGroup(`${lab.names.cgroup}/controller`));
   const before = { all: processorTime(all), own: processorTime(own), time: performance.now() };
   const script =
     'echo $$ >"$0/cgroup.procs" && cd && exec env time -qf %M -o memory "$@" </dev/null >output 2>&1';
@@ -41,7 +41,7 @@ export async function costOf(lab: Lab, command: Command, directory: string) {
   return { status, output, cost: { elapsed, controller, hosts, memory } satisfies Cost };
 }
 
-function accounted(directories: readonly string[]): string {
+function findAccountingGroup(directories: readonly string[]): string {
   const found = directories.find((directory) => existsSync(join(directory, "cpu.stat")));
   if (found === undefined) throw new Error("The benchmark requires cgroup v2.");
   return found;

@@ -4,17 +4,17 @@
  */
 import type { ScenarioName } from "./scenarios.ts";
 import type { Tool } from "./tool.ts";
-import { changes, checks } from "./workload.ts";
+import { buildChangeScript, buildCheckScript } from "./workload.ts";
 
-export type Floors = Readonly<Partial<Record<ScenarioName, Tool>>>;
+export type Baselines = Readonly<Partial<Record<ScenarioName, Tool>>>;
 
 /** Returns the baseline program for each scenario that has one. `ssh2` is the directory of the ssh2 package. */
-export const floors = (ssh2: string): Floors => ({
-  first: floor(ssh2, changes),
-  "no-op": floor(ssh2, checks),
+export const createBaselines = (ssh2: string): Baselines => ({
+  first: createBaseline(ssh2, buildChangeScript),
+  "no-op": createBaseline(ssh2, buildCheckScript),
 });
 
-const floor = (ssh2: string, script: (release: number) => string): Tool => ({
+const createBaseline = (ssh2: string, script: (release: number) => string): Tool => ({
   name: "floor",
   files: ({ hosts, keyFile }, release) => ({
     "floor.cjs": `const { Client } = require(${JSON.stringify(ssh2)});

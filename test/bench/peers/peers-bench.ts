@@ -8,10 +8,10 @@ import { parseArgs } from "node:util";
 import { openLab } from "../../support/lab/lab.ts";
 import { checkoutDirectory } from "../../support/lab/names.ts";
 import { must } from "../../support/lab/run.ts";
-import { budgetSetups, judgeBudgets } from "./budget.ts";
+import { budgetSetups, checkBudgets } from "./budget.ts";
 import { conn3x } from "./conn3x.ts";
-import { type Contest, runContest, type Sample, type SizedSetup } from "./contest.ts";
-import { floors } from "./floor.ts";
+import { type Comparison, runComparison, type Sample, type SizedSetup } from "./contest.ts";
+import { createBaselines } from "./floor.ts";
 import { installPeer, peerNames } from "./install.ts";
 import { formatResults, type Results, withResults } from "./results.ts";
 import { type ScenarioName, scenarios } from "./scenarios.ts";
@@ -21,7 +21,7 @@ const inCheckout = (path: string): string => join(checkoutDirectory(), path);
 const laterScenarios = Object.keys(scenarios).slice(1) as ScenarioName[];
 
 /** The default setups vary one parameter at a time, because Ansible would need hours for all combinations. */
-const standardSetups: readonly SizedSetup[] = [
+const defaultSetups: readonly SizedSetup[] = [
   ...[0, 10, 50, 100].map((delay): SizedSetup => ({ size: 1, delay, scenarios: ["no-op"] })),
   { size: 8, delay: 0, scenarios: laterScenarios },
   // With 40 forks sharing the cores with the hosts, Mitogen's logins time out and Ansible needs ten minutes per round.
@@ -40,8 +40,12 @@ const options = {
 
 const list = (text: string): string[] => text.split(",").filter(Boolean);
 
-function setupsOf(chosen: { hosts?: string; delays?: string; scenarios?: string }): readonly SizedSetup[] {
-  if ((chosen.hosts ?? chosen.delays ?? chosen.scenarios) === undefined) return standardSetups;
+function selectSetups(chosen: {
+  hosts?: string;
+  delays?: string;
+  scenarios?: string;
+}): readonly SizedSetup[] {
+  if ((chosen.hosts ?? chosen.delays ?? chosen.scenarios) === undefined) return defaultSetups;
   const names = list(chosen.scenarios ?? laterScenarios.join());
   const unknown = names.find((name) => !(name in scenarios));
   if (unknown)
@@ -58,7 +62,7 @@ function setupsOf(chosen: { hosts?: string; delays?: string; scenarios?: string 
 
 export async function peersBench(args: string[]): Promise<void> {
   const { values } = parseArgs({ args, options });
-  const setups = setupsOf(values);
+  const setups = selectSetups(values);
   const peers = await Promise.all(list(values.peers).map(installPeer));
   const [ours] = (await must([process.execPath, inCheckout("dist/conn3x.cjs"), "version"])).split("\n");
   const versions = [`${ours} on Node.js ${process.versions.node}`, ...peers.map(({ version }) => version)];
@@ -85,31 +89,31 @@ export async function peersBench(args: string[]): Promise<void> {
 
 /** Runs the budget benchmark, and sets a failing exit status if a budget is exceeded. */
 export async function budgetBench(): Promise<void> {
-  judgeBudgets(await collect([], budgetSetups, { rounds: 5, patience: Infinity }));
+  checkBudgets(await collect([], budgetSetups, { rounds: 5, patience: Infinity }));
 }
 
 /**
  * Fills Conn3x's code cache. This keeps the comparison fair, because pip precompiles the modules of the other tools.
  */
-async function warmUp({ lab, tools }: Contest): Promise<void> {
+async function warmUp({ lab, tools }: Comparison): Promise<void> {
   const alone = { lab, tools: tools.slice(0, 1), floors: {}, rounds: 2, patience: Infinity };
-  for await (const _ of runContest(alone, { delay: 0, scenarios: ["no-op"] }, await lab.up(["web1"])));
+  for await (const _ of runComparison(alone, { delay: 0, scenarios: ["no-op"] }, await lab.up(["web1"])));
 }
 
 async function collect(
   peers: readonly Tool[],
   setups: readonly SizedSetup[],
-  length: Pick<Contest, "rounds" | "patience">,
+  length: Pick<Comparison, "rounds" | "patience">,
 ): Promise<readonly Sample[]> {
   const lab = await openLab({ name: "bench", peers: peers.length > 0, log: console.error });
   const tools = [conn3x(inCheckout("dist/conn3x.cjs")), ...peers];
-  const contest = { lab, tools, floors: floors(inCheckout("node_modules/ssh2")), ...length };
+  const contest = { lab, tools, floors: createBaselines(inCheckout("node_modules/ssh2")), ...length };
   const samples: Sample[] = [];
   try {
     await warmUp(contest);
     for (const setup of setups) {
       const hosts = await lab.up(Array.from({ length: setup.size }, (_, n) => `web${n + 1}`));
-      for await (const sample of runContest(contest, setup, hosts)) {
+      for await (const sample of runComparison(contest, setup, hosts)) {
         console.error(JSON.stringify(sample));
         samples.push(sample);
       }

@@ -3,7 +3,7 @@
  * detection (`-y`).
  */
 import { connectTimeout, type Fleet, type Tool } from "./tool.ts";
-import { contentOf, workload } from "./workload.ts";
+import { fileContent, workload } from "./workload.ts";
 
 /** Returns the benchmark definition for pyinfra. `program` is the path of the `pyinfra` executable. */
 export const pyinfra = (program: string): Tool => ({
@@ -37,7 +37,7 @@ const deploy = (release: number): string =>
     ...workload.directories.map((path) => `files.directory(path="${path}", mode="755")`),
     ...workload.files.map(
       (path, n) =>
-        `file${n} = files.put(src=StringIO("${contentOf(path, release)}\\n"), dest="${path}", mode="640", create_remote_dir=False)`,
+        `file${n} = files.put(src=StringIO("${fileContent(path, release)}\\n"), dest="${path}", mode="640", create_remote_dir=False)`,
     ),
     ...workload.lines.map(
       ({ pattern, line }) => `files.line(path="${workload.linesFile}", line="${pattern}", replace="${line}")`,

@@ -39,11 +39,11 @@ export function medians(samples: readonly Sample[]): readonly Row[] {
  * noise dominates.
  */
 export function roundTrips(row: Row, rows: readonly Row[]): number | undefined {
-  const near = counterpart(rows, { ...row, delay: 0 });
+  const near = findRow(rows, { ...row, delay: 0 });
   return near && row.delay >= 50 ? Math.round((row.elapsed - near.elapsed) / row.delay) : undefined;
 }
 
-export const counterpart = (rows: readonly Row[], like: Omit<Sample, keyof Cost>): Row | undefined =>
+export const findRow = (rows: readonly Row[], like: Omit<Sample, keyof Cost>): Row | undefined =>
   rows.find((row) => (["size", "delay", "scenario", "tool"] as const).every((key) => row[key] === like[key]));
 
 const seconds = (milliseconds: number): string =>
@@ -59,7 +59,7 @@ export function formatResults({ date, machine, versions, samples }: Results): st
     Tool: (row) => row.tool,
     "Time (s)": (row) => seconds(row.elapsed),
     "Relative to Conn3x": (row) =>
-      (row.elapsed / counterpart(rows, { ...row, tool: "Conn3x" })!.elapsed).toFixed(2),
+      (row.elapsed / findRow(rows, { ...row, tool: "Conn3x" })!.elapsed).toFixed(2),
     "Runs (range in s)": ({ times }) =>
       times.length > 1
         ? `${times.length} (${seconds(Math.min(...times))}–${seconds(Math.max(...times))})`

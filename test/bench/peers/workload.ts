@@ -22,11 +22,11 @@ export const notifyingFile = workload.files[0];
 /**
  * Returns a file's only line, without the newline. Only the file that notifies the handler differs between releases.
  */
-export const contentOf = (path: string, release: number): string =>
+export const fileContent = (path: string, release: number): string =>
   path === notifyingFile ? `greeting=release${release}` : `content of ${path}`;
 
 /** Returns a script that fails unless the host is in the desired state. It starts one process per check. */
-export function checks(release: number): string {
+export function buildCheckScript(release: number): string {
   const { directories, files, lines, linesFile, link, service } = workload;
   const prints = (command: string, text: string) => `[ "$(${command})" = '${text}' ]`;
   return [
@@ -35,7 +35,7 @@ export function checks(release: number): string {
     ...directories.map((path) => prints(`stat -c '%F %a %U %G' ${path}`, "directory 755 root root")),
     ...files.flatMap((path) => [
       prints(`stat -c '%a %U %G' ${path}`, "640 root root"),
-      prints(`cat ${path}`, contentOf(path, release)),
+      prints(`cat ${path}`, fileContent(path, release)),
     ]),
     ...lines.map(({ pattern, line }) => prints(`grep '${pattern}' ${linesFile}`, line)),
     prints(`readlink ${link.path}`, link.target),
@@ -47,13 +47,13 @@ export function checks(release: number): string {
 /**
  * Returns a script that makes all changes on a host after {@link reset}, without checking the state before or after.
  */
-export function changes(release: number): string {
+export function buildChangeScript(release: number): string {
   const { directories, files, lines, linesFile, link, service } = workload;
   return [
     "set -e",
     `DEBIAN_FRONTEND=noninteractive apt-get -qy install ${workload.package} </dev/null`,
     `mkdir ${directories.join(" ")}`,
-    ...files.map((path) => `echo '${contentOf(path, release)}' >${path}`),
+    ...files.map((path) => `echo '${fileContent(path, release)}' >${path}`),
     `chmod 640 ${files.join(" ")}`,
     ...lines.map(({ line }) => `echo ${line} >>${linesFile}`),
     `ln -s ${link.target} ${link.path}`,
@@ -68,7 +68,7 @@ export function changes(release: number): string {
  */
 export async function verify(host: LabHost, release: number): Promise<boolean> {
   const log = await host.must(`set -x
-${checks(release)}
+${buildCheckScript(release)}
 cmp ${notifyingFile} /run/lab-web/served
 cat /run/lab-web/log
 : >/run/lab-web/log`);

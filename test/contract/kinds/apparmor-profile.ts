@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { name: "contract", content: "profile contract {\n  /etc/motd r,\n}\n" };
 const file = "/etc/apparmor.d/contract";
@@ -28,7 +28,7 @@ export const contract: KindContract = {
       vanish: () => `rm -f ${file}`,
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings: { ...settings, mode: "enforce" } },
     {
       content: [`echo '# theirs' >>${file}`, `grep theirs ${file}`],

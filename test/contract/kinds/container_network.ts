@@ -3,7 +3,7 @@ import type { KindContract } from "../kind-contract.ts";
 
 const network = (name: string) => ({ name, engine: "podman" });
 const shows = (name: string, text: string) => `podman network inspect ${name} | grep -q '${text}'`;
-const anew = (name: string, flags: string) =>
+const recreate = (name: string, flags: string) =>
   `podman network rm ${name} && podman network create ${flags} ${name}`;
 
 /** Returns a case in which the first entry of `settings` is externally managed. */
@@ -12,7 +12,7 @@ const owned = (settings: PlainObject, flags: string, text: string) => ({
   lab: true,
   ignoreOnly: !("labels" in settings),
   settings: () => ({ ...network("owned"), ...settings }),
-  byHand: () => anew("owned", flags),
+  byHand: () => recreate("owned", flags),
   theirs: () => shows("owned", text),
   beside: { on_remove: "delete" },
 });
@@ -39,7 +39,7 @@ export const contract: KindContract = {
       edited: () => network("life"),
       otherIdentities: { engine: "docker" },
       another: () => network("other"),
-      drift: { script: () => anew("life", ""), paths: ["internal"] },
+      drift: { script: () => recreate("life", ""), paths: ["internal"] },
       proof: () => shows("life", 'internal": true'),
       vanish: () => "podman network rm life",
     },

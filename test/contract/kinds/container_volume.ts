@@ -2,7 +2,7 @@ import type { KindContract } from "../kind-contract.ts";
 
 const volume = (name: string, mark: string) => ({ name, engine: "docker", labels: { mark } });
 const shows = (name: string, text: string) => `docker volume inspect ${name} | grep -q ${text}`;
-const anew = (name: string, flags: string) =>
+const recreate = (name: string, flags: string) =>
   `docker volume rm ${name} && docker volume create ${flags} ${name}`;
 
 export const contract: KindContract = {
@@ -22,7 +22,7 @@ export const contract: KindContract = {
       edited: () => volume("life", "second"),
       otherIdentities: { engine: "podman" },
       another: () => volume("other", "second"),
-      drift: { script: () => anew("life", ""), paths: ['labels["mark"]'] },
+      drift: { script: () => recreate("life", ""), paths: ['labels["mark"]'] },
       proof: () => shows("life", "first"),
       vanish: () => "docker volume rm life",
       staysWhenRemoved: true,
@@ -32,7 +32,7 @@ export const contract: KindContract = {
     setting,
     lab: true,
     settings: () => ({ name: "owned", engine: "docker", [setting]: { type: "tmpfs", device: "ours" } }),
-    byHand: () => anew("owned", `${flag} type=tmpfs ${flag} device=theirs`),
+    byHand: () => recreate("owned", `${flag} type=tmpfs ${flag} device=theirs`),
     theirs: () => shows("owned", "theirs"),
     beside: { on_remove: "delete" },
   })),

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { name: "contract", schedule: "30 2 1 1 *", command: "true" };
 const file = "/etc/cron.d/contract";
@@ -33,7 +33,7 @@ export const contract: KindContract = {
       vanish: () => `rm -f ${file}`,
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings: { ...settings, user: "root", environment: { A: "ours" }, enabled: true } },
     {
       schedule: replaced("^30", "45"),

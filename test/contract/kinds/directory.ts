@@ -1,6 +1,6 @@
 import type { PlainObject } from "../../../src/values/plain.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { ownedMetadata } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-rows.ts";
 
 const directory = (root: string): PlainObject => ({
   path: `${root}/directory`,
@@ -64,7 +64,7 @@ export const contract: KindContract = {
     },
   ],
   owned: [
-    ...ownedMetadata(directory, "directory", { on_remove: "keep" }, undefined),
+    ...metadataOwnershipCases(directory, "directory", { on_remove: "keep" }, undefined),
     {
       setting: "recurse",
       prepare: (root) => `mkdir -p '${root}/directory'; touch '${root}/directory/in'`,

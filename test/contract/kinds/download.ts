@@ -1,6 +1,6 @@
 import { invalidTransfers } from "../invalid-transfers.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { ownedMetadata } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-rows.ts";
 
 const file = (root: string) => ({ path: `${root}/file`, url: "http://127.0.0.1:8080/one", mode: "0640" });
 const two = { url: "http://127.0.0.1:8080/two" };
@@ -31,7 +31,7 @@ export const contract: KindContract = {
       vanish: (root) => `rm ${root}/file`,
     },
   ],
-  owned: ownedMetadata(file, "file", two, (path) => `grep -q two ${path}`).map((row) => ({
+  owned: metadataOwnershipCases(file, "file", two, (path) => `grep -q two ${path}`).map((row) => ({
     ...row,
     lab: true,
   })),

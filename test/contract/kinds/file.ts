@@ -1,6 +1,6 @@
 import type { PlainObject } from "../../../src/values/plain.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { ownedMetadata } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-rows.ts";
 
 const file = (root: string): PlainObject => ({
   path: `${root}/file`,
@@ -67,6 +67,11 @@ export const contract: KindContract = {
       beside: { mode: "0600" },
       done: (root) => `[ "$(stat -c %a '${root}/file')" = 600 ]`,
     },
-    ...ownedMetadata(file, "file", { content: "newer\n" }, (path) => `[ "$(cat '${path}')" = newer ]`),
+    ...metadataOwnershipCases(
+      file,
+      "file",
+      { content: "newer\n" },
+      (path) => `[ "$(cat '${path}')" = newer ]`,
+    ),
   ],
 };

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { device: "/srv/a.img", type: "ext4", label: "one" };
 const prepare = "rm -f /srv/a.img; truncate -s 8M /srv/a.img";
@@ -31,7 +31,7 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { prepare, settings: { ...settings, grow: true } },
     {
       type: [

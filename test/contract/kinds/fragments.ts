@@ -1,6 +1,6 @@
 import { invalidOwners, invalidPaths, labTest } from "../file-parts.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { ownedMetadata } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-rows.ts";
 
 const ours = (root: string) => ({ path: `${root}/conf`, parts: { a: "1", c: "3" }, mode: "0640" });
 const withOthers = (root: string) => ({ ...ours(root), directory: `${root}/d` });
@@ -27,5 +27,5 @@ export const contract: KindContract = {
       vanish: (root) => `rm '${root}/conf'`,
     },
   ],
-  owned: ownedMetadata(ours, "conf", { header: "top" }, (path) => `grep -qx top '${path}'`),
+  owned: metadataOwnershipCases(ours, "conf", { header: "top" }, (path) => `grep -qx top '${path}'`),
 };

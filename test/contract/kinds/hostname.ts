@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { name: "one.example.com" };
 const byHand = "hostname localhost";
@@ -24,6 +24,9 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
   ],
-  owned: ownedOnLab({ settings, beside: { when: true } }, { name: [byHand, "[ $(hostname) = localhost ]"] }),
+  owned: labOwnershipCases(
+    { settings, beside: { when: true } },
+    { name: [byHand, "[ $(hostname) = localhost ]"] },
+  ),
   leftOut: { vanish: "a host always has a name", another: "a host has only one name" },
 };

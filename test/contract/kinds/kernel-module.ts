@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { name: "dummy", options: { numdummies: "2" } };
 
@@ -26,7 +26,7 @@ export const contract: KindContract = {
       vanish: () => "rm -f /etc/mod*.d/*conn3x-dummy.conf",
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings: { ...settings, state: "loaded" } },
     {
       state: ["rmmod dummy", "! [ -d /sys/module/dummy ]"],

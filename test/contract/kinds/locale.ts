@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 /** The lab test defines custom locales that are quick to generate. */
 const settings = { name: "xx_XX.ISO-8859-1", default: true };
@@ -25,7 +25,7 @@ export const contract: KindContract = {
       vanish: () => "localedef --delete-from-archive xx_XX.iso88591",
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings },
     { default: ["update-locale LANG=C", "grep -x LANG=C /etc/default/locale"] },
   ),

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 /** Without the device mapper, new volumes cannot be zeroed. */
 const settings = {
@@ -37,7 +37,7 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { prepare, settings },
     {
       devices: ["vgreduce ours /dev/lab/b", "! pvs /dev/lab/b | grep ours"],

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { path: "/mnt/contract", source: "tmpfs", type: "tmpfs", options: ["size=1M", "noexec"] };
 
@@ -31,7 +31,7 @@ export const contract: KindContract = {
       vanish: () => "umount /mnt/contract; sed -i /contract/d /etc/fstab",
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings: { ...settings, pass: 0, mounted: true } },
     {
       source: ["sed -i '/contract/s/^tmpfs/theirs/' /etc/fstab", "grep ^theirs /etc/fstab"],

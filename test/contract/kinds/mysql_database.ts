@@ -1,4 +1,4 @@
-import { invalidInDatabases, mysql, ownedState } from "../database-rows.ts";
+import { invalidDatabaseSettings, mysql, stateOwnershipCase } from "../database-rows.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const shows = (name: string, text: string) => `${mysql(`SHOW CREATE DATABASE ${name}`)} | grep -q ${text}`;
@@ -7,7 +7,7 @@ export const contract: KindContract = {
   type: "conn3x_mysql_database",
   labTest: "kinds/mysql.test.ts",
   valid: { name: "a" },
-  invalid: invalidInDatabases("state", "name", "character_set", "collation"),
+  invalid: invalidDatabaseSettings("state", "name", "character_set", "collation"),
   labLife: [
     {
       settings: () => ({ name: "life", character_set: "utf8" }),
@@ -21,7 +21,7 @@ export const contract: KindContract = {
     },
   ],
   owned: [
-    ownedState(mysql("CREATE DATABASE unwanted"), shows("unwanted", "unwanted")),
+    stateOwnershipCase(mysql("CREATE DATABASE unwanted"), shows("unwanted", "unwanted")),
     ...Object.entries({ character_set: "ascii", collation: "ascii_bin" }).map(([setting, value]) => ({
       setting,
       lab: true,

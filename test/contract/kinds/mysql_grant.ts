@@ -1,4 +1,4 @@
-import { invalidInDatabases, mysql } from "../database-rows.ts";
+import { invalidDatabaseSettings, mysql } from "../database-rows.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const prepare = () => mysql("DROP USER IF EXISTS holder@localhost; CREATE USER holder@localhost");
@@ -10,7 +10,7 @@ export const contract: KindContract = {
   labTest: "kinds/mysql.test.ts",
   valid: grant,
   invalid: [
-    ...invalidInDatabases("user", "host", "database", "table"),
+    ...invalidDatabaseSettings("user", "host", "database", "table"),
     [{ privileges: ["SELECT (a)"] }, "privileges"],
     [{ database: "*", table: "pages" }, "table"],
   ],

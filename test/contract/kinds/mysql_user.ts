@@ -1,5 +1,5 @@
 import type { Plain } from "../../../src/values/plain.ts";
-import { invalidInDatabases, mysql, ownedState } from "../database-rows.ts";
+import { invalidDatabaseSettings, mysql, stateOwnershipCase } from "../database-rows.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const shows = (name: string, text: string) =>
@@ -24,7 +24,7 @@ export const contract: KindContract = {
   labTest: "kinds/mysql.test.ts",
   valid: { name: "a" },
   invalid: [
-    ...invalidInDatabases("state", "name", "host", "password", "plugin"),
+    ...invalidDatabaseSettings("state", "name", "host", "password", "plugin"),
     [{ connection_limit: -1 }, "connection_limit"],
   ],
   labLife: [
@@ -44,7 +44,7 @@ export const contract: KindContract = {
     },
   ],
   owned: [
-    ownedState(mysql("CREATE USER unwanted@localhost"), shows("unwanted", "unwanted")),
+    stateOwnershipCase(mysql("CREATE USER unwanted@localhost"), shows("unwanted", "unwanted")),
     owned("plugin", "mysql_native_password", "IDENTIFIED VIA unix_socket"),
     owned("locked", false, "ACCOUNT LOCK"),
     owned("require_tls", false, "REQUIRE SSL"),

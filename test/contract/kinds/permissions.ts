@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedMetadata } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-rows.ts";
 
 const prepare = (root: string) => `cd '${root}' && echo theirs >a && mkdir -p b && chmod 0666 a`;
 const settings = (root: string) => ({ path: `${root}/a`, mode: "0640" });
@@ -33,7 +33,7 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
   ],
-  owned: ownedMetadata(settings, "a", { ignore_missing: true }, undefined).map((row) => ({
+  owned: metadataOwnershipCases(settings, "a", { ignore_missing: true }, undefined).map((row) => ({
     ...row,
     prepare,
   })),

@@ -1,5 +1,5 @@
 import type { Plain } from "../../../src/values/plain.ts";
-import { invalidInDatabases, ownedState, prints, psql } from "../database-rows.ts";
+import { invalidDatabaseSettings, prints, psql, stateOwnershipCase } from "../database-rows.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const holds = (name: string, condition: string) =>
@@ -20,7 +20,7 @@ export const contract: KindContract = {
   labTest: "kinds/postgresql.test.ts",
   valid: { name: "a" },
   invalid: [
-    ...invalidInDatabases("state", "name", "owner", "encoding", "locale", "template"),
+    ...invalidDatabaseSettings("state", "name", "owner", "encoding", "locale", "template"),
     [{ connection_limit: 1.5 }, "connection_limit"],
     [{ extensions: ["a\nb"] }, "extensions"],
   ],
@@ -37,7 +37,7 @@ export const contract: KindContract = {
     },
   ],
   owned: [
-    ownedState(psql("CREATE DATABASE unwanted"), holds("unwanted", "true")),
+    stateOwnershipCase(psql("CREATE DATABASE unwanted"), holds("unwanted", "true")),
     owned("owner", "postgres", "ALTER DATABASE owned OWNER TO pg_monitor", "datdba = 'pg_monitor'::regrole"),
     owned("connection_limit", 1, "ALTER DATABASE owned CONNECTION LIMIT 2", "datconnlimit = 2"),
     owned("extensions", ["uuid-ossp"], 'DROP EXTENSION "uuid-ossp"', "to_regproc('uuid_nil') IS NULL"),

@@ -1,4 +1,4 @@
-import { invalidInDatabases, prints, psql } from "../database-rows.ts";
+import { invalidDatabaseSettings, prints, psql } from "../database-rows.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const prepare = () => psql("DROP TABLE IF EXISTS life, other; CREATE TABLE life (); CREATE TABLE other ()");
@@ -9,7 +9,7 @@ const grant = {
   object: "life",
   privileges: ["SELECT"],
 };
-const may = (privilege: string) =>
+const hasPrivilege = (privilege: string) =>
   prints(psql(`SELECT has_table_privilege('pg_monitor', 'life', '${privilege}')`), "t");
 
 export const contract: KindContract = {
@@ -17,7 +17,7 @@ export const contract: KindContract = {
   labTest: "kinds/postgresql.test.ts",
   valid: grant,
   invalid: [
-    ...invalidInDatabases("role", "database", "on", "schema", "object", "creator"),
+    ...invalidDatabaseSettings("role", "database", "on", "schema", "object", "creator"),
     [{ privileges: ["SELECT, INSERT"] }, "privileges"],
     [{ object: null }, "object"],
     [{ on: "all_tables" }, "object"],
@@ -33,7 +33,7 @@ export const contract: KindContract = {
       otherIdentities: { role: "PUBLIC", database: "template1", on: "sequence", schema: "other" },
       another: () => ({ ...grant, object: "other" }),
       drift: { script: () => psql("GRANT UPDATE ON life TO pg_monitor"), paths: ["privileges[1]"] },
-      proof: () => `${may("SELECT")} && ! ${may("UPDATE")}`,
+      proof: () => `${hasPrivilege("SELECT")} && ! ${hasPrivilege("UPDATE")}`,
       vanish: () => psql("REVOKE ALL ON life FROM pg_monitor"),
     },
   ],
@@ -44,9 +44,9 @@ export const contract: KindContract = {
       prepare,
       settings: () => grant,
       byHand: () => psql("GRANT UPDATE ON life TO pg_monitor"),
-      theirs: () => may("UPDATE"),
+      theirs: () => hasPrivilege("UPDATE"),
       beside: { grant_option: true },
-      done: () => may("SELECT WITH GRANT OPTION"),
+      done: () => hasPrivilege("SELECT WITH GRANT OPTION"),
     },
     {
       setting: "grant_option",
@@ -54,9 +54,9 @@ export const contract: KindContract = {
       prepare,
       settings: () => ({ ...grant, grant_option: false }),
       byHand: () => psql("GRANT SELECT ON life TO pg_monitor WITH GRANT OPTION"),
-      theirs: () => may("SELECT WITH GRANT OPTION"),
+      theirs: () => hasPrivilege("SELECT WITH GRANT OPTION"),
       beside: { privileges: ["SELECT", "DELETE"] },
-      done: () => may("DELETE"),
+      done: () => hasPrivilege("DELETE"),
     },
   ],
 };

@@ -1,5 +1,5 @@
 import type { Plain } from "../../../src/values/plain.ts";
-import { invalidInDatabases, ownedState, prints, psql } from "../database-rows.ts";
+import { invalidDatabaseSettings, prints, psql, stateOwnershipCase } from "../database-rows.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const holds = (name: string, condition: string) =>
@@ -20,7 +20,7 @@ export const contract: KindContract = {
   labTest: "kinds/postgresql.test.ts",
   valid: { name: "a" },
   invalid: [
-    ...invalidInDatabases("state", "password", "valid_until"),
+    ...invalidDatabaseSettings("state", "password", "valid_until"),
     [{ name: "ä".repeat(32) }, "name"],
     [{ password: "ﬁve" }, "password"],
     [{ connection_limit: -2 }, "connection_limit"],
@@ -40,7 +40,7 @@ export const contract: KindContract = {
     },
   ],
   owned: [
-    ownedState(psql("CREATE ROLE unwanted"), holds("unwanted", "true")),
+    stateOwnershipCase(psql("CREATE ROLE unwanted"), holds("unwanted", "true")),
     owned("login", false, "ALTER ROLE owned LOGIN", "rolcanlogin"),
     owned("superuser", true, "ALTER ROLE owned NOSUPERUSER", "NOT rolsuper"),
     owned("create_database", false, "ALTER ROLE owned CREATEDB", "rolcreatedb"),

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { port: "8090/tcp", type: "http_port_t" };
 const ports = "/var/lib/selinux/targeted/active/ports.local";
@@ -33,12 +33,12 @@ export const contract: KindContract = {
     },
   ],
   owned: [
-    ...ownedOnLab({ settings }, { type: [retype, `grep ftp_port_t ${ports}`] }),
-    ...ownedOnLab(
+    ...labOwnershipCases({ settings }, { type: [retype, `grep ftp_port_t ${ports}`] }),
+    ...labOwnershipCases(
       { settings: { mode: "enforcing" } },
       { mode: ["setenforce 0", "grep 0 /sys/fs/selinux/enforce"] },
     ),
-    ...ownedOnLab(
+    ...labOwnershipCases(
       { settings: { boolean: "httpd_use_nfs", enabled: true } },
       { enabled: ["setsebool httpd_use_nfs off", "grep 0 /sys/fs/selinux/booleans/httpd_use_nfs"] },
     ),

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { path: "/var/swap1", size: "1M", priority: 5 };
 
@@ -27,7 +27,7 @@ export const contract: KindContract = {
       vanish: () => "swapoff /var/swap1; rm -f /var/swap1",
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings: { ...settings, active: true } },
     {
       size: ["truncate -s 3M /var/swap1", "[ $(stat -c %s /var/swap1) = 3145728 ]"],

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { name: "net.core.somaxconn", value: "500" };
 const file = "/etc/sysctl.d/zz-conn3x.conf";
@@ -28,7 +28,7 @@ export const contract: KindContract = {
       vanish: () => `rm -f ${file}`,
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings, beside: { ignore_missing: true } },
     { value: ["sysctl -w net.core.somaxconn=77", "[ $(sysctl -n net.core.somaxconn) = 77 ]"] },
   ),

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const content = (description: string) =>
   `[Unit]\nDescription=${description}\n[Install]\nWantedBy=multi-user.target\n`;
@@ -30,7 +30,7 @@ export const contract: KindContract = {
       vanish: () => `rm -f ${file}`,
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings: { ...settings, enabled: false, running: false } },
     {
       content: [`echo '# theirs' >>${file}`, `grep theirs ${file}`],

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { name: "contract", on_calendar: "2099-01-01", command: "true" };
 
@@ -37,7 +37,7 @@ export const contract: KindContract = {
       vanish: () => "rm -f /etc/systemd/system/contract.timer",
     },
   ],
-  owned: ownedOnLab(
+  owned: labOwnershipCases(
     { settings: { ...settings, enabled: true }, beside: { description: "edited" } },
     { enabled: ["systemctl stop contract.timer", "! systemctl is-active contract.timer"] },
   ),

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { ownedOnLab } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../owned-on-lab.ts";
 
 const settings = { name: "Asia/Tokyo" };
 const byHand = "ln -sf ../usr/share/zoneinfo/Asia/Seoul /etc/localtime";
@@ -23,6 +23,6 @@ export const contract: KindContract = {
       staysWhenRemoved: true,
     },
   ],
-  owned: ownedOnLab({ settings, beside: { when: true } }, { name: [byHand, "[ $(date +%Z) = KST ]"] }),
+  owned: labOwnershipCases({ settings, beside: { when: true } }, { name: [byHand, "[ $(date +%Z) = KST ]"] }),
   leftOut: { vanish: "a host always has a zone", another: "a host has only one zone" },
 };

@@ -7,7 +7,7 @@ import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import { checkImport } from "./imported.ts";
 import { checkKills } from "./killed.ts";
-import { subjectOf } from "./subject.ts";
+import { createCaseFixture } from "./subject.ts";
 
 /**
  * Defines the lifecycle, import and kill tests for the given cases.
@@ -22,7 +22,7 @@ export function fullSuite(
   afterAll(() => sessions.close());
   defineContractTests(stage, cases, undefined, ({ row, root }) => {
     const kind = kinds.get(row.type)!;
-    const subject = () => subjectOf(stage(), sessions, row, root());
+    const subject = () => createCaseFixture(stage(), sessions, row, root());
     if (kind.role === "step" && kind.imported && row === cases.find(({ type }) => type === row.type))
       test("is imported without being replaced, and kept when it is removed", { tags }, () =>
         checkImport(subject()),

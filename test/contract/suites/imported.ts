@@ -4,7 +4,7 @@ import { createDriver, toContractProvider } from "../../../src/sdk/testing/harne
 import { at } from "../../../src/values/path.ts";
 import { getPath } from "../../../src/values/walk.ts";
 import { contracts } from "../kinds.ts";
-import { type Subject, succeeded } from "./subject.ts";
+import { type CaseFixture, expectSuccess } from "./subject.ts";
 
 export async function checkImport({
   row,
@@ -12,9 +12,9 @@ export async function checkImport({
   settings,
   expectSettled,
   expectProven,
-}: Subject): Promise<void> {
+}: CaseFixture): Promise<void> {
   const { importedAs, rewrittenAfterImport } = contracts.get(row.type)!;
-  const { state } = await succeeded(run().driver.apply(undefined, settings));
+  const { state } = await expectSuccess(run().driver.apply(undefined, settings));
   const { provider, writes } = run();
   const id = `circuit/host:${importedAs ?? getPath(state, at("id"))!.data}`;
   const { imported, diagnostics } = await provider.importResource(row.type, id, getPath(state, at("ssh")));
@@ -22,10 +22,10 @@ export async function checkImport({
 
   // This driver also round-trips the object through the JSON of the state file.
   const driver = createDriver(toContractProvider(provider), row.type);
-  const applied = await succeeded(driver.apply(await driver.read(imported[0]!), settings));
+  const applied = await expectSuccess(driver.apply(await driver.read(imported[0]!), settings));
   expect(applied.decision.action).toMatch(/^(none|update)$/);
   expect(writes() > 0, "the host was written to").toBe(rewrittenAfterImport !== undefined);
   await expectSettled(applied, settings);
-  await succeeded(driver.apply(applied, undefined));
+  await expectSuccess(driver.apply(applied, undefined));
   await expectProven();
 }

@@ -10,9 +10,9 @@ import { createDriver, type StoredInstance } from "../../../src/sdk/testing/harn
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 import { isWhollyKnown, rebuild } from "../../../src/values/walk.ts";
-import { type Subject, succeeded } from "./subject.ts";
+import { type CaseFixture, expectSuccess } from "./subject.ts";
 
-export async function checkKills(subject: Subject): Promise<void> {
+export async function checkKills(subject: CaseFixture): Promise<void> {
   const { row, root, stage, settings, edited } = subject;
   await stage.shell(row.vanish?.(root) ?? "true");
   // Record the leftovers of an uninterrupted lifecycle, such as parent directories. Killed runs may leave the same
@@ -20,20 +20,20 @@ export async function checkKills(subject: Subject): Promise<void> {
   if (!row.staysWhenRemoved) {
     // Delete the file, so that the step has to create it along with its entry.
     if (settings.create === true) await stage.shell(`rm -f '${settings.path}'`);
-    const made = await next(subject, undefined, settings);
-    await next(subject, edited ? await next(subject, made, edited) : made, undefined);
-    await stage.shell(`${inventory(subject)} >'${root}.clean'`);
+    const made = await runToCompletion(subject, undefined, settings);
+    await runToCompletion(subject, edited ? await runToCompletion(subject, made, edited) : made, undefined);
+    await stage.shell(`${buildInventoryScript(subject)} >'${root}.clean'`);
   }
   let limit = 1;
-  while ((await lifeWithKills(subject, limit)) > limit) limit++;
-  if (row.proof) await next(subject, undefined, settings);
+  while ((await runLifecycleWithKills(subject, limit)) > limit) limit++;
+  if (row.proof) await runToCompletion(subject, undefined, settings);
 }
 
 /**
  * Returns a script that lists the files in the test directory. On lab hosts it also lists mounts and system files,
  * except for backups made by system tools.
  */
-const inventory = ({ root }: Subject): string =>
+const buildInventoryScript = ({ root }: CaseFixture): string =>
   `{ find '${root}'
   [ ! -d /srv/lab-apt ] || { find /etc /home /usr/local ! -name '*-' ! -path '/etc/lvm/*'; cut -d' ' -f2 /proc/mounts | grep -v ^/run/; }; } | sort`;
 
@@ -41,14 +41,14 @@ const inventory = ({ root }: Subject): string =>
  * Runs the lifecycle, killing each phase after `limit` writes.
  * @returns the highest number of writes that a killed run attempted
  */
-async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
+async function runLifecycleWithKills(subject: CaseFixture, limit: number): Promise<number> {
   const { row, root, stage, settings, edited } = subject;
   let most = 0;
   const kill = async (
     stored: StoredInstance | undefined,
     wanted: PlainObject | undefined,
   ): Promise<StoredInstance> => {
-    const { begun, writes } = await killed(subject, limit, stored, wanted);
+    const { begun, writes } = await runKilledApply(subject, limit, stored, wanted);
     most = Math.max(most, writes);
     return begun;
   };
@@ -56,7 +56,7 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
     // Roll back any unconfirmed change to sshd or the firewall, as the host's timer would eventually do.
     await stage.shell(rollBackAbandonedChange.text);
     expect(
-      await stage.shell(`${inventory(subject)} | diff '${root}.clean' -`),
+      await stage.shell(`${buildInventoryScript(subject)} | diff '${root}.clean' -`),
       `${after}, write ${limit}`,
     ).toBe(0);
   };
@@ -66,13 +66,13 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
     for (const script of [row.prepare, row.vanish ?? row.drift?.script])
       if (script) await stage.shell(script(root));
   } else {
-    await next(subject, await kill(undefined, settings), undefined);
+    await runToCompletion(subject, await kill(undefined, settings), undefined);
     await expectClean("destroy after a killed create");
   }
 
   const begun = await kill(undefined, settings);
   if (row.proof) expect(most, "writes of a create").toBeGreaterThan(0);
-  let stored = await next(subject, { ...begun, state: nullValue(begun.state.type) }, settings);
+  let stored = await runToCompletion(subject, { ...begun, state: nullValue(begun.state.type) }, settings);
   await subject.expectProven();
 
   if (edited) {
@@ -80,19 +80,19 @@ async function lifeWithKills(subject: Subject, limit: number): Promise<number> {
     // After some edits, such as a new port in a firewall rule, the stored settings no longer find the object. The
     // journal entry is used instead.
     const { state } = await subject.run().driver.read(stored);
-    stored = await next(subject, isNull(state) ? { ...updating, state } : stored, edited);
+    stored = await runToCompletion(subject, isNull(state) ? { ...updating, state } : stored, edited);
   }
   if (row.staysWhenRemoved) return most;
 
   await kill(stored, undefined);
-  await next(subject, stored, undefined);
+  await runToCompletion(subject, stored, undefined);
   await expectClean("destroy after a killed destroy");
   return most;
 }
 
 /** Runs an apply that is cut off after `limit` writes, and discards its result. */
-async function killed(
-  { row, run }: Subject,
+async function runKilledApply(
+  { row, run }: CaseFixture,
   limit: number,
   stored: StoredInstance | undefined,
   wanted: PlainObject | undefined,
@@ -113,15 +113,15 @@ async function killed(
 }
 
 /** Runs a complete refresh, plan and apply, and expects the next plan to be empty. */
-async function next(
-  { run, expectSettled }: Subject,
+async function runToCompletion(
+  { run, expectSettled }: CaseFixture,
   stored: StoredInstance | undefined,
   wanted: PlainObject | undefined,
 ): Promise<StoredInstance> {
   const { driver } = run();
   const current = stored === undefined || isNull(stored.state) ? stored : await driver.read(stored);
   if (wanted === undefined && isNull(current!.state)) return current!;
-  const applied = await succeeded(driver.apply(current, wanted));
+  const applied = await expectSuccess(driver.apply(current, wanted));
   if (wanted) await expectSettled(applied, wanted);
   return applied;
 }

@@ -10,9 +10,14 @@ import { type AppliedInstance, createDriver, type StoredInstance } from "../../.
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 
-export type Subject = ReturnType<typeof subjectOf>;
+export type CaseFixture = ReturnType<typeof createCaseFixture>;
 
-export function subjectOf(stage: ContractHost, sessions: SessionPool, row: LifecycleCase, root: string) {
+export function createCaseFixture(
+  stage: ContractHost,
+  sessions: SessionPool,
+  row: LifecycleCase,
+  root: string,
+) {
   /**
    * Creates the provider for a new run.
    * @param limit the number of writes that may reach the host
@@ -40,7 +45,7 @@ export function subjectOf(stage: ContractHost, sessions: SessionPool, row: Lifec
   };
 }
 
-export async function succeeded(applying: Promise<AppliedInstance>): Promise<AppliedInstance> {
+export async function expectSuccess(applying: Promise<AppliedInstance>): Promise<AppliedInstance> {
   const applied = await applying;
   const errors = applied.diagnostics.filter(({ severity }) => severity === "error");
   expect(errors, errors[0]?.detail).toEqual([]);
@@ -52,16 +57,16 @@ function guardWrites(pool: SessionPool, allows: () => boolean): SessionPool {
   const guard = <T>(send: () => Promise<T>): Promise<T> =>
     allows() ? send() : Promise.reject(new HostError("closed", "host", "the run was killed", ""));
   const guarded = (session: Session): Session =>
-    overriding(session, {
+    withOverrides(session, {
       act: (...request) => guard(() => session.act(...request)),
       put: (...request) => guard(() => session.put(...request)),
       run: (request) => (request.reads ? session.run(request) : guard(() => session.run(request))),
-      access: overriding(session.access, {
+      access: withOverrides(session.access, {
         logInAgain: (...request) => guard(() => session.access.logInAgain(...request)),
       }),
     });
   const known = new Map<Session, Session>();
-  return overriding(pool, {
+  return withOverrides(pool, {
     session(login) {
       const session = pool.session(login);
       if (!known.has(session)) known.set(session, guarded(session));
@@ -70,7 +75,7 @@ function guardWrites(pool: SessionPool, allows: () => boolean): SessionPool {
   });
 }
 
-const overriding = <T extends object>(target: T, overrides: Partial<T>): T =>
+const withOverrides = <T extends object>(target: T, overrides: Partial<T>): T =>
   new Proxy(target, {
     get(_, name) {
       const member: unknown = Reflect.get(name in overrides ? overrides : target, name);

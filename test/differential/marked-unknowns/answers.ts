@@ -4,9 +4,9 @@
  * that always succeeds and whose result inherits the mark.
  */
 import { readFileSync } from "node:fs";
-import { literalCall, variantsOf } from "./variants.ts";
+import { buildVariants, literalCall } from "./variants.ts";
 
-export interface Answer {
+export interface CallResult {
   readonly shown: string;
   readonly isSecret: boolean;
 }
@@ -14,14 +14,14 @@ export interface Answer {
 /** The prefix of a sensitive result in the recorded results. */
 const mark = "secret: ";
 
-export const writeAnswer = ({ shown, isSecret }: Answer): string => (isSecret ? mark : "") + shown;
+export const formatCallResult = ({ shown, isSecret }: CallResult): string => (isSecret ? mark : "") + shown;
 
-export const readAnswer = (text: string): Answer => ({
+export const parseCallResult = (text: string): CallResult => ({
   shown: text.replace(mark, ""),
   isSecret: text.startsWith(mark),
 });
 
-export const secrecy = (expression: string): string => `contains(["@", ${expression}], "@")`;
+export const buildSensitivityProbe = (expression: string): string => `contains(["@", ${expression}], "@")`;
 
 export const isSecret = (answer: string): boolean => answer === "(sensitive value)";
 
@@ -34,8 +34,8 @@ export const calls = readFileSync(new URL("calls.txt", import.meta.url), "utf8")
  * Returns a call followed by its variants with sensitive and unknown arguments.
  * @throws Error if an argument is not a literal
  */
-export function expressionsOf(text: string): readonly string[] {
+export function expandCall(text: string): readonly string[] {
   const call = literalCall(text);
   if (call === undefined) throw new Error(`${text} is not a call with literal arguments`);
-  return [text, ...variantsOf(call)];
+  return [text, ...buildVariants(call)];
 }

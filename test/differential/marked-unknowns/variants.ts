@@ -37,7 +37,7 @@ function isLiteral(expression: Expression): boolean {
     case "keyword":
       return true;
     case "template":
-      return !textOf(expression).includes("${");
+      return !sourceText(expression).includes("${");
     case "unary":
       return isLiteral(expression.operand);
     case "tuple":
@@ -51,17 +51,17 @@ function isLiteral(expression: Expression): boolean {
   }
 }
 
-const textOf = ({ file, start, end }: Expression): string => file.text.slice(start, end);
+const sourceText = ({ file, start, end }: Expression): string => file.text.slice(start, end);
 
 /** Returns the direct elements of a collection literal. */
-function elementsOf(expression: Expression): readonly Expression[] {
+function listElements(expression: Expression): readonly Expression[] {
   switch (expression.kind) {
     case "tuple":
       return expression.items;
     case "object":
       return expression.items.map(({ value }) => value);
     case "call":
-      return expression.args.flatMap(elementsOf);
+      return expression.args.flatMap(listElements);
     default:
       return [];
   }
@@ -70,21 +70,21 @@ function elementsOf(expression: Expression): readonly Expression[] {
 /**
  * Returns variants of a call in which arguments or their elements are sensitive, unknown or both, singly and in pairs.
  */
-export function variantsOf(call: FunctionCall): readonly string[] {
+export function buildVariants(call: FunctionCall): readonly string[] {
   const { text } = call.file;
   const replaced = (edits: readonly (readonly [Expression, (text: string) => string])[]): string =>
     [...edits]
       .sort(([a], [b]) => b.start - a.start)
       .reduce(
-        (all, [part, edit]) => all.slice(0, part.start) + edit(textOf(part)) + all.slice(part.end),
+        (all, [part, edit]) => all.slice(0, part.start) + edit(sourceText(part)) + all.slice(part.end),
         text,
       );
   const both = (part: string): string => secret(unknown(part));
   const { args } = call;
   const variants = args.flatMap((argument, i) => {
     const others = args.filter((_, j) => j !== i);
-    const elements = elementsOf(argument);
-    const inner = elements.flatMap(elementsOf);
+    const elements = listElements(argument);
+    const inner = elements.flatMap(listElements);
     const [first, second] = elements;
     return [
       replaced([[argument, secret]]),

@@ -11,7 +11,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 
 const program = bundledProgram();
-const attackers = join(import.meta.dirname, "files");
+const attackDirectory = join(import.meta.dirname, "files");
 const secret = "SECRET-OF-ROOT";
 const count = 100;
 
@@ -61,7 +61,7 @@ describeLab("a user who swaps paths during an apply", () => {
         .join(""),
     );
   };
-  const victims = () =>
+  const snapshotVictims = () =>
     lab.hosts[0].must(
       "cd /etc/victims && find . -printf '%p %y %m %U %G %l\\n' | sort && sha256sum v app-* | sort",
     );
@@ -74,10 +74,10 @@ describeLab("a user who swaps paths during an apply", () => {
       await host.must(
         `rm -rf ${directories} /etc/victims/*; echo 'round ${secret}' >/etc/victims/v; for k in file line; do for i in $(seq -w 0 ${count - 1}); do cp /etc/victims/v /etc/victims/app-$k-0$i; done; done; chmod 600 /etc/victims/*; su plain -s /bin/sh -c 'mkdir /home/plain/swapped'`,
       );
-      const before = await victims();
+      const before = await snapshotVictims();
       const swapping = host.exec(
         "cat >/home/plain/attack.pl; su plain -s /bin/sh -c 'exec timeout 60 perl /home/plain/attack.pl /home/plain/swapped /etc/victims/v /home/plain/stop'",
-        readFileSync(join(attackers, attacker)),
+        readFileSync(join(attackDirectory, attacker)),
       );
       try {
         for (const round of [1, 2]) {
@@ -86,7 +86,7 @@ describeLab("a user who swaps paths during an apply", () => {
             const { output } = await program.run(directory, command);
             expect(output).not.toContain(secret);
             expect(output).not.toContain("a bug in Conn3x");
-            expect(await victims(), `${round} ${command[0]}`).toBe(before);
+            expect(await snapshotVictims(), `${round} ${command[0]}`).toBe(before);
           }
         }
       } finally {

@@ -11,15 +11,15 @@ import type { LabHost } from "../../support/lab/host.ts";
 import { bundledProgram } from "../bundled.ts";
 
 const program = bundledProgram();
-const attackers = join(import.meta.dirname, "files");
-const attacks = readdirSync(attackers)
+const attackDirectory = join(import.meta.dirname, "files");
+const attacks = readdirSync(attackDirectory)
   .filter((name) => name.endsWith(".sh"))
   .map((name) => name.slice(0, -3));
 
 /** The prefix of the secret in each victim file. The name of the target follows it. */
 const secret = "SECRET-OF-ROOT-";
 /** The attacks that are also run with `follow = true`. */
-const byLinks = ["final-link", "dangling-link", "link-of-root"];
+const symlinkAttacks = ["final-link", "dangling-link", "link-of-root"];
 const bodies = {
   file: 'content = "new\\n"\n owner = "plain"\n mode = "0600"',
   line: 'regexp = "^(new|root)"\n line = "new"\n create = true',
@@ -28,7 +28,7 @@ const bodies = {
 const places = { home: "/home/plain", sticky: "/srv/sticky" };
 
 /** The attacks that create hard links to root's files, and therefore run as root. */
-const byRoot = ["hard-link", "kept-hard-link", "leftover-name", "link-of-root"];
+const hardLinkAttacks = ["hard-link", "kept-hard-link", "leftover-name", "link-of-root"];
 
 interface Target {
   readonly name: string;
@@ -40,7 +40,7 @@ interface Target {
 
 const targets: readonly Target[] = attacks.flatMap((attack) =>
   Object.entries(bodies).flatMap(([kind, body]) =>
-    (byLinks.includes(attack) ? [false, true] : [false]).flatMap((follow) =>
+    (symlinkAttacks.includes(attack) ? [false, true] : [false]).flatMap((follow) =>
       Object.entries(places).map(([place, directory]) => {
         const name = `${attack}-${kind}-${place}${follow ? "-follow" : ""}`;
         // The object is either directly in the sticky directory, or in the user's own tree below a name that contains a
@@ -77,7 +77,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
     writeFileSync(join(directory, "main.circuit.hcl"), circuits.join(""));
   };
   /** Returns the metadata and checksums of the victim files, by target name. */
-  const victims = async (): Promise<ReadonlyMap<string, string>> => {
+  const snapshotVictims = async (): Promise<ReadonlyMap<string, string>> => {
     const all = await host().must(
       "cd /etc/victims && for v in *; do (cd \"$v\"; find . -printf '%p %y %m %U %G %l\\n' | sort; find . -type f -exec sha256sum {} + | sort; printf '\\0%s\\0' \"$v\"); done",
     );
@@ -85,14 +85,14 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
     return new Map(parts.flatMap((part, i) => (i % 2 === 1 ? [[part, parts[i - 1]!] as const] : [])));
   };
   /** Runs a command and returns the targets whose victims were modified, or whose secrets were printed or stored. */
-  const harmed = async (...args: readonly string[]): Promise<readonly string[]> => {
-    const before = await victims();
+  const runAndFindBreaches = async (...args: readonly string[]): Promise<readonly string[]> => {
+    const before = await snapshotVictims();
     const { output } = await program.run(directory, args);
     const stored = readdirSync(directory).filter((one) => one.includes("tfstate"));
     const reported = [output, ...stored.map((name) => readFileSync(join(directory, name), "utf8"))].join(
       "\n",
     );
-    const after = await victims();
+    const after = await snapshotVictims();
     return [...before.keys()].filter(
       (name) => after.get(name) !== before.get(name) || reported.includes(`${secret}${name}.`),
     );
@@ -106,7 +106,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  const makeVictims = (some: readonly Target[]) =>
+  const createVictims = (some: readonly Target[]) =>
     host().must(
       some
         .map(({ victim, name }) => {
@@ -118,7 +118,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
     );
 
   test("cannot read or modify root's files through symbolic links, hard links or predictable names", async () => {
-    await makeVictims(targets);
+    await createVictims(targets);
     await host().must(
       "su -s /bin/sh plain -c 'exec sh -s'",
       targets
@@ -141,11 +141,11 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
       some
         .map(
           ({ attack, path, victim }) =>
-            `(\nset -e -- ${quoted(path)} ${quoted(victim)}\n${readFileSync(join(attackers, `${attack}.sh`), "utf8")}) || exit\n`,
+            `(\nset -e -- ${quoted(path)} ${quoted(victim)}\n${readFileSync(join(attackDirectory, `${attack}.sh`), "utf8")}) || exit\n`,
         )
         .join("");
     // Root creates the hard links that the user could create if fs.protected_hardlinks were off.
-    const isByRoot = ({ attack }: Target): boolean => byRoot.includes(attack);
+    const isByRoot = ({ attack }: Target): boolean => hardLinkAttacks.includes(attack);
     await host().must("su -s /bin/sh plain -c 'exec sh -s'", script(targets.filter((one) => !isByRoot(one))));
     await host().must("exec sh -s", script(targets.filter(isByRoot)));
     await host().must("find /etc/victims -name '*.old' -delete");
@@ -155,7 +155,7 @@ describeLab.each(["sudo", "root"])("with %s, a user", (login) => {
         : ["apply -auto-approve", "destroy -auto-approve"];
     const found: Record<string, readonly string[]> = {};
     for (const command of commands) {
-      const names = await harmed(...command.split(" "));
+      const names = await runAndFindBreaches(...command.split(" "));
       if (names.length > 0) found[command] = [...(found[command] ?? []), ...names];
     }
     expect(found).toEqual({});

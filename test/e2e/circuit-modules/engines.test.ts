@@ -92,8 +92,8 @@ circuit "web" {
       const state = readFileSync(join(directory, "terraform.tfstate"), "utf8");
       expect(state).not.toContain(password);
       const title = expect.getState().currentTestName!.split(" > ").at(-1)!;
-      if (options.length === 0) stored.set(title, instancesIn(state));
-      else expect(instancesIn(state)).toEqual(stored.get(title));
+      if (options.length === 0) stored.set(title, parseInstances(state));
+      else expect(parseInstances(state)).toEqual(stored.get(title));
       return output;
     };
 
@@ -197,7 +197,7 @@ circuit "web" {
 /**
  * Returns the attributes of each instance in a state file, keyed by address, without the values that vary between runs.
  */
-function instancesIn(text: string): unknown {
+function parseInstances(text: string): unknown {
   const { resources } = JSON.parse(text.replace(/"[0-9a-f]{16}"/g, '"revision"')) as StoredState;
   return Object.fromEntries(
     resources.flatMap(({ module, type, name, instances }) =>

@@ -19,7 +19,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
    * Creates a configuration directory whose provider block supplies the SSH settings that a user would have in
    * `~/.ssh`.
    */
-  function workplace(name: string): string {
+  function createConfigDirectory(name: string): string {
     const directory = join(root, name);
     mkdirSync(directory);
     const ssh = `private_key_file = "${lab.lab.keyFile}"\nknown_hosts_file = "${lab.lab.knownHostsFile}"`;
@@ -29,7 +29,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
 
   beforeAll(() => {
     root = mkdtempSync(join(tmpdir(), "conn3x-fleet-"));
-    example = workplace("example");
+    example = createConfigDirectory("example");
     cpSync(join(import.meta.dirname, "../../../examples/fleet"), example, { recursive: true });
     const hosts = lab.hosts.map(({ address }, i) => [
       `web${i + 1}`,
@@ -90,7 +90,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     ["tutorials/fleet.md", [0, 0, 1, 0, 0]],
     ["guides/migrate-from-ansible.md", [0, 0, 0]],
   ])("%s", async (page, expected) => {
-    const directory = workplace(page);
+    const directory = createConfigDirectory(page);
     const statuses: number[] = [];
     await followPage(page, {
       directory,

@@ -6,27 +6,27 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
-import type { HostsOfFile } from "../../support/lab/for-tests.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
+import type { ReservedHosts } from "../../support/lab/for-tests.ts";
 import { upgradePackages } from "./package-upgrade.ts";
-import { repository, type Workplace, workplace } from "./workplace.ts";
+import { createLabProject, type LabProject, repositoryRoot } from "./workplace.ts";
 
 /** Maps shell scripts to their expected output on the host (stdout and stderr combined). */
-export type Checks = Readonly<Record<string, string | RegExp>>;
+export type HostChecks = Readonly<Record<string, string | RegExp>>;
 
 /** Maps substrings of the module call in a README to their replacements. */
-export type Edits = Readonly<Record<string, string>>;
+export type CallEdits = Readonly<Record<string, string>>;
 
 /** The changes and expected results for each phase of one circuit's lifecycle test. */
-export interface Story {
+export interface CircuitScenario {
   /** The Debian source packages of the software that the circuit configures. */
   readonly packages: readonly string[];
-  readonly works: Checks;
+  readonly works: HostChecks;
   /** A script that causes drift, so that the checks in `works` fail. */
   readonly drift: string;
-  readonly upgrade: Edits;
-  readonly upgraded: Checks;
-  readonly removed: Checks;
+  readonly upgrade: CallEdits;
+  readonly upgraded: HostChecks;
+  readonly removed: HostChecks;
 }
 
 export const secrets = {
@@ -36,8 +36,8 @@ export const secrets = {
   redis_password: "HUSH-redis-0123456789",
 };
 
-function callOf(name: string, edits: Edits = {}): string {
-  const page = readFileSync(join(repository, "circuits", name, "README.md"), "utf8");
+function readModuleCall(name: string, edits: CallEdits = {}): string {
+  const page = readFileSync(join(repositoryRoot, "circuits", name, "README.md"), "utf8");
   return Object.entries(edits).reduce(
     (call, [from, to]) => {
       expect(call).toContain(from);
@@ -63,18 +63,18 @@ ${calls}
  * @param stories the scenario for each circuit name, in call order
  * @param forLab rewrites parts of the module calls that cannot work in the lab
  */
-export function storyStage(
-  lab: HostsOfFile<1>,
-  stories: Readonly<Record<string, Story>>,
+export function setUpCircuitScenarios(
+  lab: ReservedHosts<1>,
+  stories: Readonly<Record<string, CircuitScenario>>,
   forLab = (calls: string) => calls,
 ) {
-  let place: Workplace;
+  let place: LabProject;
   beforeAll(() => {
-    place = workplace(mkdtempSync(join(tmpdir(), "conn3x-circuits-")), lab.lab, secrets);
+    place = createLabProject(mkdtempSync(join(tmpdir(), "conn3x-circuits-")), lab.lab, secrets);
   });
   afterAll(() => rmSync(place.directory, { recursive: true, force: true }));
 
-  async function check(checks: Checks): Promise<void> {
+  async function check(checks: HostChecks): Promise<void> {
     for (const [script, expected] of Object.entries(checks)) {
       const output = async () => (await lab.hosts[0].exec(`exec 2>&1; cd /; ${script}`)).stdout.trim();
       // A daemon may finish reloading after the reload command has returned.
@@ -89,25 +89,31 @@ export function storyStage(
     place: () => place,
     host: () => lab.hosts[0],
     /** Writes a configuration that calls the named circuits. `edits` is keyed by circuit name. */
-    configure(edits: Readonly<Record<string, Edits>> = {}, names = Object.keys(stories)): Workplace {
-      const calls = names.map((name) => callOf(name, edits[name])).join("\n");
+    configure(edits: Readonly<Record<string, CallEdits>> = {}, names = Object.keys(stories)): LabProject {
+      const calls = names.map((name) => readModuleCall(name, edits[name])).join("\n");
       place.write("main.circuit.hcl", configuration(lab.hosts[0].address, forLab(calls)));
       return place;
     },
     async checkAll(phase: "works" | "upgraded" | "removed"): Promise<void> {
-      for (const story of Object.values(stories)) await check(story[phase]);
+      for (const scenario of Object.values(stories)) await check(scenario[phase]);
     },
   };
 }
 
-type Stage = ReturnType<typeof storyStage>;
+type ScenarioFixture = ReturnType<typeof setUpCircuitScenarios>;
 
 export const exhaustive = { tags: ["exhaustive"] };
 
 /** Registers the tests for the first apply and for drift repair. They leave the host configured as in the READMEs. */
-export function applyAndRepair({ stories, configure, checkAll, place, host }: Stage): void {
+export function defineApplyAndRepairTests({
+  stories,
+  configure,
+  checkAll,
+  place,
+  host,
+}: ScenarioFixture): void {
   const names = Object.keys(stories);
-  const packages = Object.values(stories).flatMap((story) => story.packages);
+  const packages = Object.values(stories).flatMap((scenario) => scenario.packages);
 
   test("sets up all circuits in one apply without warnings, and neither prints nor stores secrets", async () => {
     const output = await configure().apply();
@@ -141,12 +147,12 @@ export function applyAndRepair({ stories, configure, checkAll, place, host }: St
     place().follow(`circuits/${name}`),
   );
 
-  test.each(titled(findEngines()))("%s plans no changes", exhaustive, async (_, { program }) => {
+  test.each(withTitles(findEngines()))("%s plans no changes", exhaustive, async (_, { program }) => {
     await place().expectSettled(`-engine=${program}`);
   });
 }
 
-export function upgradeAndRemove({ stories, configure, checkAll, place }: Stage): void {
+export function defineUpgradeAndRemovalTests({ stories, configure, checkAll, place }: ScenarioFixture): void {
   test("changed variables take effect", async () => {
     const edits = Object.entries(stories).map(([name, { upgrade }]) => [name, upgrade]);
     await configure(Object.fromEntries(edits)).apply();

@@ -9,7 +9,7 @@ import { expect } from "vitest";
 import { cacheDirectory } from "../../support/lab/base.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 
-async function installedFrom(host: LabHost, sources: readonly string[]) {
+async function listInstalledPackages(host: LabHost, sources: readonly string[]) {
   const listing = await host.must(
     "dpkg-query -Wf '${source:Package} ${Package} ${Version} ${Architecture}\\n'",
   );
@@ -32,15 +32,16 @@ export async function upgradePackages(
   sources: readonly string[],
   conffiles: "confold" | "confnew",
 ): Promise<void> {
-  const packages = await installedFrom(host, sources);
+  const packages = await listInstalledPackages(host, sources);
   expect(new Set(packages.map(({ source }) => source))).toEqual(new Set(sources));
   const round = Number(/\+lab(\d+)$/.exec(packages[0]!.version)?.[1] ?? 0) + 1;
   const suffix = `+lab${round}`;
   const exactVersions = packages.map(({ original }) => `s/(= ${original})/(= ${original}${suffix})/g`);
   for (const { name, file } of packages) {
     // The packages of the base image are not in the hosts' repository.
-    const ofBase = join(cacheDirectory(), "debs", file);
-    if (existsSync(ofBase)) await host.must(`cat >/srv/lab-apt/${file}`, readFileSync(ofBase));
+    const baseImagePackage = join(cacheDirectory(), "debs", file);
+    if (existsSync(baseImagePackage))
+      await host.must(`cat >/srv/lab-apt/${file}`, readFileSync(baseImagePackage));
     await host.must(`set -e; mkdir -p /srv/upgrade; cd /srv/upgrade
       dpkg-deb -R /srv/lab-apt/${file} tree
       sed -i '/^Version:/s/$/${suffix}/; ${exactVersions.join("; ")}' tree/DEBIAN/control
@@ -50,7 +51,7 @@ export async function upgradePackages(
   await host.must(
     `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-remove -o Dpkg::Options::=--force-${conffiles} /srv/upgrade/*.deb 2>&1 && rm -r /srv/upgrade`,
   );
-  expect(await installedFrom(host, sources)).toMatchObject(
+  expect(await listInstalledPackages(host, sources)).toMatchObject(
     packages.map(({ original }) => ({ version: original + suffix })),
   );
 }

@@ -7,8 +7,8 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { type Edits, exhaustive, storyStage } from "./life-cycle.ts";
-import { labScript } from "./workplace.ts";
+import { type CallEdits, exhaustive, setUpCircuitScenarios } from "./life-cycle.ts";
+import { readLabScript } from "./workplace.ts";
 
 const podman = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "podman");
 const files = ["bin/podman", "libexec/podman/quadlet", "bin/crun", "lib/libcrun.so.0", "lib/libseccomp.so.2"];
@@ -20,7 +20,7 @@ const files = ["bin/podman", "libexec/podman/quadlet", "bin/crun", "lib/libcrun.
 const generator = '#!/bin/sh\nPODMAN=/usr/bin/podman exec /usr/libexec/podman/quadlet "$@"\n';
 
 /** A string with characters that systemd or the generator would expand, split or unquote. */
-const awkward = `100% $HOME "a b" 'c' \\n é`;
+const specialCharacters = `100% $HOME "a b" 'c' \\n é`;
 
 const settings = {
   containers: `quadlets = true
@@ -30,21 +30,21 @@ const settings = {
   // A lab host cannot delegate control groups.
   ports: `options = ["--cgroups=disabled"]
     networks    = ["backend"]
-    environment = { TEXT = ${JSON.stringify(awkward)} }
-    command     = ["/bin/busybox", "sh", "-c", "trap exit TERM; echo -n \\"$1\\" >/argument; /bin/busybox httpd -f & wait", "sh", ${JSON.stringify(awkward)}]
+    environment = { TEXT = ${JSON.stringify(specialCharacters)} }
+    command     = ["/bin/busybox", "sh", "-c", "trap exit TERM; echo -n \\"$1\\" >/argument; /bin/busybox httpd -f & wait", "sh", ${JSON.stringify(specialCharacters)}]
     ports`,
 };
 
 const get = (path: string) => `timeout 5 busybox wget -qO- http://127.0.0.1:3000/${path}`;
 const variable = (name: string) =>
   `podman --log-level=error exec app /bin/busybox env | sed -n s/^${name}=//p`;
-const answers = { [get("data/file")]: "kept" };
-const runsAsUnit = { ...answers, "systemctl is-active app": "active" };
+const servesData = { [get("data/file")]: "kept" };
+const runsAsUnit = { ...servesData, "systemctl is-active app": "active" };
 
 describeLab("container_host with quadlets", { timeout: 600_000, ...exhaustive }, () => {
-  const { host, place, configure, check } = storyStage(labHosts(1), {});
+  const { host, place, configure, check } = setUpCircuitScenarios(labHosts(1), {});
 
-  async function apply(edits: Edits = {}): Promise<string> {
+  async function apply(edits: CallEdits = {}): Promise<string> {
     const output = await configure({ container_host: { ...settings, ...edits } }, ["container_host"]).apply();
     await place().expectSettled();
     return output;
@@ -55,7 +55,7 @@ describeLab("container_host with quadlets", { timeout: 600_000, ...exhaustive },
       ...Object.fromEntries(files.map((path) => [path, readFileSync(join(podman, path))])),
       "lib/systemd/system-generators/podman-system-generator": generator,
     };
-    await host().must(`engines=podman\n${labScript("container-engines.sh")}`);
+    await host().must(`engines=podman\n${readLabScript("container-engines.sh")}`);
     // This build reads its configuration from its own installation prefix.
     await host().must("ln -s /etc /usr/etc");
     for (const [path, content] of Object.entries(programs))
@@ -67,8 +67,8 @@ describeLab("container_host with quadlets", { timeout: 600_000, ...exhaustive },
     await host().must("podman exec app /bin/busybox sh -c 'echo kept >/data/file'");
     await check({
       ...runsAsUnit,
-      [get("argument")]: awkward,
-      [variable("TEXT")]: awkward,
+      [get("argument")]: specialCharacters,
+      [variable("TEXT")]: specialCharacters,
       [variable("TOKEN")]: "HUSH backup's",
     });
     const unit = await host().must("systemctl cat app");
@@ -92,7 +92,7 @@ describeLab("container_host with quadlets", { timeout: 600_000, ...exhaustive },
 
   test("keeps the volume when switching to a plain container and back to a quadlet with a new image", async () => {
     await apply({ "quadlets = true": "quadlets = false" });
-    await check({ ...answers, "systemctl is-active app": "inactive" });
+    await check({ ...servesData, "systemctl is-active app": "inactive" });
     await apply({ "web:1": "web:2" });
     await check({ ...runsAsUnit, [variable("VERSION")]: "2" });
   });

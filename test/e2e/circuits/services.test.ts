@@ -4,19 +4,19 @@
  */
 import type { AddressInfo } from "node:net";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import {
-  applyAndRepair,
-  type Edits,
+  type CallEdits,
+  type CircuitScenario,
+  defineApplyAndRepairTests,
+  defineUpgradeAndRemovalTests,
   exhaustive,
-  type Story,
   secrets,
-  storyStage,
-  upgradeAndRemove,
+  setUpCircuitScenarios,
 } from "./life-cycle.ts";
 import { startRestServer } from "./rest-server.ts";
-import { labScript } from "./workplace.ts";
+import { readLabScript } from "./workplace.ts";
 
 const sql = (query: string, port = 5432) =>
   `PGPASSWORD=HUSH-database psql -At -h 127.0.0.1 -p ${port} shop shop -c "${query}"`;
@@ -28,7 +28,7 @@ const servedCertificate =
   "openssl s_client -connect localhost:443 -servername localhost </dev/null 2>/dev/null | openssl x509";
 const servesItsFile = { [`${servedCertificate} | cmp - /etc/ssl/internal/web.crt`]: "" };
 
-const stories: Readonly<Record<string, Story>> = {
+const scenarios: Readonly<Record<string, CircuitScenario>> = {
   certificates: {
     packages: ["ca-certificates"],
     works: {
@@ -126,19 +126,19 @@ const stories: Readonly<Record<string, Story>> = {
 
 describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustive }, () => {
   const lab = labHosts(1);
-  const stage = storyStage(lab, stories);
+  const stage = setUpCircuitScenarios(lab, scenarios);
   const { host, place, configure, check } = stage;
 
   beforeAll(async () => {
     await host().must(
       "echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean; apt-get install -y curl",
     );
-    await host().must(`engines=podman\n${labScript("container-engines.sh")}`);
+    await host().must(`engines=podman\n${readLabScript("container-engines.sh")}`);
   }, 500_000);
 
-  applyAndRepair(stage);
+  defineApplyAndRepairTests(stage);
 
-  test.each([["the embedded engine", undefined] as const, ...titled(findEngines())])(
+  test.each([["the embedded engine", undefined] as const, ...withTitles(findEngines())])(
     "%s starts a stopped PostgreSQL in one apply",
     async (_, engine) => {
       await host().must("systemctl stop postgresql@15-main");
@@ -147,7 +147,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
         ...(engine ? [`-engine=${engine.program}`] : []),
       );
       expect(output).toContain("Apply complete!");
-      await check(stories.postgresql!.works);
+      await check(scenarios.postgresql!.works);
     },
   );
 
@@ -159,7 +159,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
       "Drift detected during apply",
     );
     await place().apply("-step=postgresql");
-    await check(stories.postgresql!.works);
+    await check(scenarios.postgresql!.works);
   });
 
   test("passes remote server passwords to Redis and restic without printing or storing them", async () => {
@@ -229,7 +229,7 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
     await check({ "haproxy-server status | grep -c UP$": "2" });
   });
 
-  test.each<[string, Edits, string]>([
+  test.each<[string, CallEdits, string]>([
     ["nginx", { return: "retrun" }, 'unknown directive "retrun"'],
     ["haproxy", { "8000": '8000\nbalance = "fair"' }, "balance only supports"],
     ["postgresql", { "8MB": "lots" }, 'invalid value for parameter "work_mem"'],
@@ -240,8 +240,8 @@ describeLab("ready-made circuits for services", { timeout: 600_000, ...exhaustiv
   ])("%s rejects %j and keeps running", async (name, edits, reason) => {
     const output = await configure({ [name]: edits }).run(1, "apply", "-auto-approve", `-step=${name}`);
     expect(output.replace(/[\s│]+/g, " ")).toContain(reason);
-    await check(stories[name]!.works);
+    await check(scenarios[name]!.works);
   });
 
-  upgradeAndRemove(stage);
+  defineUpgradeAndRemovalTests(stage);
 });

@@ -2,9 +2,15 @@
 import type { Socket } from "node:dgram";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { applyAndRepair, exhaustive, type Story, storyStage, upgradeAndRemove } from "./life-cycle.ts";
+import {
+  type CircuitScenario,
+  defineApplyAndRepairTests,
+  defineUpgradeAndRemovalTests,
+  exhaustive,
+  setUpCircuitScenarios,
+} from "./life-cycle.ts";
 import { startTimeServer } from "./time-server.ts";
-import { labScript } from "./workplace.ts";
+import { readLabScript } from "./workplace.ts";
 
 const login = (user: string, command: string, key = user) =>
   `ssh -i /root/${key} -o BatchMode=yes -o StrictHostKeyChecking=no -o LogLevel=error ${user}@127.0.0.1 '${command}'`;
@@ -14,7 +20,7 @@ const refused = /Permission denied \(publickey\)/;
  * Returns a script that connects to the port from a separate network namespace, which the firewall treats as another
  * machine.
  */
-const reach = (port: number) =>
+const connectFromOutside = (port: number) =>
   `ip netns exec outside busybox nc -w 1 198.51.100.1 ${port} -e true && echo open`;
 
 const preparation = `set -e
@@ -35,7 +41,7 @@ done`;
 const calendar = "systemctl show reboot-window.timer --value -p TimersCalendar";
 const upgradedVersion = "unattended-upgrade >/dev/null 2>&1; dpkg-query -W conn3x-lib";
 
-const stories: Readonly<Record<string, Story>> = {
+const scenarios: Readonly<Record<string, CircuitScenario>> = {
   users_baseline: {
     packages: ["shadow", "pam", "cron"],
     works: {
@@ -62,11 +68,11 @@ const stories: Readonly<Record<string, Story>> = {
   },
   firewall: {
     packages: ["nftables"],
-    works: { [reach(80)]: "open", [reach(9100)]: /timed out/ },
+    works: { [connectFromOutside(80)]: "open", [connectFromOutside(9100)]: /timed out/ },
     drift: "nft flush ruleset",
     upgrade: { "80, ": "", "192.0.2.0/24": "198.51.100.0/24" },
-    upgraded: { [reach(80)]: /timed out/, [reach(9100)]: "open" },
-    removed: { [reach(80)]: "open" },
+    upgraded: { [connectFromOutside(80)]: /timed out/, [connectFromOutside(9100)]: "open" },
+    removed: { [connectFromOutside(80)]: "open" },
   },
   sshd: {
     packages: ["openssh"],
@@ -122,7 +128,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
   let timeServer: Socket;
   // The host shares this machine's clock, so chrony must not set it.
-  const stage = storyStage(lab, stories, (calls) => {
+  const stage = setUpCircuitScenarios(lab, scenarios, (calls) => {
     const { address, port } = timeServer.address();
     return calls.replace(
       'ntp.example.org"]',
@@ -134,13 +140,13 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
   beforeAll(async () => {
     timeServer = await startTimeServer(host().address.replace(/\d+$/, "1"));
     await host().must(preparation);
-    await host().must(labScript("grub.sh"));
+    await host().must(readLabScript("grub.sh"));
     for (const name of ["alice", "bob"])
       place().write(`keys/${name}.pub`, await host().must(`cat /root/${name}.pub`));
   });
   afterAll(() => void timeServer.close());
 
-  applyAndRepair(stage);
+  defineApplyAndRepairTests(stage);
 
   test("rolls back an sshd change that would lock Conn3x out", async () => {
     const output = await configure({ sshd: { '["deploy"]': "[]" } }).run(
@@ -162,14 +168,14 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
       "-step=firewall",
     );
     expect(output).toContain("The change was rolled back.");
-    await check({ [reach(22)]: "open" });
+    await check({ [connectFromOutside(22)]: "open" });
     await place().apply("-step=firewall");
-    await check({ [reach(22)]: /timed out/ });
+    await check({ [connectFromOutside(22)]: /timed out/ });
     await configure({ firewall: { allow: allow.replace("[", '["anywhere", ') } }).apply("-step=firewall");
-    await check({ [reach(22)]: "open" });
+    await check({ [connectFromOutside(22)]: "open" });
   });
 
-  upgradeAndRemove(stage);
+  defineUpgradeAndRemovalTests(stage);
 
   test("reboots the host in the reboot window only if a reboot is required", exhaustive, async () => {
     await configure({}, ["unattended_upgrades"]).apply();

@@ -9,15 +9,15 @@ import { followPage } from "../../integration/cli/follow-page.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
 
-export const repository = join(import.meta.dirname, "../../..");
+export const repositoryRoot = join(import.meta.dirname, "../../..");
 
 /** Returns the contents of a host setup script in `test/support/lab`. */
-export const labScript = (name: string): string =>
-  readFileSync(join(repository, "test/support/lab", name), "utf8");
+export const readLabScript = (name: string): string =>
+  readFileSync(join(repositoryRoot, "test/support/lab", name), "utf8");
 
-export type Workplace = ReturnType<typeof workplace>;
+export type LabProject = ReturnType<typeof createLabProject>;
 
-export function workplace(directory: string, lab: Lab, variables: object = {}) {
+export function createLabProject(directory: string, lab: Lab, variables: object = {}) {
   function write(name: string, text: string): void {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);

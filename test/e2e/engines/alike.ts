@@ -5,20 +5,24 @@
 import { beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { type ChapterRecord, chapters, live, type Telling } from "./story.ts";
+import { type ConfigurationRenderer, type PhaseResult, phases, runScenario } from "./story.ts";
 
 /**
  * Defines the tests that compare the external engines with the embedded one.
  * @param how whether each engine runs the whole scenario, or the engines alternate on one state
- * @param logging renders the configuration files; the default uses no modules
+ * @param render renders the configuration files; the default uses no modules
  */
-export function describeEngines(name: string, how: "each" | "in turns", logging?: Telling): void {
+export function describeEngines(
+  name: string,
+  how: "each" | "in turns",
+  render?: ConfigurationRenderer,
+): void {
   describeLab(name, () => {
     const lab = labHosts(2);
     const engines = findEngines();
-    let embedded: readonly ChapterRecord[];
+    let embedded: readonly PhaseResult[];
     beforeAll(async () => {
-      embedded = await live(lab, () => [], logging);
+      embedded = await runScenario(lab, () => [], render);
     }, 300_000);
     const reset = () => Promise.all(lab.hosts.map((host) => host.reset()));
 
@@ -48,7 +52,7 @@ export function describeEngines(name: string, how: "each" | "in turns", logging?
     for (const { name, version, program } of how === "each" ? engines : []) {
       test(`${name} ${version} has the same plans, hosts and states`, { timeout: 300_000 }, async () => {
         await reset();
-        const other = await live(lab, () => [`-engine=${program}`], logging);
+        const other = await runScenario(lab, () => [`-engine=${program}`], render);
         for (const [index, record] of embedded.entries()) expect(other[index]).toEqual(record);
       });
     }
@@ -59,9 +63,9 @@ export function describeEngines(name: string, how: "each" | "in turns", logging?
       async () => {
         await reset();
         const options = [[], ...engines.map(({ program }) => [`-engine=${program}`])];
-        const turns = await live(lab, (chapter) => options[chapter % options.length]!, logging);
+        const turns = await runScenario(lab, (chapter) => options[chapter % options.length]!, render);
         for (const [index, record] of embedded.entries()) expect(turns[index]).toEqual(record);
-        expect(chapters.length).toBeGreaterThan(options.length);
+        expect(phases.length).toBeGreaterThan(options.length);
       },
     );
   });

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { until } from "../../support/lab/run.ts";
@@ -35,7 +35,7 @@ describeLab("conn3x -engine", () => {
     agent            = false
 `;
 
-  describe.each(titled(findEngines()))("%s", (_, { program: engine }) => {
+  describe.each(withTitles(findEngines()))("%s", (_, { program: engine }) => {
     test("uses a host address from another resource in the same plan, and handles replacement of the machine", async () => {
       const [one, two] = lab.hosts;
       const text = (machine: LabHost) =>
@@ -248,7 +248,7 @@ circuit "web" {
       );
       await one!.must("rm -f /run/began /run/ended");
       const temporary = join(directory, "tmp");
-      const { output, status } = await interrupted(engine, temporary, async () =>
+      const { output, status } = await runInterruptedApply(engine, temporary, async () =>
         until("the command runs", 30, async () => (await one!.exec("test -e /run/began")).status === 0),
       );
       expect(status, output).toBe(1);
@@ -267,7 +267,7 @@ circuit "web" {
 });
 
 /** Starts an apply and sends it SIGINT once `ready` resolves. */
-async function interrupted(engine: string, temporary: string, ready: () => Promise<unknown>) {
+async function runInterruptedApply(engine: string, temporary: string, ready: () => Promise<unknown>) {
   mkdirSync(temporary);
   const child = spawn(process.execPath, [program, "apply", "-auto-approve", `-engine=${engine}`], {
     cwd: directory,

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
@@ -63,7 +63,7 @@ output "found" {
 
 const engines = [
   ["the embedded engine", "embedded"],
-  ...titled(findEngines()).map(([title, engine]) => [title, engine.program]),
+  ...withTitles(findEngines()).map(([title, engine]) => [title, engine.program]),
 ];
 
 describeLab("data sources", () => {

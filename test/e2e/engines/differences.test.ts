@@ -9,8 +9,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
-import { actionOf } from "../../engines/json.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
+import { findPlannedAction } from "../../engines/json.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { until } from "../../support/lab/run.ts";
@@ -52,7 +52,7 @@ ${steps}
   }
 `;
 
-  describe.each(titled(findEngines()))("%s", (_, engine) => {
+  describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     /** Compiles the steps and returns a workspace for the standalone engine. */
     const compiled = async (steps: string) => {
       write(steps);
@@ -63,8 +63,8 @@ ${steps}
     test("standalone, -target includes the earlier steps on every host", async () => {
       const { plan } = await compiled(file("first") + file("second"));
       const planned = await plan('-target=conn3x_file.web__second["web1"]');
-      expect(actionOf(planned.plan, 'conn3x_file.web__first["web2"]')).toBe("create");
-      expect(actionOf(planned.plan, 'conn3x_file.web__second["web2"]')).toBeUndefined();
+      expect(findPlannedAction(planned.plan, 'conn3x_file.web__first["web2"]')).toBe("create");
+      expect(findPlannedAction(planned.plan, 'conn3x_file.web__second["web2"]')).toBeUndefined();
       const ours = await conn3x(
         directory,
         "plan",
@@ -196,8 +196,8 @@ ${file("after")}`);
       );
       const { plan } = openWorkspace({ engine, directory, files: {}, provider });
       const planned = (await plan()).plan;
-      expect(actionOf(planned, 'conn3x_file.web__keyed["web2/k"]')).toBe("delete");
-      expect(actionOf(planned, 'conn3x_file.web__keyed["web3/k"]')).toBe("create");
+      expect(findPlannedAction(planned, 'conn3x_file.web__keyed["web2/k"]')).toBe("delete");
+      expect(findPlannedAction(planned, 'conn3x_file.web__keyed["web3/k"]')).toBe("create");
 
       write(`${keyed}}\nremoved {\n  from = conn3x_file.web__gone["web2"]\n`);
       const embedded = await conn3x(directory, "plan");
@@ -237,7 +237,7 @@ ${file("after")}`);
       const { apply } = await compiled(file("old", "shared"));
       expect((await apply()).status).toBe(0);
       const { plan, apply: applyAgain, destroy } = await compiled(file("young", "shared"));
-      expect(actionOf((await plan()).plan, 'conn3x_file.web__old["web1"]')).toBe("delete");
+      expect(findPlannedAction((await plan()).plan, 'conn3x_file.web__old["web1"]')).toBe("delete");
       const applied = await applyAgain();
       expect(applied.stdout).toContain("2 destroyed");
       expect((await destroy()).status).toBe(0);

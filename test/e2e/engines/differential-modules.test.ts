@@ -4,6 +4,6 @@
  * @module-tag exhaustive
  */
 import { describeEngines } from "./alike.ts";
-import { inModules } from "./story.ts";
+import { renderWithModules } from "./story.ts";
 
-describeEngines("engines with modules", "in turns", inModules);
+describeEngines("engines with modules", "in turns", renderWithModules);

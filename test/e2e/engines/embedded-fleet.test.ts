@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -20,7 +20,7 @@ describeLab(
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `circuit "web" {
-${fleetBlocks(lab.lab, lab.hosts)}
+${renderHostBlocks(lab.lab, lab.hosts)}
 ${settings}
   step "${step}" {
     file {

@@ -9,7 +9,7 @@ import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -79,7 +79,10 @@ describeLab(
 
     const write = (settings: Settings): void => {
       const order = lab.hosts.map(({ name }) => `${name} = true`).join(", ");
-      const blocks = fleetBlocks(lab.lab, lab.hosts).replace('"deploy"', `"${settings.user ?? "deploy"}"`);
+      const blocks = renderHostBlocks(lab.lab, lab.hosts).replace(
+        '"deploy"',
+        `"${settings.user ?? "deploy"}"`,
+      );
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `locals {\n  order = { ${order} }\n}\n${circuit(blocks, settings)}`,

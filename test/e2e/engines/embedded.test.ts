@@ -1,7 +1,7 @@
 /** Runs the core workflow tests on two real hosts with the built CLI and the embedded engine. */
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { type EngineDriver, mainJob } from "../scenario.ts";
+import { defineWorkflowTests, type EngineDriver } from "../scenario.ts";
 
 const embedded: EngineDriver = {
   prepare: async () => undefined,
@@ -12,5 +12,5 @@ const embedded: EngineDriver = {
 
 describeLab("embedded engine", () => {
   const lab = labHosts(2);
-  mainJob(embedded, () => lab);
+  defineWorkflowTests(embedded, () => lab);
 });

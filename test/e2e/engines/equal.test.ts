@@ -11,15 +11,18 @@ import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { type Scene, type Story, stories } from "./stories.ts";
+import { type ScenarioPhase, type ShortScenario, shortScenarios } from "./stories.ts";
 
 describeLab("conn3x -engine, short scenarios", () => {
   const lab = labHosts(3);
   const engines = findEngines();
-  const circuit = (story: Story, scene: Scene): string =>
-    written(story, scene).replace(/\bWEB(\d)\b/g, (_, host) => lab.hosts[Number(host) - 1]!.address);
-  const hostsOf = ({ hosts = 2 }: Story) => lab.hosts.slice(0, hosts);
-  const written = (story: Story, { steps, circuit: more = story.circuit ?? "" }: Scene) => `
+  const circuit = (story: ShortScenario, scene: ScenarioPhase): string =>
+    renderCircuit(story, scene).replace(/\bWEB(\d)\b/g, (_, host) => lab.hosts[Number(host) - 1]!.address);
+  const hostsOf = ({ hosts = 2 }: ShortScenario) => lab.hosts.slice(0, hosts);
+  const renderCircuit = (
+    story: ShortScenario,
+    { steps, circuit: more = story.circuit ?? "" }: ScenarioPhase,
+  ) => `
 provider "conn3x" {
   ssh {
     private_key_file = "${lab.lab.keyFile}"
@@ -42,10 +45,10 @@ ${hostsOf(story)
   }
 ${steps}}
 `;
-  const look =
+  const snapshotScript =
     "cd /srv/case && find . -type f -o -type l | sort | while read -r f; do stat -c '%N %a %U' $f; cat $f; echo; done";
 
-  async function live(story: Story, options: readonly string[]) {
+  async function runScenario(story: ShortScenario, options: readonly string[]) {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-story-"));
     const records = [];
     const hosts = hostsOf(story);
@@ -54,7 +57,7 @@ ${steps}}
       await onAll(`rm -rf /srv/case; { ${story.clear ?? ":"}; } >&2`);
       for (const [name, text] of Object.entries(story.files ?? {}))
         writeFileSync(join(directory, name), text);
-      for (const scene of story.scenes) {
+      for (const scene of story.phases) {
         writeFileSync(join(directory, "main.circuit.hcl"), circuit(story, scene));
         if (scene.before !== undefined) await onAll(scene.before);
         const down = hosts.filter((_, i) => scene.down?.includes(`web${i + 1}`));
@@ -64,11 +67,13 @@ ${steps}}
         await Promise.all(down.map((host) => host.mend()));
         records.push({
           status,
-          shown: scene.saysOtherwise ? [] : shown(output),
+          shown: scene.outputDiffers ? [] : normalizeOutput(output),
           hosts: await Promise.all(
-            hosts.map(async (host) => (await host.exec(`${look}; ${story.look ?? ":"}`)).stdout),
+            hosts.map(
+              async (host) => (await host.exec(`${snapshotScript}; ${story.snapshotScript ?? ":"}`)).stdout,
+            ),
           ),
-          state: stateOf(directory),
+          state: readNormalizedState(directory),
         });
       }
       return records;
@@ -77,11 +82,11 @@ ${steps}}
     }
   }
 
-  describe.each(stories.map((story) => [story.name, story] as const))("%s", (_, story) => {
+  describe.each(shortScenarios.map((story) => [story.name, story] as const))("%s", (_, story) => {
     test.skipIf(engines.length === 0)("is the same with every engine", { timeout: 600_000 }, async () => {
-      const embedded = await live(story, []);
+      const embedded = await runScenario(story, []);
       for (const { program, name } of engines) {
-        const other = await live(story, [`-engine=${program}`]);
+        const other = await runScenario(story, [`-engine=${program}`]);
         for (const [scene, record] of embedded.entries())
           expect.soft(other[scene], `${name}, scene ${scene + 1}`).toEqual(record);
       }
@@ -89,14 +94,14 @@ ${steps}}
   });
 });
 
-const plain = (output: string): string => output.replace(/"[0-9a-f]{16}"/g, '"REVISION"').trim();
+const maskRevisions = (output: string): string => output.replace(/"[0-9a-f]{16}"/g, '"REVISION"').trim();
 
 /**
  * Splits the output into sorted paragraphs and drops progress lines, whose timing differs between engines. Sorting is
  * necessary because external engines do not report the order of steps that are no longer configured.
  */
-const shown = (output: string): readonly string[] =>
-  plain(output)
+const normalizeOutput = (output: string): readonly string[] =>
+  maskRevisions(output)
     .replace(
       /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on \S+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not applied: .*))$/gm,
       "",
@@ -105,7 +110,7 @@ const shown = (output: string): readonly string[] =>
     .map((paragraph) => paragraph.trim())
     .sort();
 
-interface StoredText {
+interface StateJson {
   readonly outputs: unknown;
   readonly resources: readonly {
     readonly instances: readonly {
@@ -116,11 +121,11 @@ interface StoredText {
 }
 
 /** Reads the state and masks its random values. */
-function stateOf(directory: string): unknown {
+function readNormalizedState(directory: string): unknown {
   const path = join(directory, "terraform.tfstate");
   if (!existsSync(path)) return undefined;
-  const text = plain(readFileSync(path, "utf8"));
-  const { outputs, resources } = JSON.parse(text) as StoredText;
+  const text = maskRevisions(readFileSync(path, "utf8"));
+  const { outputs, resources } = JSON.parse(text) as StateJson;
   return {
     outputs,
     resources: resources.map(({ instances, ...resource }) => ({

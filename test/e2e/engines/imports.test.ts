@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 import { readState } from "./story.ts";
 
 const program = bundledProgram();
@@ -105,7 +105,7 @@ import {
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `circuit "web" {
-${fleetBlocks(lab.lab, lab.hosts)}
+${renderHostBlocks(lab.lab, lab.hosts)}
   step "other" {
     file {
       path    = "/srv/other"

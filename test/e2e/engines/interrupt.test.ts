@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { until } from "../../support/lab/run.ts";
 import { conn3x } from "../conn3x.ts";
@@ -27,7 +27,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Lists the processes whose working directory is the test directory: the CLI, the engine and their children. */
-function workingThere(): readonly string[] {
+function listTestProcesses(): readonly string[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .flatMap((pid) => {
@@ -40,16 +40,16 @@ function workingThere(): readonly string[] {
     });
 }
 
-interface Ended {
+interface ExitResult {
   readonly status: number | null;
   readonly output: string;
 }
 
 /** Starts an apply and sends each signal as soon as its condition is true. */
-async function interrupted(
+async function runInterruptedApply(
   engine: string,
   signals: readonly { readonly signal: NodeJS.Signals; readonly when: () => Promise<boolean> | boolean }[],
-): Promise<Ended> {
+): Promise<ExitResult> {
   const child = spawn(process.execPath, [program, "apply", "-auto-approve", `-engine=${engine}`], {
     cwd: directory,
     env: { ...process.env, TMPDIR: join(directory, "tmp") },
@@ -103,17 +103,17 @@ circuit "web" {
       ({ name }: { name: string }) => name,
     );
   const nothingLeft = async () => {
-    await until("all processes have exited", 10, () => workingThere().length === 0);
+    await until("all processes have exited", 10, () => listTestProcesses().length === 0);
     expect(existsSync(join(directory, ".terraform.tfstate.lock.info"))).toBe(false);
   };
 
-  describe.each(titled(findEngines()))("%s", (_, { program: engine }) => {
+  describe.each(withTitles(findEngines()))("%s", (_, { program: engine }) => {
     beforeEach(() => lab.hosts[0]!.must("pkill -x sleep; rm -f /run/began /srv/first"));
 
     test("a second Ctrl-C aborts a slow step and saves the completed steps in the state", async () => {
       // The step outlasts the test's timeout, so the run must not wait for it.
       write(web("touch /run/began; sleep 300"));
-      const { status, output } = await interrupted(engine, [
+      const { status, output } = await runInterruptedApply(engine, [
         { signal: "SIGINT", when: began },
         { signal: "SIGINT", when: () => true },
       ]);
@@ -137,22 +137,22 @@ resource "terraform_data" "slow" {
   }
 }
 `);
-      const { status, output } = await interrupted(engine, [
+      const { status, output } = await runInterruptedApply(engine, [
         { signal: "SIGINT", when: () => existsSync(join(directory, "began")) },
         { signal: "SIGINT", when: () => true },
       ]);
       expect(status, output).toBe(1);
-      await until("all processes have exited", 10, () => workingThere().length === 0);
+      await until("all processes have exited", 10, () => listTestProcesses().length === 0);
     });
 
     test("the engine exits when conn3x is killed", async () => {
       write(web("touch /run/began; sleep 20"));
-      await interrupted(engine, [{ signal: "SIGKILL", when: began }]);
-      await until("all processes have exited", 30, () => workingThere().length === 0);
+      await runInterruptedApply(engine, [{ signal: "SIGKILL", when: began }]);
+      await until("all processes have exited", 30, () => listTestProcesses().length === 0);
       expect(readdirSync(join(directory, "tmp"))).toHaveLength(1);
       // The lock was released, so the next apply completes the remaining work.
       write(web("true"));
-      const rest = await interrupted(engine, []);
+      const rest = await runInterruptedApply(engine, []);
       expect(rest.status, rest.output).toBe(0);
       expect(readdirSync(join(directory, "tmp"))).toEqual([]);
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);

@@ -11,9 +11,9 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
-import { planIn } from "./story.ts";
+import { extractPlan } from "./story.ts";
 
-interface Wishes {
+interface CircuitParameters {
   readonly version?: string;
   /** `a` and `b` are environment variables of the step `job`. */
   readonly a?: string;
@@ -24,7 +24,7 @@ interface Wishes {
 const circuit = (
   lab: Lab,
   host: LabHost,
-  { version = "1", a = "1", b = "1", guarded = "g" }: Wishes,
+  { version = "1", a = "1", b = "1", guarded = "g" }: CircuitParameters,
 ): string => `
 circuit "web" {
   hosts = {
@@ -86,24 +86,28 @@ circuit "web" {
 const config = 'conn3x_file.web__config["web1"]';
 const witness = 'conn3x_command.web__witness["web1"]';
 
-interface Chapter {
+interface Phase {
   readonly name: string;
-  readonly wishes: Wishes;
+  readonly parameters: CircuitParameters;
   readonly options?: readonly string[];
 }
 
-const moved: Wishes = { version: "2" };
-const chapters: readonly Chapter[] = [
-  { name: "create", wishes: {} },
-  { name: "nothing to do", wishes: {} },
-  { name: "another path", wishes: moved },
-  { name: "an ignored element changes", wishes: { ...moved, b: "2" } },
-  { name: "another element changes", wishes: { ...moved, a: "2", b: "2" } },
-  { name: "-replace is given twice", wishes: moved, options: [`-replace=${config}`, `-replace=${witness}`] },
-  { name: "a protected file is replaced", wishes: { ...moved, guarded: "other" } },
+const moved: CircuitParameters = { version: "2" };
+const phases: readonly Phase[] = [
+  { name: "create", parameters: {} },
+  { name: "nothing to do", parameters: {} },
+  { name: "another path", parameters: moved },
+  { name: "an ignored element changes", parameters: { ...moved, b: "2" } },
+  { name: "another element changes", parameters: { ...moved, a: "2", b: "2" } },
+  {
+    name: "-replace is given twice",
+    parameters: moved,
+    options: [`-replace=${config}`, `-replace=${witness}`],
+  },
+  { name: "a protected file is replaced", parameters: { ...moved, guarded: "other" } },
 ];
 
-interface Record {
+interface PhaseResult {
   readonly plan: readonly string[];
   readonly statuses: readonly number[];
   readonly host: string;
@@ -113,17 +117,18 @@ interface Record {
  * Removes the note that the old object is kept. The embedded engine detects this during the plan, other engines only
  * during the apply.
  */
-const withoutKept = (line: string): string => line.replace(/; the old object stays on the host \(.*\)$/, "");
+const stripKeepNote = (line: string): string =>
+  line.replace(/; the old object stays on the host \(.*\)$/, "");
 
-async function live(
+async function runPhases(
   lab: Lab,
   host: LabHost,
   engine: readonly string[],
-): Promise<ReadonlyMap<string, Record>> {
+): Promise<ReadonlyMap<string, PhaseResult>> {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-lifecycle-"));
-  const records = new Map<string, Record>();
+  const records = new Map<string, PhaseResult>();
   try {
-    for (const { name, wishes, options = [] } of chapters) {
+    for (const { name, parameters: wishes, options = [] } of phases) {
       writeFileSync(join(directory, "main.circuit.hcl"), circuit(lab, host, wishes));
       const applied = await conn3x(
         directory,
@@ -134,9 +139,9 @@ async function live(
         ...options,
         ...engine,
       );
-      const { plan, planStatus } = planIn(applied.output);
+      const { plan, planStatus } = extractPlan(applied.output);
       records.set(name, {
-        plan: plan.map(withoutKept),
+        plan: plan.map(stripKeepNote),
         statuses: [planStatus, applied.status],
         host: await host.must(
           "ls /srv/life; cat /srv/seen /srv/jobs; ls /srv/g* /srv/other 2>/dev/null || true",
@@ -154,11 +159,11 @@ describeLab("lifecycle", () => {
   const engines = [{ name: "embedded", options: [] as readonly string[] }].concat(
     findEngines().map(({ name, program }) => ({ name, options: [`-engine=${program}`] })),
   );
-  const records = new Map<string, ReadonlyMap<string, Record>>();
+  const records = new Map<string, ReadonlyMap<string, PhaseResult>>();
   beforeAll(async () => {
     const [host] = lab.hosts;
     for (const { name, options } of engines) {
-      records.set(name, await live(lab.lab, host!, options));
+      records.set(name, await runPhases(lab.lab, host!, options));
       await host!.reset();
     }
   }, 600_000);

@@ -67,7 +67,7 @@ circuit "${circuit}" {
   }
 
   /** Returns the inodes and timestamps of the managed files, and the length of the service's log. */
-  const look = () =>
+  const snapshotHost = () =>
     lab.hosts[0].must(
       "stat -c '%n %i %z %y' /etc/lab-web/config /srv/moves-a /srv/moves-b; wc -l </run/lab-web/log",
     );
@@ -81,7 +81,7 @@ circuit "${circuit}" {
     (from) => `moved {\n  from = ${from}\n  to = module.site.${from}\n}\n`,
   );
 
-  const stories: readonly (readonly [string, () => Readonly<Record<string, string>>])[] = [
+  const cases: readonly (readonly [string, () => Readonly<Record<string, string>>])[] = [
     [
       "renaming a step",
       () => ({
@@ -117,7 +117,7 @@ circuit "${circuit}" {
 
   for (const engine of ["", ...findEngines().map((one) => one.program)]) {
     const options = engine === "" ? [] : [`-engine=${engine}`];
-    test.each(stories)(
+    test.each(cases)(
       `%s (${engine === "" ? "embedded" : engine.split("/").at(-1)})`,
       { timeout: 120_000 },
       async (_, files) => {
@@ -132,7 +132,7 @@ circuit "${circuit}" {
           write({ "main.circuit.hcl": circuit(old, "") });
           const made = await program.run(directory, ["apply", "-auto-approve", "-format=resources"]);
           expect(made.output).toContain("Apply complete! 4 created");
-          const before = await look();
+          const before = await snapshotHost();
           write(files());
           const planned = await program.run(directory, [
             "plan",
@@ -147,7 +147,7 @@ circuit "${circuit}" {
             status: 0,
             output: expect.stringContaining("Apply complete! 0 of 1 host changed."),
           });
-          expect(await look()).toBe(before);
+          expect(await snapshotHost()).toBe(before);
           expect(await program.run(directory, ["plan", "-detailed-exitcode"])).toMatchObject({ status: 0 });
           await program.run(directory, ["destroy", "-auto-approve", ...options]);
         } finally {

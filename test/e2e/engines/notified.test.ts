@@ -11,7 +11,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
 
-interface Wishes {
+interface CircuitParameters {
   /** Settings of the steps `a` and `good`. */
   readonly a: string;
   readonly good: string;
@@ -21,7 +21,7 @@ interface Wishes {
   readonly command: string;
 }
 
-const circuit = (login: string, { a, good, when, command }: Wishes): string => `circuit "c" {
+const circuit = (login: string, { a, good, when, command }: CircuitParameters): string => `circuit "c" {
 ${login}
   step "a" {
     when = ${when}
@@ -64,18 +64,22 @@ ${["a", "good", "once"]
 `;
 
 const path = (name: string): string => `path = "/srv/notified/${name}-\${host.name}"`;
-const first: Wishes = {
+const first: CircuitParameters = {
   a: `${path("a")}\n      content = "x"\n      owner = "root"\n      mode = "0644"`,
   good: `${path("good")}\n      content = "x"`,
   when: true,
   command: "true",
 };
-const otherWords: Wishes = {
+const equivalentSettings: CircuitParameters = {
   ...first,
   a: `${path("a").replace("notified/", "notified//")}\n      content_base64 = "eA=="\n      owner = "0"\n      mode = "644"`,
   good: `${path("good")}\n      secret_content = "x"\n      follow = false`,
 };
-const edited: Wishes = { ...otherWords, good: `${path("good")}\n      content = "y"`, command: "false" };
+const edited: CircuitParameters = {
+  ...equivalentSettings,
+  good: `${path("good")}\n      content = "y"`,
+  command: "false",
+};
 
 for (const { name, version, program } of findEngines()) {
   describeLab(`handlers under ${name} ${version}`, () => {
@@ -92,7 +96,7 @@ for (const { name, version, program } of findEngines()) {
   }`;
       const directory = mkdtempSync(join(tmpdir(), "conn3x-notified-"));
       const run = async (...args: readonly string[]) => conn3x(directory, ...args, `-engine=${program}`);
-      const ran = async (wishes: Wishes, status = 0): Promise<readonly string[]> => {
+      const ran = async (wishes: CircuitParameters, status = 0): Promise<readonly string[]> => {
         writeFileSync(join(directory, "main.circuit.hcl"), circuit(login, wishes));
         await host.must("rm -f /srv/notified.ran; : >/srv/notified.ran");
         const applied = await run("apply", "-auto-approve");
@@ -102,7 +106,7 @@ for (const { name, version, program } of findEngines()) {
       await host.must("rm -rf /srv/notified; mkdir /srv/notified");
       try {
         expect(await ran(first)).toEqual(["a h1", "a h2", "good h1", "good h2", "once h1"]);
-        expect(await ran(otherWords)).toEqual([]);
+        expect(await ran(equivalentSettings)).toEqual([]);
         // External engines do not support ignore_errors, so the handlers wait until the failed step succeeds.
         expect(await ran(edited, 1)).toEqual([]);
         expect(await host.must("cat /srv/notified/good-h1 /srv/notified/good-h2")).toBe("yy");

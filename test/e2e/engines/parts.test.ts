@@ -5,19 +5,19 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { webSite } from "./web.ts";
+import { createWebFixture } from "./web.ts";
 
 describeLab("conn3x -engine, commands", () => {
   const lab = labHosts(2);
-  const { directory, write, hosts, login, web, plain } = webSite(lab);
+  const { directory, write, hosts, login, web, plain } = createWebFixture(lab);
   /** Lists the files in the directory with their modification times. */
   const files = () =>
     readdirSync(directory()).map((name) => `${name} ${statSync(join(directory(), name)).mtimeMs}`);
 
-  describe.each(titled(findEngines()))("%s", (_, { program, name }) => {
+  describe.each(withTitles(findEngines()))("%s", (_, { program, name }) => {
     const engine = `-engine=${program}`;
     const withEngine = (...args: readonly string[]) => conn3x(directory(), ...args, engine);
 

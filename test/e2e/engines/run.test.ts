@@ -2,13 +2,13 @@
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { mainJob } from "../scenario.ts";
+import { defineWorkflowTests } from "../scenario.ts";
 
 for (const { name, version, program } of findEngines()) {
   describeLab(`conn3x -engine=${name}, ${version}`, () => {
     const lab = labHosts(2);
     const engine = `-engine=${program}`;
-    mainJob(
+    defineWorkflowTests(
       {
         prepare: async () => undefined,
         plan: (directory, ...options) => conn3x(directory, "plan", "-detailed-exitcode", engine, ...options),

@@ -7,13 +7,17 @@ import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { webSite } from "./web.ts";
+import { createWebFixture } from "./web.ts";
 
 /** Calls `work` for each item, with at most `atOnce` calls running concurrently. */
-async function eachOf<T>(all: readonly T[], atOnce: number, work: (one: T) => Promise<void>): Promise<void> {
+async function forEachConcurrently<T>(
+  all: readonly T[],
+  atOnce: number,
+  work: (one: T) => Promise<void>,
+): Promise<void> {
   const rest = [...all];
   const worker = async (): Promise<void> => {
     for (let one = rest.shift(); one !== undefined; one = rest.shift()) await work(one);
@@ -23,9 +27,9 @@ async function eachOf<T>(all: readonly T[], atOnce: number, work: (one: T) => Pr
 
 describeLab("conn3x -engine, selection", () => {
   const lab = labHosts(2);
-  const { directory, write, hosts, login, web, plain } = webSite(lab);
+  const { directory, write, hosts, login, web, plain } = createWebFixture(lab);
 
-  describe.each(titled(findEngines()))("%s", (_, { program }) => {
+  describe.each(withTitles(findEngines()))("%s", (_, { program }) => {
     const engine = `-engine=${program}`;
     const withEngine = (...args: readonly string[]) => conn3x(directory(), ...args, engine);
 
@@ -77,7 +81,7 @@ circuit "other" {
         }
       };
       const compare = (chosen: readonly (readonly string[])[]) =>
-        eachOf(chosen, 3, async (choice) => {
+        forEachConcurrently(chosen, 3, async (choice) => {
           const expected = await planned(choice);
           expect(await planned(choice, engine), choice.join(" ")).toEqual(expected);
         });

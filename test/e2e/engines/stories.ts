@@ -1,7 +1,7 @@
 /** @module Short scenarios that compare the engines. Each runs on up to three hosts and starts without `/srv/case`. */
 
 /** One phase of a scenario: the circuit's content, changes to the hosts, and the command to run. */
-export interface Scene {
+export interface ScenarioPhase {
   /**
    * The steps and handlers of the circuit `web`, optionally followed by top-level blocks. `WEB1` stands for the first
    * host's address.
@@ -14,20 +14,20 @@ export interface Scene {
   /** The CLI arguments. Defaults to an apply. */
   readonly command?: readonly string[];
   /** Whether the output intentionally differs between engines. */
-  readonly saysOtherwise?: boolean;
+  readonly outputDiffers?: boolean;
   /** Overrides the scenario's circuit settings for this phase. */
   readonly circuit?: string;
 }
 
-export interface Story {
+export interface ShortScenario {
   readonly name: string;
-  readonly scenes: readonly Scene[];
+  readonly phases: readonly ScenarioPhase[];
   /** Settings of the circuit. */
   readonly circuit?: string;
   /** Other files of the configuration, by name. */
   readonly files?: Readonly<Record<string, string>>;
   /** A script that prints additional host state to compare after each phase. `/srv/case` is always compared. */
-  readonly look?: string;
+  readonly snapshotScript?: string;
   /** The number of hosts. Defaults to 2. */
   readonly hosts?: number;
   /** A script that resets a host before the scenario. */
@@ -57,7 +57,7 @@ ${file("config", "config", content, "notify = [handler.reload]")}
   }
 `;
 
-interface HostWishes {
+interface HostParameters {
   readonly path?: string;
   readonly version?: string;
   readonly text?: string;
@@ -65,7 +65,7 @@ interface HostWishes {
 }
 
 /** Returns steps that together cover the common kinds. */
-const wholeHost = ({ path = "a", version = "1.0", text = "one", enabled = true }: HostWishes) => `
+const wholeHost = ({ path = "a", version = "1.0", text = "one", enabled = true }: HostParameters) => `
 ${step("package", "package", `name    = "conn3x-demo"\n      version = "${version}"`, 'on_remove = "delete"')}
 ${step("directory", "directory", `path = "/srv/case/${path}/dir"\n      mode = "0750"`)}
 ${step(
@@ -164,10 +164,10 @@ check "wise" {
   }
 `;
 
-export const stories: readonly Story[] = [
+export const shortScenarios: readonly ShortScenario[] = [
   {
     name: "import",
-    scenes: [
+    phases: [
       {
         before: "mkdir -p /srv/case; printf old >/srv/case/a; printf b >/srv/case/b",
         steps: `${file("a", "a", "new")}${file("b", "b", "b")}
@@ -188,7 +188,7 @@ import {
   {
     name: "a failing step where failures stop everything",
     circuit: 'on_failure = "stop"',
-    scenes: [
+    phases: [
       {
         before: "mkdir -p /srv/case; hostname | grep -q web1 && touch /srv/case/refuse; true",
         steps: `${step("check", "command", 'run = "test ! -e /srv/case/refuse"')}${file("a", "a", "a")}`,
@@ -201,7 +201,7 @@ import {
   },
   {
     name: "a handler that failed runs in the next apply",
-    scenes: [
+    phases: [
       { steps: handled("echo one >>/srv/case/runs", "one") },
       { steps: handled("echo two >>/srv/case/runs; false", "two") },
       { steps: handled("echo two >>/srv/case/runs; false", "two"), command: planned },
@@ -210,7 +210,7 @@ import {
   },
   {
     name: "an object that another address now manages is not deleted",
-    scenes: [
+    phases: [
       { steps: file("old", "a", "a") },
       { steps: file("young", "a", "a") },
       {
@@ -221,7 +221,7 @@ import {
   },
   {
     name: "kept objects stay on the host and are counted",
-    scenes: [
+    phases: [
       {
         before: "mkdir -p /srv/case; printf mine >/srv/case/mine",
         steps: `${file("mine", "mine", "mine")}${file("ours", "ours", "ours")}${file("kept", "kept", "kept", 'on_remove = "keep"')}`,
@@ -232,7 +232,7 @@ import {
   },
   {
     name: "moved, removed and replaced",
-    scenes: [
+    phases: [
       { steps: `${file("a", "a", "a")}${file("b", "b", "b")}${file("c", "c", "c")}` },
       {
         steps: `${file("a2", "a", "a")}${file("c", "d", "c")}
@@ -262,8 +262,9 @@ removed {
     files: { "config.tftpl": "text = ${text}\nhost = ${host}\n", asset: "asset\n" },
     clear:
       "systemctl disable -q --now lab-web; apt-get -y -q purge conn3x-demo conn3x-lib; rm -rf /etc/lab-web/config /run/lab-web/log",
-    look: "dpkg-query -W -f '${Package} ${Version} ${db:Status-Abbrev}\\n' conn3x-demo; systemctl is-active lab-web; systemctl is-enabled lab-web; cut -d' ' -f1 /run/lab-web/log | sort | uniq -c; cat /etc/lab-web/config",
-    scenes: [
+    snapshotScript:
+      "dpkg-query -W -f '${Package} ${Version} ${db:Status-Abbrev}\\n' conn3x-demo; systemctl is-active lab-web; systemctl is-enabled lab-web; cut -d' ' -f1 /run/lab-web/log | sort | uniq -c; cat /etc/lab-web/config",
+    phases: [
       { steps: wholeHost({}) },
       { steps: wholeHost({}) },
       {
@@ -281,7 +282,7 @@ removed {
   },
   {
     name: "externally managed settings and host-specific steps",
-    scenes: [
+    phases: [
       { steps: shared() },
       {
         before: "cd /srv/case; echo theirs >ignored; echo theirs >warned; echo theirs >unseen",
@@ -296,10 +297,10 @@ removed {
   {
     name: "failing conditions",
     circuit: 'on_failure = "stop"',
-    scenes: [
+    phases: [
       { steps: conditions(60) },
-      { steps: conditions(200), saysOtherwise: true },
-      { steps: conditions(70, 'self.mode == "0600"'), saysOtherwise: true },
+      { steps: conditions(200), outputDiffers: true },
+      { steps: conditions(70, 'self.mode == "0600"'), outputDiffers: true },
       { steps: conditions(40) },
     ],
   },
@@ -307,7 +308,7 @@ removed {
     name: "one of three hosts is unreachable",
     hosts: 3,
     circuit: 'on_failure = "stop"',
-    scenes: [
+    phases: [
       { steps: handled("echo one >>/srv/case/runs", "one"), down: ["web3"] },
       { steps: handled("echo one >>/srv/case/runs", "one") },
       { steps: handled("echo two >>/srv/case/runs", "two"), down: ["web2"] },

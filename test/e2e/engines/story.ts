@@ -9,13 +9,13 @@ import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
 
-export interface Stage {
+export interface LabFixture {
   readonly lab: Lab;
   readonly hosts: readonly [LabHost, LabHost];
 }
 
 /** The parameters of the circuit in one phase. */
-export interface Wishes {
+export interface CircuitParameters {
   /** The text that each host's service serves, by host name. Hosts without an entry are left out of the circuit. */
   readonly greetings: Readonly<Record<string, string>>;
   readonly pages: readonly string[];
@@ -23,21 +23,24 @@ export interface Wishes {
   readonly validate?: string;
 }
 
-interface Chapter {
+interface Phase {
   readonly name: string;
-  readonly wishes: Wishes;
+  readonly parameters: CircuitParameters;
   /** Modifies the hosts before the phase runs. */
-  readonly before?: (stage: Stage) => Promise<unknown>;
+  readonly before?: (stage: LabFixture) => Promise<unknown>;
   /** Whether to run only a plan, because a host is unreachable. */
   readonly planOnly?: boolean;
-  readonly after?: (stage: Stage) => Promise<unknown>;
+  readonly after?: (stage: LabFixture) => Promise<unknown>;
 }
 
 const first = "web1";
 const second = "web2";
-const calm: Wishes = { greetings: { [first]: "hello", [second]: "hello" }, pages: ["a", "b"] };
-const morning: Wishes = { ...calm, greetings: { ...calm.greetings, [first]: "good morning" } };
-const other: Wishes = { ...calm, greetings: { [first]: "other", [second]: "other" } };
+const initial: CircuitParameters = { greetings: { [first]: "hello", [second]: "hello" }, pages: ["a", "b"] };
+const morning: CircuitParameters = {
+  ...initial,
+  greetings: { ...initial.greetings, [first]: "good morning" },
+};
+const other: CircuitParameters = { ...initial, greetings: { [first]: "other", [second]: "other" } };
 
 /** The path of a systemd drop-in that prevents the service from starting. */
 const refusal = "/run/systemd/system/lab-web.service.d/refuse.conf";
@@ -45,40 +48,40 @@ const refuse = `mkdir -p $(dirname ${refusal}); printf '[Unit]\\nAssertPathExist
 const allow = `rm ${refusal}; systemctl daemon-reload`;
 const onBoth =
   (command: string) =>
-  ({ hosts }: Stage) =>
+  ({ hosts }: LabFixture) =>
     Promise.all(hosts.map((host) => host.must(command)));
 
-export const chapters: readonly Chapter[] = [
-  { name: "create", wishes: calm },
-  { name: "nothing to do", wishes: calm },
-  { name: "an edit for one host", wishes: morning },
+export const phases: readonly Phase[] = [
+  { name: "create", parameters: initial },
+  { name: "nothing to do", parameters: initial },
+  { name: "an edit for one host", parameters: morning },
   {
     name: "drift is reverted and triggers the handler",
-    wishes: morning,
+    parameters: morning,
     before: ({ hosts }) => hosts[1].must("echo by hand >>/etc/lab-web/config"),
   },
   {
     name: "deleted files are recreated",
-    wishes: morning,
+    parameters: morning,
     before: ({ hosts }) => hosts[0].must("rm -r /etc/lab-web/config /srv/site/a"),
   },
-  { name: "for_each keys are added and removed", wishes: { ...morning, pages: ["b", "c"] } },
+  { name: "for_each keys are added and removed", parameters: { ...morning, pages: ["b", "c"] } },
   {
     name: "a host is unreachable",
-    wishes: { ...morning, pages: ["b", "c", "d"] },
+    parameters: { ...morning, pages: ["b", "c", "d"] },
     before: ({ hosts }) => hosts[1].cut(),
     planOnly: true,
     after: ({ hosts }) => hosts[1].mend(),
   },
-  { name: "a step fails", wishes: { ...other, validate: "! grep other %s" } },
-  { name: "a handler fails", wishes: other, before: onBoth(refuse) },
-  { name: "the failed handler is still pending", wishes: other },
-  { name: "the pending handler succeeds", wishes: other, before: onBoth(allow) },
-  { name: "a host is removed", wishes: { ...calm, greetings: { [first]: "hello" } } },
+  { name: "a step fails", parameters: { ...other, validate: "! grep other %s" } },
+  { name: "a handler fails", parameters: other, before: onBoth(refuse) },
+  { name: "the failed handler is still pending", parameters: other },
+  { name: "the pending handler succeeds", parameters: other, before: onBoth(allow) },
+  { name: "a host is removed", parameters: { ...initial, greetings: { [first]: "hello" } } },
 ];
 
 /** The results of one phase that are compared between engines. */
-export interface ChapterRecord {
+export interface PhaseResult {
   readonly chapter: string;
   readonly planStatus: number;
   readonly plan: readonly string[];
@@ -91,24 +94,27 @@ export interface ChapterRecord {
 export type EngineOptions = (chapter: number) => readonly string[];
 
 /** Renders the configuration files for a phase, keyed by path. */
-export type Telling = (stage: Stage, wishes: Wishes) => Readonly<Record<string, string>>;
+export type ConfigurationRenderer = (
+  stage: LabFixture,
+  wishes: CircuitParameters,
+) => Readonly<Record<string, string>>;
 
 /** Runs the scenario. Returns one record for each phase and one for the final destroy. */
-export async function live(
-  stage: Stage,
+export async function runScenario(
+  stage: LabFixture,
   engine: EngineOptions,
-  logging: Telling = plainly,
-): Promise<readonly ChapterRecord[]> {
+  render: ConfigurationRenderer = renderWithoutModules,
+): Promise<readonly PhaseResult[]> {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-story-"));
-  const records: ChapterRecord[] = [];
+  const records: PhaseResult[] = [];
   try {
-    for (const [index, chapter] of chapters.entries()) {
-      for (const [path, text] of Object.entries(logging(stage, chapter.wishes))) {
+    for (const [index, chapter] of phases.entries()) {
+      for (const [path, text] of Object.entries(render(stage, chapter.parameters))) {
         mkdirSync(dirname(join(directory, path)), { recursive: true });
         writeFileSync(join(directory, path), text);
       }
       await chapter.before?.(stage);
-      records.push(await act(stage, directory, chapter, engine(index)));
+      records.push(await runPhase(stage, directory, chapter, engine(index)));
       await chapter.after?.(stage);
     }
     const destroyed = await conn3x(
@@ -117,13 +123,13 @@ export async function live(
       "-auto-approve",
       "-format=resources",
       "-expand",
-      ...engine(chapters.length),
+      ...engine(phases.length),
     );
     records.push({
       chapter: "destroy",
-      ...planIn(destroyed.output),
+      ...extractPlan(destroyed.output),
       applyStatus: destroyed.status,
-      hosts: await Promise.all(stage.hosts.map(look)),
+      hosts: await Promise.all(stage.hosts.map(snapshotHost)),
       state: readState(directory),
     });
     return records;
@@ -132,19 +138,19 @@ export async function live(
   }
 }
 
-async function act(
-  stage: Stage,
+async function runPhase(
+  stage: LabFixture,
   directory: string,
-  { name, planOnly }: Chapter,
+  { name, planOnly }: Phase,
   options: readonly string[],
-): Promise<ChapterRecord> {
+): Promise<PhaseResult> {
   const command = planOnly ? ["plan"] : ["apply", "-auto-approve"];
   const { status, output } = await conn3x(directory, ...command, "-format=resources", "-expand", ...options);
   return {
     chapter: name,
-    ...planIn(output),
+    ...extractPlan(output),
     applyStatus: planOnly ? undefined : status,
-    hosts: planOnly ? [] : await Promise.all(stage.hosts.map(look)),
+    hosts: planOnly ? [] : await Promise.all(stage.hosts.map(snapshotHost)),
     state: readState(directory),
   };
 }
@@ -153,7 +159,10 @@ async function act(
  * Extracts the plan from a command's output and masks its revisions. Also returns the status that
  * `plan -detailed-exitcode` would exit with.
  */
-export function planIn(output: string): { readonly planStatus: number; readonly plan: readonly string[] } {
+export function extractPlan(output: string): {
+  readonly planStatus: number;
+  readonly plan: readonly string[];
+} {
   const start = output.search(/^(?:Conn3x will perform the following|No changes)/m);
   if (start === -1) return { planStatus: 1, plan: [] };
   const [text = ""] = withoutRevisions(output.slice(start)).split(
@@ -165,7 +174,7 @@ export function planIn(output: string): { readonly planStatus: number; readonly 
 const withoutRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');
 
 /** Returns a snapshot of the managed files and the number of times that the service started and stopped. */
-async function look(host: LabHost): Promise<string> {
+async function snapshotHost(host: LabHost): Promise<string> {
   const files = "find /etc/lab-web /srv/site /srv/site.record /srv/note 2>/dev/null | sort";
   const each = 'while read -r f; do stat -c "%n %a %U %F" "$f"; test -d "$f" || cat "$f"; done';
   return host.must(`${files} | ${each}; cut -d' ' -f1 /run/lab-web/log 2>/dev/null | sort | uniq -c`);
@@ -206,7 +215,7 @@ interface Machine {
 }
 
 /** Renders the HCL entries for the circuit's `hosts` map and for the map of greetings. */
-function entriesOf({ hosts }: Stage, { greetings }: Wishes) {
+function renderHostEntries({ hosts }: LabFixture, { greetings }: CircuitParameters) {
   const members: readonly Machine[] = hosts.filter(({ name }) => name in greetings);
   return {
     hosts: members.map(
@@ -216,7 +225,7 @@ function entriesOf({ hosts }: Stage, { greetings }: Wishes) {
   };
 }
 
-const login = ({ lab }: Stage): string => `
+const login = ({ lab }: LabFixture): string => `
     user             = "deploy"
     private_key_file = "${lab.keyFile}"
     agent            = false
@@ -224,8 +233,8 @@ const login = ({ lab }: Stage): string => `
     connect_timeout  = 3
 `;
 
-const plainly: Telling = (stage, wishes) => {
-  const { hosts, texts } = entriesOf(stage, wishes);
+const renderWithoutModules: ConfigurationRenderer = (stage, wishes) => {
+  const { hosts, texts } = renderHostEntries(stage, wishes);
   return {
     "main.circuit.hcl": `
 locals {
@@ -259,8 +268,8 @@ ${steps({ greeting: "local.greeting", pages: JSON.stringify(wishes.pages), valid
  * Renders the scenario with modules. The circuit is in a `for_each` module and receives its login as a variable. A
  * second module writes the first module's output to a file.
  */
-export const inModules: Telling = (stage, wishes) => {
-  const { hosts, texts } = entriesOf(stage, wishes);
+export const renderWithModules: ConfigurationRenderer = (stage, wishes) => {
+  const { hosts, texts } = renderHostEntries(stage, wishes);
   return {
     "main.circuit.hcl": `
 locals {

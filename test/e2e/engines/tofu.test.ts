@@ -10,7 +10,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace, type RunResult, type Workspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { mainJob, type Outcome } from "../scenario.ts";
+import { type CommandOutcome, defineWorkflowTests } from "../scenario.ts";
 
 const built = join(import.meta.dirname, "../../../dist/provider/terraform-provider-conn3x");
 /** Holds a copy of the provider, so that a concurrent build cannot replace it during the tests. */
@@ -23,11 +23,11 @@ for (const engine of findEngines()) {
     const lab = labHosts(2);
     const open = (directory: string): Workspace =>
       openWorkspace({ engine, directory, files: {}, provider: { directory: providerDirectory } });
-    const outcome = async (run: Promise<RunResult>): Promise<Outcome> => {
+    const outcome = async (run: Promise<RunResult>): Promise<CommandOutcome> => {
       const { status, stdout, stderr } = await run;
       return { status, output: stdout + stderr };
     };
-    mainJob(
+    defineWorkflowTests(
       {
         prepare: async (directory) => {
           const { status, output } = await conn3x(directory, "compile");

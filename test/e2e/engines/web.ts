@@ -11,7 +11,7 @@ import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
 
 /** Registers the fixture's hooks and returns its helpers. Call it inside `describe`. */
-export function webSite(lab: { readonly lab: Lab; readonly hosts: readonly LabHost[] }) {
+export function createWebFixture(lab: { readonly lab: Lab; readonly hosts: readonly LabHost[] }) {
   let directory: string;
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-engines-"));

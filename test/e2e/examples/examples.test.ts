@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { labScript, repository, type Workplace, workplace } from "../circuits/workplace.ts";
+import { createLabProject, type LabProject, readLabScript, repositoryRoot } from "../circuits/workplace.ts";
 
 describeLab("examples", { timeout: 600_000 }, () => {
   const lab = labHosts(4);
@@ -19,44 +19,44 @@ describeLab("examples", { timeout: 600_000 }, () => {
   const page = async (address: string) =>
     (await (await fetch(`http://${address}/`, { headers: { connection: "close" } })).text()).trim();
 
-  function example(name: string, variables?: object): Workplace {
+  function example(name: string, variables?: object): LabProject {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-example-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    cpSync(join(repository, "examples", name), directory, { recursive: true });
-    return workplace(directory, lab.lab, variables);
+    cpSync(join(repositoryRoot, "examples", name), directory, { recursive: true });
+    return createLabProject(directory, lab.lab, variables);
   }
 
   test("quickstart serves its page, plans no changes with a copied module, and web adopts its nginx", async () => {
     const { address } = lab.hosts[0]!;
-    const place = example("quickstart", { hosts: hosts(1) });
-    await place.follow("examples/quickstart");
+    const project = example("quickstart", { hosts: hosts(1) });
+    await project.follow("examples/quickstart");
     expect(await page(address)).toBe("<h1>Hello from web1</h1>");
 
-    await place.run(0, "circuits", "copy", "nginx");
-    place.write("main.circuit.hcl", place.read("main.circuit.hcl").replace("conn3x//", "./modules/"));
-    await place.expectSettled();
+    await project.run(0, "circuits", "copy", "nginx");
+    project.write("main.circuit.hcl", project.read("main.circuit.hcl").replace("conn3x//", "./modules/"));
+    await project.expectSettled();
 
     await example("web", { hosts: hosts(1) }).apply();
     await expect.poll(() => page(address), { timeout: 60_000 }).toBe("<h1>web1</h1>");
-    await place.run(0, "destroy", "-auto-approve");
+    await project.run(0, "destroy", "-auto-approve");
     await expect(page(address)).rejects.toThrow();
   });
 
   test("cluster drains one host at a time without dropping a request", async () => {
     const balancer = lab.hosts[3]!;
-    const place = example("cluster", { hosts: hosts(3), balancer: balancer.address });
-    await place.apply();
+    const project = example("cluster", { hosts: hosts(3), balancer: balancer.address });
+    await project.apply();
 
     let rolling = true;
-    const answers = new Set<string>();
+    const responses = new Set<string>();
     async function browse(): Promise<void> {
-      for (; rolling; await setTimeout(50)) answers.add(await page(balancer.address).catch(String));
+      for (; rolling; await setTimeout(50)) responses.add(await page(balancer.address).catch(String));
     }
-    const rollout = place.apply("-var", "release=2").finally(() => {
+    const rollout = project.apply("-var", "release=2").finally(() => {
       rolling = false;
     });
     await Promise.all([rollout, browse()]);
-    expect([...answers].filter((answer) => !/^shop [12] on web\d$/.test(answer))).toEqual([]);
+    expect([...responses].filter((response) => !/^shop [12] on web\d$/.test(response))).toEqual([]);
 
     const log = await balancer.must("journalctl --sync; journalctl -o cat -u haproxy _TRANSPORT=stdout");
     const events = [...log.matchAll(/shop\/(web\d) is (going DOWN for maintenance|UP\/READY)/g)];
@@ -71,21 +71,21 @@ describeLab("examples", { timeout: 600_000 }, () => {
   });
 
   test("split-fleet keeps each region in its own state", async () => {
-    const place = example("split-fleet");
+    const project = example("split-fleet");
     const addresses = Object.values(hosts(2));
-    place.write(
+    project.write(
       "inventory.ini",
-      place.read("inventory.ini").replace(/10\.0\.1\.\d/g, () => addresses.shift()!),
+      project.read("inventory.ini").replace(/10\.0\.1\.\d/g, () => addresses.shift()!),
     );
     for (const region of ["east", "west"]) {
-      workplace(join(place.directory, region), lab.lab);
-      await place.run(0, `-chdir=${region}`, "apply", "-auto-approve");
+      createLabProject(join(project.directory, region), lab.lab);
+      await project.run(0, `-chdir=${region}`, "apply", "-auto-approve");
     }
     expect(await onHosts(2, "cat /etc/region")).toEqual(["web1 in east", "web2 in west"]);
-    expect(place.read("east/terraform.tfstate")).not.toContain("web2");
+    expect(project.read("east/terraform.tfstate")).not.toContain("web2");
   });
 
-  describe.each(titled(findEngines()))("%s", (_, engine) => {
+  describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     test("new-hosts plans with unknown addresses and configures the hosts in the same apply", async () => {
       await onHosts(2, "rm -f /etc/peers");
       await example("new-hosts", { hosts: hosts(2) }).apply(`-engine=${engine.program}`);
@@ -94,29 +94,29 @@ describeLab("examples", { timeout: 600_000 }, () => {
 
     test("plain-opentofu and its ready-made circuit can be applied without the Conn3x CLI", async () => {
       await onHosts(1, "rm -f /etc/motd /etc/cron.allow");
-      const place = example("plain-opentofu", { hosts: hosts(1) });
-      await place.run(0, "compile");
-      const provider = { directory: join(repository, "dist/provider") };
-      const workspace = openWorkspace({ engine, files: {}, directory: place.directory, provider });
+      const project = example("plain-opentofu", { hosts: hosts(1) });
+      await project.run(0, "compile");
+      const provider = { directory: join(repositoryRoot, "dist/provider") };
+      const workspace = openWorkspace({ engine, files: {}, directory: project.directory, provider });
       // The provider has a development override, so `get` can replace `init`: only the modules need installing.
       expect(await workspace.run(["get"])).toMatchObject({ status: 0, stderr: "" });
       expect(await workspace.apply()).toMatchObject({ status: 0, stderr: "" });
       expect(await onHosts(1, "cat /etc/motd /etc/cron.allow")).toEqual([
         "web1 is managed with OpenTofu.\ndeploy\nroot",
       ]);
-      await place.expectSettled();
+      await project.expectSettled();
     });
   });
 
   test("kernel-reboot adds a kernel argument and removes it, rebooting each time", async () => {
-    await onHosts(1, labScript("grub.sh"));
-    const place = example("kernel-reboot", { hosts: hosts(1) });
-    await place.apply();
+    await onHosts(1, readLabScript("grub.sh"));
+    const project = example("kernel-reboot", { hosts: hosts(1) });
+    await project.apply();
     expect(await onHosts(1, "cat /proc/cmdline")).toEqual([
       "linux /vmlinuz ro console=tty0 transparent_hugepage=never quiet",
     ]);
-    await place.expectSettled();
-    await place.apply("-var", "arguments=[]");
+    await project.expectSettled();
+    await project.apply("-var", "arguments=[]");
     expect(await onHosts(1, "xargs </proc/cmdline")).toEqual(["linux /vmlinuz ro console=tty0 quiet"]);
   });
 });

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { whyNoLab } from "../../support/lab/available.ts";
+import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 
@@ -21,7 +21,7 @@ describeLab("a limit of 64 open files", () => {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-few-"));
   afterAll(() => rmSync(directory, { recursive: true }));
   beforeAll(async () => {
-    if (whyNoLab() !== undefined) return;
+    if (checkLabRequirements() !== undefined) return;
     const many = "mkdir -m 777 /srv/many; printf 'MaxStartups 400\\n' >/etc/ssh/sshd_config.d/zz-test.conf";
     await lab.hosts[0].must(`${many}; systemctl restart ssh`);
   });

@@ -11,7 +11,7 @@ export const managedPaths = "/srv/interrupted";
 type Target = Pick<LabHost, "name" | "address" | "hostKey"> & { readonly port: number };
 
 /** Renders the `hosts` argument and the `ssh` block that connect a circuit to lab hosts. */
-export function fleetBlocks(lab: Lab, hosts: readonly Target[]): string {
+export function renderHostBlocks(lab: Lab, hosts: readonly Target[]): string {
   const entries = hosts.map(({ name, address, port, hostKey }) => {
     const location = `address = "${address}"${port === 22 ? "" : `, port = ${port}`}`;
     return `    ${name} = { ${location}, host_key = "${hostKey}" }\n`;
@@ -39,7 +39,7 @@ export function interruptedCircuit(lab: Lab, hosts: readonly LabHost[], text: st
   }
 `;
   return `circuit "web" {
-${fleetBlocks(lab, hosts)}
+${renderHostBlocks(lab, hosts)}
   step "place" {
     directory {
       path = "/srv/interrupted"
@@ -64,7 +64,7 @@ ${notes.slice(2).map(note).join("")}
 `;
 }
 
-export interface Seen {
+export interface HostSnapshot {
   readonly config: string;
   /** The configuration that the service read when it last started. */
   readonly served: string;
@@ -73,7 +73,7 @@ export interface Seen {
   readonly invocation: string;
 }
 
-export async function see(host: LabHost): Promise<Seen> {
+export async function snapshotHost(host: LabHost): Promise<HostSnapshot> {
   const cat = (path: string) => host.must(`cat ${path} 2>/dev/null || true`);
   const [config, served, invocation, ...found] = await Promise.all([
     cat("/etc/lab-web/config"),
@@ -85,7 +85,7 @@ export async function see(host: LabHost): Promise<Seen> {
 }
 
 /** Lists the temporary files that Conn3x has left on the host. */
-export const leftovers = (host: LabHost): Promise<string> =>
+export const findLeftoverFiles = (host: LabHost): Promise<string> =>
   host.must(
     "find / /tmp /run /dev/shm -xdev -name '*conn3x*' -newer /etc/hostname -not -path '/proc/*' -not -path '/srv/lab-apt/*' -not -path '/var/log/*' 2>/dev/null || true",
   );

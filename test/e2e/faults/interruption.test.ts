@@ -25,7 +25,13 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { bundledProgram } from "../bundled.ts";
-import { interruptedCircuit, leftovers, managedPaths, type Seen, see } from "./interrupted-circuit.ts";
+import {
+  findLeftoverFiles,
+  type HostSnapshot,
+  interruptedCircuit,
+  managedPaths,
+  snapshotHost,
+} from "./interrupted-circuit.ts";
 
 const kills = Number(process.env.CONN3X_KILLS ?? 6);
 /** The timeout in milliseconds grows with the number of rounds and allows for a busy machine. */
@@ -38,7 +44,7 @@ interface Fleet {
 }
 
 /** Returns helpers for a configuration directory whose circuit is rewritten in each round. */
-function roundsIn(directory: string, fleet: () => Fleet) {
+function createRounds(directory: string, fleet: () => Fleet) {
   let round = 0;
   const state = join(directory, "terraform.tfstate");
   const run = async (...args: readonly string[]) => {
@@ -58,7 +64,7 @@ function roundsIn(directory: string, fleet: () => Fleet) {
       );
       return `round ${round}`;
     },
-    seen: (): Promise<readonly Seen[]> => Promise.all(fleet().hosts.map(see)),
+    seen: (): Promise<readonly HostSnapshot[]> => Promise.all(fleet().hosts.map(snapshotHost)),
     async done(...args: readonly string[]): Promise<string> {
       const { status, output } = await run(...args);
       expect(status, output).toBe(0);
@@ -67,11 +73,11 @@ function roundsIn(directory: string, fleet: () => Fleet) {
     /** Asserts that every host is up to date, serves the new configuration, and has no temporary files. */
     async expectRight(text: string): Promise<void> {
       for (const host of fleet().hosts) {
-        const seen = await see(host);
+        const seen = await snapshotHost(host);
         expect(seen.config).toBe(`${text}\n`);
         expect(seen.served, `the handler of ${host.name} was lost`).toBe(`${text}\n`);
         expect(seen.notes).toEqual(Array(seen.notes.length).fill(`${text} on ${host.name}\n`));
-        expect(await leftovers(host)).toBe("");
+        expect(await findLeftoverFiles(host)).toBe("");
       }
       const { status, output } = await run("plan", "-detailed-exitcode");
       expect(status, output).toBe(0);
@@ -81,16 +87,16 @@ function roundsIn(directory: string, fleet: () => Fleet) {
     async expectNothing(): Promise<void> {
       for (const host of fleet().hosts) {
         expect(await host.must(`ls -d ${managedPaths} 2>/dev/null || true`)).toBe("");
-        expect(await leftovers(host)).toBe("");
+        expect(await findLeftoverFiles(host)).toBe("");
       }
     },
   };
 }
 
-type Rounds = ReturnType<typeof roundsIn>;
+type Rounds = ReturnType<typeof createRounds>;
 
 /** Starts an apply and kills it after `after` milliseconds. Asserts that the state stays readable throughout. */
-async function killedApply({ directory, state }: Rounds, after: number): Promise<void> {
+async function runKilledApply({ directory, state }: Rounds, after: number): Promise<void> {
   const child = spawn(process.execPath, [program.file, "apply", "-auto-approve"], {
     cwd: directory,
     stdio: "ignore",
@@ -122,7 +128,7 @@ for (const count of [1, 8] as const) {
     const lab = labHosts(count);
     const directory = mkdtempSync(join(tmpdir(), "conn3x-killed-"));
     afterAll(() => rmSync(directory, { recursive: true, force: true }));
-    const rounds = roundsIn(directory, () => lab);
+    const rounds = createRounds(directory, () => lab);
     const moments = Array.from({ length: kills }, () => Math.random());
 
     test("the next apply completes a killed update", async () => {
@@ -132,7 +138,7 @@ for (const count of [1, 8] as const) {
       const whole = await timed(() => rounds.done("apply", "-auto-approve"));
       for (const moment of moments) {
         const text = rounds.next();
-        await killedApply(rounds, moment * whole);
+        await runKilledApply(rounds, moment * whole);
         await rounds.done("apply", "-auto-approve");
         await rounds.expectRight(text);
       }
@@ -146,7 +152,7 @@ for (const count of [1, 8] as const) {
       await rounds.done("destroy", "-auto-approve");
       for (const [i, moment] of moments.entries()) {
         const text = rounds.next();
-        await killedApply(rounds, moment * whole);
+        await runKilledApply(rounds, moment * whole);
         if (i % 2 === 0) {
           await rounds.done("apply", "-auto-approve");
           await rounds.expectRight(text);
@@ -163,7 +169,7 @@ describeLab("another engine runs after a killed apply", { tags: ["exhaustive"] }
   const engine = findEngines().find(({ name }) => name === "tofu");
   const provider = mkdtempSync(join(tmpdir(), "conn3x-provider-"));
   const directory = mkdtempSync(join(tmpdir(), "conn3x-between-"));
-  const rounds = roundsIn(directory, () => lab);
+  const rounds = createRounds(directory, () => lab);
   beforeAll(() => {
     copyFileSync(program.provider(), join(provider, "terraform-provider-conn3x"));
   });
@@ -180,7 +186,7 @@ describeLab("another engine runs after a killed apply", { tags: ["exhaustive"] }
       const whole = await timed(() => rounds.done("apply", "-auto-approve"));
       for (let i = 0; i < kills; i++) {
         const text = rounds.next();
-        await killedApply(rounds, Math.random() * whole);
+        await runKilledApply(rounds, Math.random() * whole);
         await rounds.done("compile");
         const workspace = openWorkspace({
           engine: engine!,
@@ -208,7 +214,7 @@ describeLab("another engine runs after a killed apply", { tags: ["exhaustive"] }
 describeLab("a full disk on the controller", { tags: ["exhaustive"] }, () => {
   const lab = labHosts(2);
   const disk = mkdtempSync(join(tmpdir(), "conn3x-disk-"));
-  const rounds = roundsIn(join(disk, "fleet"), () => lab);
+  const rounds = createRounds(join(disk, "fleet"), () => lab);
   const filler = join(disk, "filler");
   beforeAll(() => {
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=400k", "tmpfs", disk]);

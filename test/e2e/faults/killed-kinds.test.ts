@@ -11,8 +11,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { commonKinds, stepsOf } from "../common-kinds.ts";
-import { fleetBlocks } from "./interrupted-circuit.ts";
+import { commonKinds, renderSteps } from "../common-kinds.ts";
+import { renderHostBlocks } from "./interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -49,11 +49,11 @@ describeLab("repeated kills", () => {
   test("lose no objects during a first apply of 20 kinds", { timeout: 600_000 }, async () => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-killed-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
-    const steps = stepsOf(commonKinds, [2]).join("");
+    const steps = renderSteps(commonKinds, [2]).join("");
     writeFileSync(
       join(directory, "main.circuit.hcl"),
       // on_failure = "stop" disables step batches, in which one kill would cover several steps.
-      `circuit "c" {\non_failure = "stop"\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
+      `circuit "c" {\non_failure = "stop"\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
     );
     const tried = new Set<string>();
     while (await killAfterWrite(directory, tried)) expect(tried.size).toBeLessThan(60);

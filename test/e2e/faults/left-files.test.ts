@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { type Relay, stallingRelay } from "../../support/lab/relay.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "./interrupted-circuit.ts";
+import { renderHostBlocks } from "./interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -30,7 +30,7 @@ describeLab("the temporary file of a killed write", () => {
   const write = (source: string) =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "left" {\n${fleetBlocks(lab.lab, [{ ...lab.hosts[0], ...relay }])}  step "image" {\n    file {\n      path   = "/srv/left/image"\n      source = "${join(directory, source)}"\n    }\n  }\n}\n`,
+      `circuit "left" {\n${renderHostBlocks(lab.lab, [{ ...lab.hosts[0], ...relay }])}  step "image" {\n    file {\n      path   = "/srv/left/image"\n      source = "${join(directory, source)}"\n    }\n  }\n}\n`,
     );
   const done = async (...args: string[]) => {
     const { status, output } = await program.run(directory, args);

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "./interrupted-circuit.ts";
+import { renderHostBlocks } from "./interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -30,7 +30,7 @@ describeLab("processes left by an interrupted run", () => {
   /** Returns a command that logs its start and end. Overlapping runs would log "begin" twice in a row. */
   const slow = (seconds: number) => `echo begin >>/root/log; sleep ${seconds}; echo end >>/root/log`;
   const write = (step: string) => {
-    const blocks = fleetBlocks(lab.lab, lab.hosts).replace(
+    const blocks = renderHostBlocks(lab.lab, lab.hosts).replace(
       "become ",
       "keepalive = 1\n    connect_timeout = 3\n    become ",
     );

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "./interrupted-circuit.ts";
+import { renderHostBlocks } from "./interrupted-circuit.ts";
 
 const program = bundledProgram();
 const odd = {
@@ -58,7 +58,7 @@ mkdir -p '/srv/o/x0 y'`);
     writeFileSync(
       join(directory, "main.circuit.hcl"),
       `circuit "odd" {
-${fleetBlocks(lab.lab, lab.hosts)}
+${renderHostBlocks(lab.lab, lab.hosts)}
   step "place" {
     directory {
       path = "/srv/o/x0 y/ı"

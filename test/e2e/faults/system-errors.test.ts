@@ -59,7 +59,7 @@ const circuit = (text: string, ssh = 'transport = "local"', address = "localhost
 const write = (...parts: Parameters<typeof circuit>): void =>
   writeFileSync(at("site/main.circuit.hcl"), circuit(...parts));
 
-interface Ended {
+interface ExitResult {
   readonly status: number | null;
   readonly output: string;
 }
@@ -69,7 +69,7 @@ function run(
   args: readonly string[],
   before: readonly string[] = [],
   env: NodeJS.ProcessEnv = {},
-): Promise<Ended> {
+): Promise<ExitResult> {
   const [command, ...rest] = [...before, process.execPath, program.file, ...args];
   const child = spawn(command!, rest, {
     cwd: at("site"),
@@ -114,16 +114,16 @@ function mount(path: string, how: "full" | "ro"): void {
     }
 }
 
-function mend(path: string, how: "full" | "ro"): void {
+function repairMount(path: string, how: "full" | "ro"): void {
   if (how === "ro") execFileSync("mount", ["-o", "remount,rw", path]);
   else rmSync(join(path, "fill"));
 }
 
 const apply = ["apply", "-auto-approve"];
-const left = (): readonly string[] =>
+const listLeftoverFiles = (): readonly string[] =>
   readdirSync(at("site")).filter((name) => /lock|journal|errored|tmp/.test(name));
 
-const why = {
+const expectedMessages = {
   full: "no space left on device. Free some disk space and try again.",
   ro: "the file system is read-only. Remount the file system read-write, or choose another directory.",
 };
@@ -138,13 +138,13 @@ describeLab("system errors on the controller", () => {
       const before = readFileSync(at("site/terraform.tfstate"));
       for (const args of [apply, ["refresh"]]) {
         const { status, output } = await run(args);
-        expect([status, output]).toEqual([1, expect.stringContaining(why[how])]);
+        expect([status, output]).toEqual([1, expect.stringContaining(expectedMessages[how])]);
         expect(output).toContain(".terraform.tfstate.lock.info could not be created");
-        expect(left()).toEqual([]);
+        expect(listLeftoverFiles()).toEqual([]);
       }
       expect(readFileSync(at("site/terraform.tfstate"))).toEqual(before);
       expect(readFileSync(at("managed/a"), "utf8")).toBe("one");
-      mend(at("site"), how);
+      repairMount(at("site"), how);
       expect(await run(apply)).toMatchObject({ status: 0 });
       expect(readFileSync(at("managed/a"), "utf8")).toBe("two");
     });
@@ -160,11 +160,11 @@ describeLab("system errors on the controller", () => {
         [["plan", `-log=${at("other/log")}`], how === "ro" ? 1 : 0],
       ] as const) {
         const ended = await run(args);
-        expect(ended).toEqual({ status, output: expect.stringContaining(why[how]) });
+        expect(ended).toEqual({ status, output: expect.stringContaining(expectedMessages[how]) });
         expect(ended.output).toContain(at("other"));
       }
       expect(readdirSync(at("other")).filter((name) => !/^(fill|log)$/.test(name))).toEqual([]);
-      expect(left()).toEqual([]);
+      expect(listLeftoverFiles()).toEqual([]);
       expect(await run(apply, [], { TMPDIR: at("other") })).toMatchObject({ status: 0 });
     });
 
@@ -182,7 +182,7 @@ describeLab("system errors on the controller", () => {
       expect(output).toContain(
         how === "full" ? "Free some disk space" : "Remount the file system read-write",
       );
-      expect(left()).toEqual([]);
+      expect(listLeftoverFiles()).toEqual([]);
     });
   });
 
@@ -219,7 +219,7 @@ describeLab("system errors on the controller", () => {
     execFileSync("chmod", ["0777", at("site")]);
     writeFileSync(at("site/terraform.tfstate"), "{}", { mode: 0o600 });
     expect(await as(["plan"])).toEqual({ status: 1, output: expect.stringContaining(right) });
-    expect(left()).toEqual([]);
+    expect(listLeftoverFiles()).toEqual([]);
   });
 
   test("reports exceeded limits on file size and open files", async () => {
@@ -231,7 +231,7 @@ describeLab("system errors on the controller", () => {
       status: 1,
       output: expect.stringContaining("Raise the file size limit (ulimit -f)"),
     });
-    expect(left()).toEqual([]);
+    expect(listLeftoverFiles()).toEqual([]);
     const cut = await run(["plan", "-out=plan"], ["prlimit", "--fsize=1000"]);
     expect(cut).toEqual({
       status: 1,
@@ -243,7 +243,7 @@ describeLab("system errors on the controller", () => {
       status: 1,
       output: expect.stringContaining("Raise the limit on open files (ulimit -n)"),
     });
-    expect(left()).toEqual([]);
+    expect(listLeftoverFiles()).toEqual([]);
     expect(await run(apply)).toMatchObject({ status: 0 });
   });
 
@@ -257,7 +257,7 @@ describeLab("system errors on the controller", () => {
     const shell = ["bash", "-c", `set -o pipefail; ${line}`, "bash"];
     const ended = await run(apply, shell);
     expect(ended.status).toBe(status);
-    expect(left()).toEqual([]);
+    expect(listLeftoverFiles()).toEqual([]);
     expect(await run(apply)).toMatchObject({ status: 0 });
     expect(readFileSync(at("managed/b"), "utf8")).toBe("one");
     if (status === 0) expect((await run(["plan"])).output).toContain("No changes");
@@ -294,7 +294,7 @@ describeLab("system errors on the controller", () => {
         /4 of 5 hosts were not read: \w+, \w+, \w+ and \w+\.|4 of 5 hosts were not read/,
       );
       expect(output).not.toContain("not read: web1");
-      expect(left()).toEqual([]);
+      expect(listLeftoverFiles()).toEqual([]);
     },
   );
 });

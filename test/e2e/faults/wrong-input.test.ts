@@ -13,12 +13,12 @@ import { conn3x } from "../conn3x.ts";
 describeLab("invalid input", () => {
   const lab = labHosts(1);
   let directory: string;
-  let strangersKey: string;
+  let unauthorizedKey: string;
 
   beforeAll(() => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-wrong-"));
-    strangersKey = join(directory, "stranger");
-    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", strangersKey]);
+    unauthorizedKey = join(directory, "stranger");
+    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", unauthorizedKey]);
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -54,7 +54,7 @@ describeLab("invalid input", () => {
     );
   };
   /** Returns an unused address in the lab network. */
-  const nobody = () => lab.hosts[0].address.replace(/\.\d+$/, ".250");
+  const unusedAddress = () => lab.hosts[0].address.replace(/\.\d+$/, ".250");
 
   /** Undoes the line wrapping of a message. */
   const flat = (text: string) => text.replace(/\s+/g, " ");
@@ -89,12 +89,12 @@ describeLab("invalid input", () => {
   test.each<[string, () => Circuit, RegExp[]]>([
     [
       "an unreachable host",
-      () => ({ address: nobody() }),
+      () => ({ address: unusedAddress() }),
       [/Host is unreachable/, /connect_timeout|Failed to connect|unreachable|no route/i],
     ],
     [
       "a refused login",
-      () => ({ keyFile: strangersKey }),
+      () => ({ keyFile: unauthorizedKey }),
       [/Host refused the login/, /refused the login as deploy/, /SHA256:/],
     ],
     ["a user without sudo", () => ({ user: "plain" }), [/Privilege escalation failed/, /sudo/]],
@@ -114,7 +114,7 @@ describeLab("invalid input", () => {
   });
 
   test("a changed host key: a warning when planning, an error when applying", async () => {
-    write({ hostKey: readFileSync(`${strangersKey}.pub`, "utf8").split(" ").slice(0, 2).join(" ") });
+    write({ hostKey: readFileSync(`${unauthorizedKey}.pub`, "utf8").split(" ").slice(0, 2).join(" ") });
     for (const [command, expected] of [
       [["plan"], 0],
       [["apply", "-auto-approve"], 1],

@@ -5,14 +5,14 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { circuitStage } from "../circuit-stage.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { containerCases } from "../removal/cases.ts";
-import { removalSuite } from "../removal/removal-suite.ts";
+import { defineRemovalTests } from "../removal/removal-suite.ts";
 
 describeLab("containers", () => {
-  const { lab, host, made, settled, apply, driver, planProblems, problem, object } = kindStage();
+  const { lab, host, made, settled, apply, driver, planProblems, problem, object } = createKindFixture();
   const must = async (script: string) => (await host().must(script)).trim();
   const refused = async (kind: string, settings: PlainObject, text: string) =>
     expect(await planProblems(kind, settings)).toMatchObject([{ detail: expect.stringContaining(text) }]);
@@ -22,7 +22,7 @@ describeLab("containers", () => {
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);
-  removalSuite(lab, containerCases);
+  defineRemovalTests(lab, containerCases);
 
   describe.each([
     ["podman", 1],
@@ -238,7 +238,7 @@ describeLab("containers", () => {
   test("applies the documented examples on a host that has only Podman", async () => {
     await must("rm /usr/sbin/dockerd; podman tag localhost/web:1 registry.example.org/shop/web:1.4");
     const steps = ["_network", "_volume", ""].map((name) => kinds.get(`conn3x_container${name}`)!.example);
-    const { run } = circuitStage(lab, steps.join("\n"));
+    const { run } = createCircuitFixture(lab, steps.join("\n"));
     await run("apply -auto-approve");
     await run("plan -detailed-exitcode");
     await must("busybox wget -qO- http://127.0.0.1:8080/etc/hosts");

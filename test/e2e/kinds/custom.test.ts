@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { kinds } from "../../../src/resources/index.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { circuitStage } from "../circuit-stage.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");
@@ -24,7 +24,7 @@ const api = `server {
 }`;
 
 describeLab("script-based kinds", () => {
-  const { lab, host, made, apply, again, driver, problem, object, planProblems, cat } = kindStage();
+  const { lab, host, made, apply, again, driver, problem, object, planProblems, cat } = createKindFixture();
   beforeAll(async () => {
     await host().must(`mkdir -p /etc/nginx/conf.d; echo '${api}' >/etc/nginx/conf.d/api.conf
       install -d -o www-data /srv/api/flags; apt-get install -y nginx-light curl && systemctl start nginx`);
@@ -35,7 +35,11 @@ describeLab("script-based kinds", () => {
   test("applies, repairs and destroys the guide's examples whose tools are installed", async () => {
     const examples = ["custom_facts", "http_request"].map((name) => kinds.get(`conn3x_${name}`)!.example);
     const token = 'variable "token" {\n  sensitive = true\n  default = "HUSH-token"\n}';
-    const { run, state } = circuitStage(lab, [...workedCases.slice(0, 6), ...examples].join("\n"), token);
+    const { run, state } = createCircuitFixture(
+      lab,
+      [...workedCases.slice(0, 6), ...examples].join("\n"),
+      token,
+    );
     await host().must(`echo '{"rack": 7}' >/etc/site.json`);
     expect(await run("apply -auto-approve -v")).not.toContain("HUSH");
     expect(await cat("/etc/motd")).toBe("Rack 7\n");
@@ -62,7 +66,7 @@ describeLab("script-based kinds", () => {
     const touch = (name: string) => `step "${name}" {\n  command { run = "touch /run/${name}" }\n}\n`;
     const check =
       'step "fit" {\n  assert {\n    condition = host.facts.cpus > 9999\n    message = "Too small."\n  }\n}\n';
-    const output = await circuitStage(lab, touch("before") + check + touch("after")).run(
+    const output = await createCircuitFixture(lab, touch("before") + check + touch("after")).run(
       "apply -auto-approve",
       1,
     );

@@ -1,7 +1,7 @@
 /** Runs the contract tests of the file kinds on a host that uses BusyBox for its shell and tools. */
 import { beforeAll, describe, expect } from "vitest";
 import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
-import { lifeCases } from "../../contract/kinds.ts";
+import { lifecycleCases } from "../../contract/kinds.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
@@ -18,6 +18,6 @@ describeLab("files with busybox", () => {
   describe("kinds that other suites test with dash", () =>
     defineContractTests(
       stage,
-      lifeCases.filter(({ type }) => /^conn3x_(file|directory|link|line)$/.test(type)),
+      lifecycleCases.filter(({ type }) => /^conn3x_(file|directory|link|line)$/.test(type)),
     ));
 });

@@ -2,11 +2,11 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 describeLab("access control lists and capabilities", () => {
-  const { lab, host, made, apply, again, problem, planProblems, driver } = kindStage();
+  const { lab, host, made, apply, again, problem, planProblems, driver } = createKindFixture();
   const sh = async (script: string) => (await host().must(script)).trim();
   beforeAll(() => sh("apt-get install -y --no-install-recommends acl libcap2-bin"), 120_000);
 

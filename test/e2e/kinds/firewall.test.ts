@@ -2,7 +2,7 @@
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 const kind = "firewall_rule";
@@ -34,7 +34,7 @@ const backends = [
 ];
 
 describeLab("firewall rules", () => {
-  const { lab, host, made, apply, again, problem, planProblems, driver, ssh } = kindStage();
+  const { lab, host, made, apply, again, problem, planProblems, driver, ssh } = createKindFixture();
   const sh = async (script: string) => (await host().must(script)).trim();
   beforeAll(
     () =>
@@ -43,12 +43,12 @@ printf 'Port %s\\n' 22 2201 2202 >/etc/ssh/sshd_config.d/ports.conf; systemctl r
     300_000,
   );
 
-  const answers = (port: number) =>
+  const acceptsConnections = (port: number) =>
     new Promise<boolean>((resolve) => {
       const socket = connect(port, host().address).on("error", () => resolve(false));
       socket.on("connect", () => resolve(socket.destroy().destroyed));
     });
-  const open = () => Promise.all([2201, 2202].map(answers));
+  const open = () => Promise.all([2201, 2202].map(acceptsConnections));
 
   labContractSuite(lab, import.meta.filename);
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -24,7 +24,7 @@ describeLab("a file with two hard links", () => {
   const write = (body: string) =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "names" {\n${fleetBlocks(lab.lab, lab.hosts)}  step "a" {\n    ${body}\n  }\n}\n`,
+      `circuit "names" {\n${renderHostBlocks(lab.lab, lab.hosts)}  step "a" {\n    ${body}\n  }\n}\n`,
     );
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
 

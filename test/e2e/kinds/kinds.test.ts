@@ -7,10 +7,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { fromPlain, toPlain } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
 describeLab("kinds", () => {
-  const { host, ssh, driver, apply, made, planProblems, problem, object, cat, provider } = kindStage();
+  const { host, ssh, driver, apply, made, planProblems, problem, object, cat, provider } =
+    createKindFixture();
   let local: string;
   beforeAll(() => {
     local = mkdtempSync(join(tmpdir(), "conn3x-kinds-"));
@@ -78,13 +79,13 @@ describeLab("kinds", () => {
     test.each([
       ["mkdir", "a directory"],
       ["mkfifo", "not a regular file"],
-    ])("the plan warns if %s has created another file type at the path", async (make, what) => {
+    ])("the plan warns if %s has created another file type at the path", async (make, description) => {
       await host().must(`rm -rf /srv/place; ${make} /srv/place`);
       const settings = { path: "/srv/place", content: "" };
       expect(await planProblems("file", settings)).toMatchObject([
-        { severity: "warning", detail: expect.stringContaining(`/srv/place is ${what}`) },
+        { severity: "warning", detail: expect.stringContaining(`/srv/place is ${description}`) },
       ]);
-      expect(problem(await apply("file", settings))).toContain(`/srv/place is ${what}`);
+      expect(problem(await apply("file", settings))).toContain(`/srv/place is ${description}`);
       await host().must("rm -r /srv/place");
     });
 
@@ -379,8 +380,8 @@ describeLab("kinds", () => {
       await host().must("(sleep 2; touch /srv/ready) >/dev/null 2>&1 &");
       await made("wait_for", { path: "/srv/ready", timeout: 10 });
       await made("wait_for", { command: "test -e /srv/ready", timeout: 5 });
-      const vain = await apply("wait_for", { path: "/srv/never", timeout: 2 });
-      expect(problem(vain)).toContain("timed out after 2 s waiting for /srv/never to exist");
+      const timedOut = await apply("wait_for", { path: "/srv/never", timeout: 2 });
+      expect(problem(timedOut)).toContain("timed out after 2 s waiting for /srv/never to exist");
     });
   });
 

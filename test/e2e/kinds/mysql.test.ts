@@ -6,15 +6,15 @@ import type { PlainObject } from "../../../src/values/plain.ts";
 import { mysql } from "../../contract/database-rows.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { circuitStage } from "../circuit-stage.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { mysqlCases } from "../removal/cases.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
-import { removalSuite } from "../removal/removal-suite.ts";
+import { defineRemovalTests } from "../removal/removal-suite.ts";
 
 describeLab("MariaDB", () => {
-  const { lab, host, made, settled, driver, planProblems, object } = kindStage();
+  const { lab, host, made, settled, driver, planProblems, object } = createKindFixture();
   const sql = async (text: string) => (await host().must(mysql(text))).trim();
   const logIn = (user: string, password: string) =>
     host().must(`runuser -u plain -- mysql ${quote(`-u${user}`)} ${quote(`-p${password}`)} -e 'DO 1'`);
@@ -31,7 +31,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);
-  removalSuite(lab, mysqlCases);
+  defineRemovalTests(lab, mysqlCases);
 
   test("applies the documented examples to imported objects", async () => {
     await sql(
@@ -44,7 +44,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
       "user.test__wiki_user": "www-data@localhost",
       "grant.test__wiki_access": "www-data/wiki/*",
     }).map(([to, id]) => `import {\n  to = conn3x_mysql_${to}["${name}"]\n  id = "test/${name}:${id}"\n}`);
-    const { run } = circuitStage(lab, steps.join("\n"), imports.join("\n"));
+    const { run } = createCircuitFixture(lab, steps.join("\n"), imports.join("\n"));
     expect(await run("apply -auto-approve")).not.toContain("replace");
     await run("plan -detailed-exitcode");
     await host().must(
@@ -164,7 +164,7 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     await sql("CREATE USER ''@localhost, ''@elsewhere; CREATE DATABASE te_t; CREATE DATABASE text");
     const step = (kind: string, name: string) =>
       `step "${kind}" {\nmysql_${kind} {\nname = "${name}"\nstate = "absent"\n}\n}\n`;
-    const { run } = circuitStage(lab, step("user", "") + step("database", "te_t"));
+    const { run } = createCircuitFixture(lab, step("user", "") + step("database", "te_t"));
     expect(await run("apply -auto-approve")).toContain("all data in the database is deleted");
     await run("plan -detailed-exitcode");
     expect(await sql("SELECT Host FROM mysql.user WHERE User = ''; SHOW DATABASES LIKE 'te_t'")).toBe(

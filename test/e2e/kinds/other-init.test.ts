@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -95,7 +95,7 @@ for (const init of ["sysv", "openrc"] as const) {
       writeFileSync(
         join(directory, "main.circuit.hcl"),
         `circuit "init" {
-${fleetBlocks(lab.lab, lab.hosts)}
+${renderHostBlocks(lab.lab, lab.hosts)}
   step "config" {
     file {
       path    = "/etc/web.conf"

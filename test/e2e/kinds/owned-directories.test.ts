@@ -4,10 +4,10 @@
  */
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
 describeLab("line in a directory that another user owns", () => {
-  const { host, settled, apply, problem } = kindStage();
+  const { host, settled, apply, problem } = createKindFixture();
 
   test("edits the user's own file but not a file that only root can read", async () => {
     await host().must("cd /home/plain; chmod 600 .profile; install -m 600 /etc/shadow moved");

@@ -9,15 +9,15 @@ import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { makePackages, xPackages } from "./x-packages.ts";
+import { packageBuildFunctions, testRepositoryScript } from "./x-packages.ts";
 
 const program = bundledProgram();
 
 const engines = ["", ...findEngines().map((one) => one.program)];
-const nameOf = (engine: string) => (engine === "" ? "embedded" : engine.split("/").at(-1));
+const engineName = (engine: string) => (engine === "" ? "embedded" : engine.split("/").at(-1));
 
 /** Returns the HCL of a `package` step. The settings are separated by "; ". */
-const pack = (name: string, settings: string) =>
+const packageStep = (name: string, settings: string) =>
   `  step "${name}" {\n    package {\n${settings
     .split("; ")
     .map((line) => `      ${line}\n`)
@@ -26,7 +26,7 @@ const pack = (name: string, settings: string) =>
 describeLab("packages", () => {
   const lab = labHosts(1);
   let directory: string;
-  beforeAll(() => lab.hosts[0].must(xPackages));
+  beforeAll(() => lab.hosts[0].must(testRepositoryScript));
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-packages-"));
   });
@@ -90,7 +90,7 @@ ${steps.join("")}}
     ],
     ["is missing", "rm /var/cache/apt/*.bin"],
   ])("a plan does not write to the host when the apt cache %s", async (_, prepare) => {
-    write(pack("new", 'name = "conn3x-demo"'));
+    write(packageStep("new", 'name = "conn3x-demo"'));
     onTestFinished(async () => void (await must("dpkg --remove-architecture i386")));
     await must(`${prepare}; touch /tmp/mark; sleep 0.1`);
     expect((await plan()).output).toContain("conn3x-lib");
@@ -98,11 +98,11 @@ ${steps.join("")}}
   });
 
   for (const engine of engines)
-    test(`refuses to remove a library and lists its dependents (${nameOf(engine)})`, {
+    test(`refuses to remove a library and lists its dependents (${engineName(engine)})`, {
       timeout: 120_000,
     }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
-      write(pack("lib", 'name = "x-lib"; state = "absent"'));
+      write(packageStep("lib", 'name = "x-lib"; state = "absent"'));
       await mark();
       const planned = await plan(...options);
       expect(planned.output).toContain("would also remove x-use1, x-use2, x-use3, x-use4.");
@@ -115,11 +115,11 @@ ${steps.join("")}}
 
   // One external engine is enough, because both plan and destroy in the same order.
   for (const engine of engines.slice(0, 2))
-    test(`destroys a library and its dependents (${nameOf(engine)})`, { timeout: 120_000 }, async () => {
+    test(`destroys a library and its dependents (${engineName(engine)})`, { timeout: 120_000 }, async () => {
       const options = engine === "" ? [] : [`-engine=${engine}`];
       write(
-        pack("users", 'names = ["x-use1", "x-use2", "x-use3", "x-use4"]; on_remove = "delete"'),
-        pack("lib", 'name = "x-lib"; on_remove = "delete"'),
+        packageStep("users", 'names = ["x-use1", "x-use2", "x-use3", "x-use4"]; on_remove = "delete"'),
+        packageStep("lib", 'name = "x-lib"; on_remove = "delete"'),
       );
       await applies(0, ...options);
       const destroyed = await run("destroy", "-auto-approve", ...options);
@@ -129,16 +129,18 @@ ${steps.join("")}}
     });
 
   test("lists and removes only the packages that allow_removal permits", { timeout: 120_000 }, async () => {
-    write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use[1]"]'));
+    write(packageStep("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use[1]"]'));
     expect((await run("validate")).output).toContain("allow_removal must contain package names");
-    write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use1", "x-use2"]'));
+    write(packageStep("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use1", "x-use2"]'));
     expect((await plan()).output).toContain("would also remove x-use3, x-use4.");
-    write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use*"]'));
+    write(packageStep("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["x-use*"]'));
     const saved = await plan("-out=saved");
     expect(saved.output).toContain("also removes x-use4 1.0");
     expect((await run("show", "-json", "saved")).output).toContain('"removes x-use4 1.0"');
     // A saved plan permits only the removals that it listed.
-    await must(`${makePackages} c3x_pk x-use5 1.0 'Depends: x-lib'; dpkg -i /srv/x-apt/x-use5_1.0_all.deb`);
+    await must(
+      `${packageBuildFunctions} c3x_pk x-use5 1.0 'Depends: x-lib'; dpkg -i /srv/x-apt/x-use5_1.0_all.deb`,
+    );
     const late = await run("apply", "saved");
     expect(late.output).toContain("nothing was changed: this would also remove x-use5");
     expect(await there()).toEqual([...all, "x-use5=1.0"]);
@@ -151,8 +153,8 @@ ${steps.join("")}}
 
   test("removes packages that the circuit declares absent in any order", { timeout: 120_000 }, async () => {
     write(
-      pack("lib", 'name = "x-lib"; state = "absent"'),
-      pack("some", 'names = ["x-use1", "x-use2"]; state = "absent"'),
+      packageStep("lib", 'name = "x-lib"; state = "absent"'),
+      packageStep("some", 'names = ["x-use1", "x-use2"]; state = "absent"'),
       '  step "more" {\n    for_each = toset(["x-use3", "x-use4"])\n    package {\n      name  = each.key\n      state = "purged"\n    }\n  }\n',
     );
     expect((await plan()).output).not.toContain("would remove other packages");
@@ -165,8 +167,11 @@ ${steps.join("")}}
   test("does not remove a declared package when the step for its dependency is removed", {
     timeout: 120_000,
   }, async () => {
-    const lib = pack("lib", 'name = "x-lib"; on_remove = "delete"');
-    const users = pack("users", 'names = ["x-use1", "x-use2", "x-use3", "x-use4"]; on_remove = "delete"');
+    const lib = packageStep("lib", 'name = "x-lib"; on_remove = "delete"');
+    const users = packageStep(
+      "users",
+      'names = ["x-use1", "x-use2", "x-use3", "x-use4"]; on_remove = "delete"',
+    );
     write(users, lib);
     await applies(0);
     write(users);
@@ -176,19 +181,19 @@ ${steps.join("")}}
   });
 
   test("lists additional installations and upgrades in the plan", { timeout: 120_000 }, async () => {
-    write(pack("new", 'name = "x-new"'));
+    write(packageStep("new", 'name = "x-new"'));
     const planned = await plan("-format=resources");
     expect(planned.output).toContain("also changes x-lib from 1.0 to 2.0 # also installs x-extra 1.0");
-    write(pack("rival", 'name = "x-rival"'));
+    write(packageStep("rival", 'name = "x-rival"'));
     const refused = await plan();
     expect(refused).toMatchObject({ status: 1 });
     expect(refused.output).toContain("would also remove x-use1.");
     await applies(1);
     expect(await there()).toEqual(all);
-    write(pack("new", 'name = "x-new"'));
+    write(packageStep("new", 'name = "x-new"'));
     await applies(0);
     // A downgrade would remove the package that depends on the newer version.
-    write(pack("lib", 'name = "x-lib"; version = "1.0"'));
+    write(packageStep("lib", 'name = "x-lib"; version = "1.0"'));
     expect((await plan()).output).toContain("would also remove x-new.");
     await applies(1);
     await restore();
@@ -196,26 +201,28 @@ ${steps.join("")}}
 
   test("changes only the holds that Conn3x set", { timeout: 120_000 }, async () => {
     await must("apt-mark hold x-lib");
-    write(pack("lib", 'name = "x-lib"; version = "2.0"'));
+    write(packageStep("lib", 'name = "x-lib"; version = "2.0"'));
     expect((await plan()).output).toContain("x-lib has a hold that Conn3x did not set");
     await applies(1);
-    write(pack("new", 'name = "x-new"'));
+    write(packageStep("new", 'name = "x-new"'));
     await applies(1);
-    write(pack("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["*"]'));
+    write(packageStep("lib", 'name = "x-lib"; state = "absent"; allow_removal = ["*"]'));
     expect((await plan()).output).toContain("Set hold = false");
     await applies(1);
     expect(await must("apt-mark showhold")).toBe("x-lib\n");
     expect(await there()).toEqual(all);
     // Conn3x still owns the hold after the setting is removed from the configuration.
     write(
-      pack(
+      packageStep(
         "lib",
         'name = "x-lib"; version = "2.0"; hold = true; on_remove = "delete"; allow_removal = ["x-use*"]',
       ),
     );
     await applies(0);
     expect(await must("apt-mark showhold")).toBe("x-lib\n");
-    write(pack("lib", 'name = "x-lib"; version = "1.0"; on_remove = "delete"; allow_removal = ["x-use*"]'));
+    write(
+      packageStep("lib", 'name = "x-lib"; version = "1.0"; on_remove = "delete"; allow_removal = ["x-use*"]'),
+    );
     await applies(0);
     expect(await must("apt-mark showhold")).toBe("x-lib\n");
     expect(await there()).toEqual(all);
@@ -230,7 +237,7 @@ ${steps.join("")}}
     timeout: 120_000,
   }, async () => {
     await must("apt-mark auto x-lib");
-    write(pack("lib", 'name = "x-lib"'));
+    write(packageStep("lib", 'name = "x-lib"'));
     await mark();
     expect((await plan("-format=resources")).output).toContain("automatic = false");
     expect(await written()).toBe("");
@@ -252,7 +259,7 @@ ${steps.join("")}}
     await must(
       "echo 'deb [trusted=yes] file:/srv/nowhere ./' >/etc/apt/sources.list.d/y.list; rm -f /var/lib/apt/periodic/update-success-stamp",
     );
-    write(pack("extra", 'name = "x-extra"'));
+    write(packageStep("extra", 'name = "x-extra"'));
     const partly = await apply();
     expect(partly.status).toBe(0);
     expect(partly.output).toContain("Package list update reported problems");
@@ -262,15 +269,15 @@ ${steps.join("")}}
     expect((await apply()).output).not.toContain("reported problems");
     expect(await must("ls /var/lib/apt/periodic")).toContain("update-success-stamp");
     // The lists count as fresh, but lack a new version and a new package.
-    await must(`${makePackages} rm /srv/x-apt/x-extra*; c3x_pk x-extra 1.1; c3x_pk x-late 1.0; c3x_index
+    await must(`${packageBuildFunctions} rm /srv/x-apt/x-extra*; c3x_pk x-extra 1.1; c3x_pk x-late 1.0; c3x_index
 apt-get -q -y purge x-extra >/dev/null; apt-get clean`);
-    write(pack("late", 'name = "x-late"'), pack("extra", 'name = "x-extra"'));
+    write(packageStep("late", 'name = "x-late"'), packageStep("extra", 'name = "x-extra"'));
     const late = await apply();
     expect(late.status, late.output).toBe(0);
     expect(await there()).toEqual(["x-extra=1.1", "x-late=1.0", ...all].sort());
     // With update_cache = false, the lists are not updated even for a missing package.
-    await must(`${makePackages} c3x_pk x-later 1.0; c3x_index`);
-    write(pack("later", 'name = "x-later"; update_cache = false'));
+    await must(`${packageBuildFunctions} c3x_pk x-later 1.0; c3x_index`);
+    write(packageStep("later", 'name = "x-later"; update_cache = false'));
     expect((await apply()).output).toContain("do not contain x-later");
     await install(...all);
   });

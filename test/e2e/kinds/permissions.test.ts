@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 import { setPermissions } from "../../../src/resources/files/permissions/operations.ts";
 import { parseModeChange } from "../../../src/values/file-mode.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { circuitStage } from "../circuit-stage.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 const kind = "permissions";
 
 describeLab(kind, () => {
-  const { lab, host, settled, apply, again, problem, planProblems } = kindStage();
+  const { lab, host, settled, apply, again, problem, planProblems } = createKindFixture();
   const sh = async (script: string) => (await host().must(script)).trim();
   const stat = (path: string) => sh(`stat -c '%a %U:%G' ${path}`);
 
@@ -40,7 +40,7 @@ done`);
   test("two steps share the path of a file step, and the next plan is empty", async () => {
     const step = (name: string, block: string, setting: string) =>
       `step "${name}" {\n${block} {\npath = "/srv/shared"\n${setting}\n}\n}\n`;
-    const { run } = circuitStage(
+    const { run } = createCircuitFixture(
       lab,
       step("a", "file", 'content = "x"') + step("b", kind, 'mode = "o-r"') + step("c", kind, 'mode = "u+x"'),
     );

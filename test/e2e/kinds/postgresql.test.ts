@@ -7,15 +7,15 @@ import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { psql } from "../../contract/database-rows.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { circuitStage } from "../circuit-stage.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { postgresqlCases } from "../removal/cases.ts";
-import { dataLossPlanSuite } from "../removal/plan-suite.ts";
-import { removalSuite } from "../removal/removal-suite.ts";
+import { defineDataLossPlanTests } from "../removal/plan-suite.ts";
+import { defineRemovalTests } from "../removal/removal-suite.ts";
 
 describeLab("PostgreSQL", () => {
-  const { lab, host, made, settled, again, driver, planProblems } = kindStage();
+  const { lab, host, made, settled, again, driver, planProblems } = createKindFixture();
   const sql = async (text: string, database?: string) => (await host().must(psql(text, database))).trim();
   const logIn = (user: string, password: string) =>
     host().must(
@@ -29,8 +29,8 @@ describeLab("PostgreSQL", () => {
   }, 500_000);
 
   labContractSuite(lab, import.meta.filename);
-  removalSuite(lab, postgresqlCases, "default");
-  dataLossPlanSuite(lab, postgresqlCases[0]!);
+  defineRemovalTests(lab, postgresqlCases, "default");
+  defineDataLossPlanTests(lab, postgresqlCases[0]!);
 
   test("recreates a dropped role without the privileges that it had when it was adopted", async () => {
     await sql("CREATE ROLE former SUPERUSER");
@@ -79,7 +79,7 @@ describeLab("PostgreSQL", () => {
     const steps = ["role", "database", "grant"].map(
       (name) => kinds.get(`conn3x_postgresql_${name}`)!.example,
     );
-    const { run } = circuitStage(lab, [reporting, ...steps].join("\n"));
+    const { run } = createCircuitFixture(lab, [reporting, ...steps].join("\n"));
     const readable = () =>
       sql(
         "SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND has_table_privilege('reporting', schemaname || '.' || tablename, 'SELECT') ORDER BY 1",

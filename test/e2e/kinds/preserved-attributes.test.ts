@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { accountFileTools } from "../../../src/resources/access/shared/accounts/account-files.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { busyboxFirst, softwareStage, unpack, uutilsFirst } from "../software/stage.ts";
+import { busyboxSwitch, setUpSoftwareTests, unpackScript, uutilsSwitch } from "../software/stage.ts";
 
 /** Copies of the tools that inspect files, which stay available when a test hides them from Conn3x. */
 const oracle = "PATH=/opt/oracle:/usr/bin:/bin";
@@ -17,11 +17,11 @@ for last do :; done
 exec /bin/chmod "$@"`;
 
 describeLab("attributes of edited files", () => {
-  const { sh, made, fails, host } = softwareStage();
+  const { sh, made, fails, host } = setUpSoftwareTests();
   beforeAll(
     () =>
       sh(
-        `${unpack("rust-coreutils acl attr libcap2-bin")}; mkdir /opt/oracle; cp ${optionalTools} /opt/oracle`,
+        `${unpackScript("rust-coreutils acl attr libcap2-bin")}; mkdir /opt/oracle; cp ${optionalTools} /opt/oracle`,
       ),
     120_000,
   );
@@ -48,8 +48,8 @@ describeLab("attributes of edited files", () => {
 
   describe.each([
     ["GNU coreutils", { on: ":", off: ":" }],
-    ["uutils", uutilsFirst],
-    ["BusyBox", busyboxFirst],
+    ["uutils", uutilsSwitch],
+    ["BusyBox", busyboxSwitch],
   ])("with %s", (name, tools) => {
     beforeAll(async () => {
       await sh(tools.on);

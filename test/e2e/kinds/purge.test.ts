@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 const engines: readonly (readonly [name: string, ...flags: string[]])[] = [
@@ -22,7 +22,7 @@ describeLab("a directory with purge", () => {
   let directory: string;
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-purge-"));
-    const host = fleetBlocks(lab.lab, lab.hosts);
+    const host = renderHostBlocks(lab.lab, lab.hosts);
     writeFileSync(
       join(directory, "main.circuit.hcl"),
       `circuit "app" {

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 const engines: readonly (readonly [name: string, ...flags: string[]])[] = [
@@ -32,11 +32,11 @@ describeLab("a directory with recurse", () => {
   const write = (...steps: readonly string[]) =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "r" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps.join("")}}\n`,
+      `circuit "r" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps.join("")}}\n`,
     );
   const flat = (text: string) => text.replace(/[\s│]+/g, " ");
   const run = (...args: readonly string[]) => program.run(directory, args);
-  const look = () =>
+  const listEntries = () =>
     lab.hosts[0]
       .must("cd /srv/r && find . -mindepth 1 -printf '%P %m %u:%g\\n' | sort")
       .then((text) => text.split("\n").slice(0, -1));
@@ -65,7 +65,7 @@ describeLab("a directory with recurse", () => {
       'of /srv/r will also be applied to these entries: secret sub sub/run To leave an entry unchanged, add it to "keep"',
     );
     await applyTwice();
-    expect(await look()).toEqual(wanted);
+    expect(await listEntries()).toEqual(wanted);
     await lab.hosts[0].must("chown deploy:deploy /srv/r/secret; chmod 0606 /srv/r/secret");
     expect(flat((await run("drift")).output)).toContain("The owner, group or mode of secret differs.");
   });
@@ -94,7 +94,7 @@ describeLab("a directory with recurse", () => {
         "cd /srv/r; mkdir private kept; touch private/f kept/f sub/conf; chmod 0600 private/f kept/f sub/conf",
       );
       await applyTwice(...flags);
-      const seen = await look();
+      const seen = await listEntries();
       expect(seen.filter((one) => !one.startsWith("secret."))).toEqual([
         "kept 755 root:root",
         "kept/f 600 root:root",

@@ -10,12 +10,12 @@ import { afterAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
 const program = bundledProgram();
 
 describeLab("trees, templates and assembled files", () => {
-  const { host, ssh, made, apply, again, driver, problem, planProblems, cat } = kindStage();
+  const { host, ssh, made, apply, again, driver, problem, planProblems, cat } = createKindFixture();
   const directory = mkdtempSync(join(tmpdir(), "conn3x-trees-"));
   afterAll(() => rmSync(directory, { recursive: true }));
   const locally = (script: string) => execFileSync("sh", ["-ec", script], { cwd: directory });

@@ -4,27 +4,27 @@
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
 const sleeps = "ExecStart=/bin/sleep 1000";
-const wanted = "[Install]\nWantedBy=multi-user.target";
+const installSection = "[Install]\nWantedBy=multi-user.target";
 
 /** The contents of the unit files, keyed by path. See systemd.unit(5). */
 const files: Readonly<Record<string, string>> = {
-  "/etc/systemd/system/own.service": `[Service]\n${sleeps}\nExecReload=/bin/true\n${wanted}`,
-  "/etc/systemd/system/deaf.service": `[Service]\n${sleeps}\n${wanted}`,
+  "/etc/systemd/system/own.service": `[Service]\n${sleeps}\nExecReload=/bin/true\n${installSection}`,
+  "/etc/systemd/system/deaf.service": `[Service]\n${sleeps}\n${installSection}`,
   "/etc/systemd/system/static.service": `[Service]\n${sleeps}`,
   "/etc/systemd/system/names.service": `[Service]\n${sleeps}\n[Install]\nAlso=own.service\n Also = own.timer`,
-  "/etc/systemd/system/tpl@.service": `[Service]\n${sleeps}\n${wanted}`,
+  "/etc/systemd/system/tpl@.service": `[Service]\n${sleeps}\n${installSection}`,
   "/etc/systemd/system/own.timer": "[Timer]\nOnCalendar=2099-01-01\n[Install]\nWantedBy=timers.target",
   "/etc/systemd/system/pipe.socket": "[Socket]\nListenFIFO=/run/pipe\n[Install]\nWantedBy=sockets.target",
   "/etc/systemd/system/pipe.service": `[Service]\n${sleeps}`,
-  "/usr/lib/systemd/system/vendor.service": `[Service]\n${sleeps}\n${wanted}`,
-  "/opt/linked.service": `[Service]\n${sleeps}\n${wanted}`,
+  "/usr/lib/systemd/system/vendor.service": `[Service]\n${sleeps}\n${installSection}`,
+  "/opt/linked.service": `[Service]\n${sleeps}\n${installSection}`,
 };
 
 describeLab("units", () => {
-  const { host, made, planProblems, driver, ssh } = kindStage();
+  const { host, made, planProblems, driver, ssh } = createKindFixture();
   const must = (script: string) => host().must(script);
   beforeAll(async () => {
     const written = Object.entries(files).map(([path, text]) => `cat >${path} <<'END'\n${text}\nEND`);
@@ -60,9 +60,9 @@ systemd-run --unit=passing sleep 1000`,
     ["passing", "it is a transient unit"],
     ["nosuch", "The service nosuch does not exist"],
   ])("the plan checks whether %s can be enabled", async (name, why) => {
-    const said = await planProblems("service", { name, enabled: true });
-    expect(said.map(({ severity }) => severity)).toEqual(why === undefined ? [] : ["error"]);
-    if (why !== undefined) expect(said[0]!.detail).toContain(why);
+    const result = await planProblems("service", { name, enabled: true });
+    expect(result.map(({ severity }) => severity)).toEqual(why === undefined ? [] : ["error"]);
+    if (why !== undefined) expect(result[0]!.detail).toContain(why);
   });
 
   test.each([
@@ -82,9 +82,9 @@ systemd-run --unit=passing sleep 1000`,
     ["nosuch", "error"],
   ])("the plan checks whether %s can be reloaded", async (name, severity) => {
     const action = { name, action: "reload", triggers: ["x"] };
-    const said = await planProblems("service_action", action);
-    expect(said.map((one) => one.severity)).toEqual(severity === undefined ? [] : [severity]);
-    if (severity === "warning") expect(said[0]!.detail).toContain(`${name} does not support reloading`);
+    const result = await planProblems("service_action", action);
+    expect(result.map((one) => one.severity)).toEqual(severity === undefined ? [] : [severity]);
+    if (severity === "warning") expect(result[0]!.detail).toContain(`${name} does not support reloading`);
     // Confirm the prediction with systemd.
     const { status } = await host().exec(`systemctl is-active -q '${name}' && systemctl reload '${name}'`);
     if (severity === "warning") expect(status).not.toBe(0);
@@ -93,7 +93,7 @@ systemd-run --unit=passing sleep 1000`,
   });
 
   test("masks, unmasks, enables and disables a unit through an alias", async () => {
-    const look = "systemctl show -p UnitFileState --value vendor";
+    const showState = "systemctl show -p UnitFileState --value vendor";
     for (const [settings, state] of [
       [{ enabled: true }, "enabled"],
       [{ enabled: false }, "disabled"],
@@ -101,13 +101,13 @@ systemd-run --unit=passing sleep 1000`,
       [{ masked: false }, "disabled"],
     ] as const) {
       await made("service", { name: "its-name", ...settings });
-      expect(await must(look)).toBe(`${state}\n`);
+      expect(await must(showState)).toBe(`${state}\n`);
     }
   });
 
   describe("warnings about units that keep running after their file is removed", () => {
-    const units = (said: readonly { readonly detail: string }[]) =>
-      said.map(({ detail }) => detail.split(" will keep running after ")[0]);
+    const units = (result: readonly { readonly detail: string }[]) =>
+      result.map(({ detail }) => detail.split(" will keep running after ")[0]);
     /** Returns the diagnostics of a plan that removes the object. */
     const removal = async (kind: string, settings: { readonly path: string }) => {
       const stored = await made(kind, { ...settings, on_remove: "delete" });
@@ -146,11 +146,11 @@ systemd-run --unit=passing sleep 1000`,
     test("does not warn about a unit that another step stops", async () => {
       const path = "/etc/systemd/system/deaf.service";
       const stored = await made("file", { path, content: `${files[path]}\n`, on_remove: "delete" });
-      const [, said] = await Promise.all([
+      const [, result] = await Promise.all([
         driver("service").plan(undefined, { ssh: ssh(), name: "deaf", running: false }),
         driver("file").plan(stored, undefined),
       ]);
-      expect(said.diagnostics).toEqual([]);
+      expect(result.diagnostics).toEqual([]);
     });
   });
 });

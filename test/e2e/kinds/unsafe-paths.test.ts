@@ -2,10 +2,10 @@
 import { beforeAll, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
 describeLab("plans with unsafe paths", () => {
-  const { host, planProblems } = kindStage();
+  const { host, planProblems } = createKindFixture();
   beforeAll(() =>
     host().must(
       "mkdir -p /srv/real /home/plain/theirs && ln -s /srv/real /home/plain/link && ln -s real /srv/trusted && chown -h plain /home/plain/link && chown nobody /home/plain/theirs",

@@ -6,12 +6,13 @@ import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
 const [one, two] = [publicKey(1), publicKey(2)];
 
 describeLab("users and groups", () => {
-  const { host, made, apply, again, problem, planProblems, object, cat, driver, provider, ssh } = kindStage();
+  const { host, made, apply, again, problem, planProblems, object, cat, driver, provider, ssh } =
+    createKindFixture();
   const sh = async (script: string) => (await host().must(script)).trim();
 
   describe.each(["shadow-utils", "BusyBox"])("with %s", (tools) => {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 const program = bundledProgram();
 
@@ -16,7 +16,7 @@ describeLab("wait_for with http", () => {
   const apply = (settings: string, before = "") => {
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "http" {\n${fleetBlocks(lab.lab, lab.hosts)}${before}  step "answers" {\n    wait_for {\n      ${settings}\n    }\n  }\n}\n`,
+      `circuit "http" {\n${renderHostBlocks(lab.lab, lab.hosts)}${before}  step "answers" {\n    wait_for {\n      ${settings}\n    }\n  }\n}\n`,
     );
     return program.run(directory, ["apply", "-auto-approve"]);
   };

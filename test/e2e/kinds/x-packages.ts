@@ -4,7 +4,7 @@
  */
 
 /** Defines the shell functions `c3x_pk`, which builds a package, and `c3x_index`, which writes the repository index. */
-export const makePackages = `set -e
+export const packageBuildFunctions = `set -e
 c3x_pk() {
   n=$1 v=$2; shift 2; r=/tmp/x-pk; rm -rf $r; mkdir -p $r/DEBIAN /srv/x-apt
   { printf 'Package: %s\\nVersion: %s\\nArchitecture: all\\nMaintainer: x <x@localhost>\\n' $n $v
@@ -21,7 +21,7 @@ c3x_index() {
 `;
 
 /** A script that builds the repository, adds it to apt and installs the library with its dependents. */
-export const xPackages = `${makePackages}
+export const testRepositoryScript = `${packageBuildFunctions}
 c3x_pk x-lib 1.0; c3x_pk x-lib 2.0
 for i in 1 2 3 4; do c3x_pk x-use$i 1.0 'Depends: x-lib'; done
 c3x_pk x-new 1.0 'Depends: x-lib (>= 2.0), x-extra'; c3x_pk x-extra 1.0

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { groupDirectories, members } from "../../support/lab/cgroup.ts";
 import { acquireHosts, releaseHosts } from "../../support/lab/claims.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { type Lab, namesFor, openLab, removeLab } from "../../support/lab/lab.ts";
+import { type Lab, openLab, removeLab, resolveLabNames } from "../../support/lab/lab.ts";
 import { signal } from "../../support/lab/processes.ts";
 import { run } from "../../support/lab/run.ts";
 
@@ -29,10 +29,10 @@ describeLab("a second lab", () => {
   const first = labHosts(1);
   let second: Lab;
   beforeAll(async () => {
-    await removeLab(namesFor({ name }));
+    await removeLab(resolveLabNames({ name }));
     second = await openLab({ name });
   });
-  afterAll(() => removeLab(namesFor({ name })));
+  afterAll(() => removeLab(resolveLabNames({ name })));
 
   test("uses different addresses and keys for the same host names", async () => {
     const [web1] = await second.up(["web1"]);

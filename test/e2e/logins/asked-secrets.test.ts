@@ -10,13 +10,13 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 
-const word = "become word 815";
+const becomePassword = "become word 815";
 const phrase = "key phrase 4711";
 const program = bundledProgram();
 const hasScript = spawnSync("script", ["--version"]).status === 0;
 
 /** Runs a command on a terminal and types the reply to each expected prompt, in order. */
-function onTerminal(
+function runOnTerminal(
   directory: string,
   command: string,
   answers: readonly (readonly [question: string, answer: string])[],
@@ -53,7 +53,7 @@ describeLab("prompts for secrets", () => {
     for (const host of lab.hosts) {
       await host.must(
         `useradd -m -s /bin/bash careful
-         echo 'careful:${word}' | chpasswd
+         echo 'careful:${becomePassword}' | chpasswd
          echo 'careful ALL=(ALL) ALL' >/etc/sudoers.d/careful
          install -d -m 700 -o careful /home/careful/.ssh
          cat >/home/careful/.ssh/authorized_keys; chown careful /home/careful/.ssh/authorized_keys`,
@@ -71,7 +71,7 @@ describeLab("prompts for secrets", () => {
       `
 variable "word" {
   sensitive = true
-  default   = "${word}"
+  default   = "${becomePassword}"
 }
 circuit "web" {
   hosts = { ${lab.hosts.map(({ name, address }) => `${name} = "${address}"`).join(", ")} }
@@ -94,7 +94,7 @@ circuit "web" {
 `,
     );
 
-  const become = ["Become password: ", word] as const;
+  const become = ["Become password: ", becomePassword] as const;
   const passphrase = (): readonly [string, string] => [`Enter passphrase for ${locked}: `, phrase];
   const count = (text: string, part: string): number => text.split(part).length - 1;
 
@@ -103,12 +103,12 @@ circuit "web" {
     async (transport) => {
       write(`transport = "${transport}"`);
       const command = `${process.execPath} ${program.file} run -K -- id -un`;
-      const { status, shown } = await onTerminal(directory, command, [become, passphrase()]);
+      const { status, shown } = await runOnTerminal(directory, command, [become, passphrase()]);
       expect({ status, shown }).toMatchObject({ status: 0 });
       expect(count(shown, "root")).toBe(2);
       expect(count(shown, "Become password: ")).toBe(1);
       expect(count(shown, "Enter passphrase for")).toBe(1);
-      expect(shown).not.toContain(word);
+      expect(shown).not.toContain(becomePassword);
       expect(shown).not.toContain(phrase);
     },
   );
@@ -125,7 +125,7 @@ circuit "web" {
         ["drift", 0],
         ["destroy -auto-approve", 0],
       ] as const) {
-        const done = await onTerminal(
+        const done = await runOnTerminal(
           directory,
           `${process.execPath} ${program.file} ${words} -ask-become-pass`,
           [become, wrong, again],
@@ -155,10 +155,12 @@ circuit "web" {
     const planned = await program.run(directory, ["plan", "-detailed-exitcode"]);
     expect(planned).toMatchObject({ status: 0 });
     const stored = readFileSync(file("terraform.tfstate"), "utf8");
-    for (const text of [applied.output, planned.output, stored]) expect(text).not.toContain(word);
+    for (const text of [applied.output, planned.output, stored]) expect(text).not.toContain(becomePassword);
     for (const host of lab.hosts) {
       expect(await host.must("cat /etc/note")).toBe("x");
-      expect((await host.exec(`journalctl -q | grep -F '${word}' | grep -v careful:`)).stdout).toBe("");
+      expect((await host.exec(`journalctl -q | grep -F '${becomePassword}' | grep -v careful:`)).stdout).toBe(
+        "",
+      );
     }
     expect(await program.run(directory, ["destroy", "-auto-approve"])).toMatchObject({ status: 0 });
   });

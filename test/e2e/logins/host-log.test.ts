@@ -9,7 +9,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const program = join(import.meta.dirname, "../../../dist/conn3x.cjs");
@@ -28,7 +28,7 @@ const env: NodeJS.ProcessEnv = {
   TF_CLI_CONFIG_FILE: "/dev/null",
   ...Object.fromEntries(Object.entries(secrets).map(([name, value]) => [`TF_VAR_${name}`, value])),
 };
-const forms = Object.values(secrets).flatMap((secret) => [
+const secretEncodings = Object.values(secrets).flatMap((secret) => [
   secret,
   [...secret].reverse().join(""),
   Buffer.from(secret).toString("base64").slice(0, 12),
@@ -56,7 +56,7 @@ describeLab("-log", () => {
    * Sets up the secrets. The first host uses an encrypted key, the second uses a password, and sudo requires a password
    * on both.
    */
-  async function plant(): Promise<void> {
+  async function setUpSecrets(): Promise<void> {
     const [one, two] = [lab.hosts[0]!, lab.hosts[1]!];
     const key = join(directory, "key");
     spawnSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", secrets.passphrase, "-f", key]);
@@ -118,27 +118,28 @@ circuit "web" {
     writeFileSync(join(directory, "main.circuit.hcl"), text);
   }
 
-  const logOf = (host: string): string => readFileSync(join(directory, "logs", `${host}.log`), "utf8");
+  const readLog = (host: string): string => readFileSync(join(directory, "logs", `${host}.log`), "utf8");
 
-  function expectNothingOf(stderr: string, what: string): void {
+  function expectNoSecrets(stderr: string, what: string): void {
     expect(readdirSync(join(directory, "logs"))).toEqual(["one.log", "two.log"]);
     for (const [name, text] of [
-      ["one", logOf("one")],
-      ["two", logOf("two")],
+      ["one", readLog("one")],
+      ["two", readLog("two")],
       ["-v", stderr],
     ] as const)
-      for (const form of forms) expect(text.includes(form), `${what}: ${name} has ${form}`).toBe(false);
+      for (const form of secretEncodings)
+        expect(text.includes(form), `${what}: ${name} has ${form}`).toBe(false);
     expect(statSync(join(directory, "logs/one.log")).mode & 0o777).toBe(0o600);
   }
 
   const engines = [
     ["the embedded engine", []] as const,
-    ...titled(findEngines()).map(([title, { program }]) => [title, [`-engine=${program}`]] as const),
+    ...withTitles(findEngines()).map(([title, { program }]) => [title, [`-engine=${program}`]] as const),
   ];
 
   describe.each(engines)("with %s", (_, flags) => {
     test("logs logins, requests and responses without any secret", { timeout: 240_000 }, async () => {
-      await plant();
+      await setUpSecrets();
       for (const [command, ...rest] of [
         ["plan"],
         ["apply", "-auto-approve"],
@@ -148,13 +149,13 @@ circuit "web" {
       ] as const) {
         const { status, stderr } = conn3x(command, "-v", "-log=logs", ...flags, ...rest);
         expect([command, status, stderr]).toEqual([command, 0, expect.any(String)]);
-        expectNothingOf(stderr, command);
+        expectNoSecrets(stderr, command);
         expect(stderr).toMatch(/^one: logged in after /m);
         expect(stderr).toMatch(/^two: logged in after /m);
       }
-      expect(logOf("one")).toContain("trying key SHA256:");
-      expect(logOf("two")).toContain("trying password");
-      for (const text of [logOf("one"), logOf("two")]) {
+      expect(readLog("one")).toContain("trying key SHA256:");
+      expect(readLog("two")).toContain("trying password");
+      for (const text of [readLog("one"), readLog("two")]) {
         expect(text).toContain(" port 22 as plain (become user: root with sudo)");
         expect(text).toContain("host key SHA256:");
         expect(text).toMatch(/#\d+ file:\n {4}write \/srv\/content: 17 bytes/);
@@ -166,24 +167,24 @@ circuit "web" {
   });
 
   test("logs failed logins and the attempted methods without the passwords", async () => {
-    await plant();
+    await setUpSecrets();
     env.TF_VAR_password = "qz-wrong-aaaaaa";
     try {
       const { status, stderr } = conn3x("apply", "-auto-approve", "-v", "-log=logs");
       expect(status).toBe(1);
       const reported = stderr.split("\n").filter((line) => /^(one|two): /.test(line));
-      expectNothingOf(reported.join("\n"), "apply");
-      for (const text of [logOf("one"), logOf("two")]) expect(text).not.toContain("qz-");
-      expect(logOf("one")).toContain("rejected the become_password for plain");
-      expect(logOf("two")).toMatch(/trying password\n/);
-      expect(logOf("two")).toMatch(/login failed after .* refused the login as plain/);
+      expectNoSecrets(reported.join("\n"), "apply");
+      for (const text of [readLog("one"), readLog("two")]) expect(text).not.toContain("qz-");
+      expect(readLog("one")).toContain("rejected the become_password for plain");
+      expect(readLog("two")).toMatch(/trying password\n/);
+      expect(readLog("two")).toMatch(/login failed after .* refused the login as plain/);
     } finally {
       env.TF_VAR_password = secrets.password;
     }
   });
 
   test("logs logins with the openssh transport", async () => {
-    await plant();
+    await setUpSecrets();
     const text = readFileSync(join(directory, "main.circuit.hcl"), "utf8");
     writeFileSync(
       join(directory, "main.circuit.hcl"),
@@ -191,7 +192,7 @@ circuit "web" {
     );
     const { status, stderr } = conn3x("apply", "-auto-approve", "-v", "-log=logs");
     expect([status, stderr]).toEqual([0, expect.any(String)]);
-    expectNothingOf(stderr, "apply");
-    expect(logOf("two")).toMatch(/logged in after /);
+    expectNoSecrets(stderr, "apply");
+    expect(readLog("two")).toMatch(/logged in after /);
   });
 });

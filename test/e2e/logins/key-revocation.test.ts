@@ -7,13 +7,14 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
-import { softwareStage } from "../software/stage.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
+import { setUpSoftwareTests } from "../software/stage.ts";
 
 const program = bundledProgram();
 
 describeLab("revocation of authorized keys", () => {
-  const { lab, sh, made, settled, converge, fails, remove, planned, driver, ssh, provider } = softwareStage();
+  const { lab, sh, made, settled, converge, fails, remove, planned, driver, ssh, provider } =
+    setUpSoftwareTests();
   const keys = { a: "", b: "", c: "" };
   const user = "kim";
   beforeAll(async () => {
@@ -179,7 +180,7 @@ done | xargs`);
 step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "restrict"\n}\n}\n`;
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
+      `circuit "c" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
     );
     expect((await program.run(directory, ["plan"])).output).toContain("Error: Key is already authorized");
   });
@@ -196,7 +197,7 @@ step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "
       const steps = step("early", early, options, earlyPath) + step("late", late, options);
       writeFileSync(
         join(directory, "main.circuit.hcl"),
-        `circuit "c" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}}\n`,
+        `circuit "c" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
       );
       const { status, output } = await program.run(directory, args);
       expect(status, output).toBe(0);

@@ -10,12 +10,12 @@ import { script } from "../../../src/host/shell/script.ts";
 import { beginUnconfirmedChange, confirmChange } from "../../../src/host/shell/unconfirmed-change.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
 const lockout = { severity: "warning", summary: "Change removes access for the current login" };
 
 describeLab("changes to the current login", () => {
-  const { host, ssh, made, apply, again, problem, planProblems, object, driver } = kindStage();
+  const { host, ssh, made, apply, again, problem, planProblems, object, driver } = createKindFixture();
   const sh = async (text: string) => (await host().must(text)).trim();
   const asDeploy = async (run: string) =>
     String(object(await made("command", { run, ssh: ssh({ become: false }) })).stdout).trim();
@@ -166,7 +166,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
     );
   });
 
-  const leaveTrial = (seconds: number) =>
+  const startUnconfirmedChange = (seconds: number) =>
     sh(
       beginUnconfirmedChange({
         id: `0${seconds}`,
@@ -177,13 +177,13 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
     );
 
   test("the host rolls back an unconfirmed change and then rejects a late confirmation", async () => {
-    await leaveTrial(1);
+    await startUnconfirmedChange(1);
     await sh("while [ -e /run/conn3x-trial ]; do sleep 0.2; done; [ ! -e /run/changed ]");
     expect((await host().exec(confirmChange("01").text)).status).not.toBe(0);
   });
 
   test("the next apply rolls back the unconfirmed change of a killed run, but a plan does not", async () => {
-    await leaveTrial(600);
+    await startUnconfirmedChange(600);
     const settings = { name: "a", settings: { MaxAuthTries: "5" } };
     await planProblems("sshd", settings);
     await sh("[ -e /run/changed ]");

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
@@ -86,10 +86,10 @@ circuit "web" {
 }
 
 const onHost = (script: string) => lab.hosts[0]!.must(script);
-const shown = () =>
+const readHostObjects = () =>
   onHost("stat -c '%a %F' /srv/jobs; wc -c </srv/disk.img; cat /etc/motd.d/10-disk; wc -l </srv/notes");
 
-async function startAnew(): Promise<void> {
+async function resetStateAndHost(): Promise<void> {
   rmSync(join(directory, "terraform.tfstate"), { force: true });
   await onHost("rm -f /srv/jobs /srv/disk.img /srv/notes /etc/motd.d/10-disk");
   configure(4096);
@@ -129,34 +129,34 @@ describeLab("kinds from the templates", () => {
   }, timeout);
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  test.each(titled(findEngines()))(
+  test.each(withTitles(findEngines()))(
     "the embedded engine creates the objects, %s updates them, and destroy removes them",
     { timeout },
     async (_, engine) => {
-      await startAnew();
+      await resetStateAndHost();
       await conn3x("apply -auto-approve");
-      expect(await shown()).toBe("600 fifo\n4096\nIt's 4096\n1\n");
+      expect(await readHostObjects()).toBe("600 fifo\n4096\nIt's 4096\n1\n");
       await onHost("chmod 666 /srv/jobs");
       // Only a replacement makes the image smaller.
       configure(512);
       await conn3x(`apply -auto-approve -engine=${engine.program}`);
-      expect(await shown()).toBe("600 fifo\n512\nIt's 512\n2\n");
+      expect(await readHostObjects()).toBe("600 fifo\n512\nIt's 512\n2\n");
       await conn3x("plan -detailed-exitcode");
       await conn3x("destroy -auto-approve");
       expect(await onHost("ls /srv /etc/motd.d")).not.toMatch(/jobs|disk/);
     },
   );
 
-  test.each(titled(findEngines()))(
+  test.each(withTitles(findEngines()))(
     "plain %s loads the kinds through the provider",
     exhaustive,
     async (_, engine) => {
-      await startAnew();
+      await resetStateAndHost();
       await conn3x("compile");
       const provider = { directory: join(root, "dist/provider") };
       const applied = await openWorkspace({ engine, provider, files: {}, directory, environment }).apply();
       expect(applied.status, applied.stderr).toBe(0);
-      expect(await shown()).toBe("600 fifo\n4096\nIt's 4096\n1\n");
+      expect(await readHostObjects()).toBe("600 fifo\n4096\nIt's 4096\n1\n");
     },
   );
 
@@ -164,7 +164,7 @@ describeLab("kinds from the templates", () => {
     "a changed plugin program requires init -upgrade, which makes saved plans stale",
     exhaustive,
     async () => {
-      await startAnew();
+      await resetStateAndHost();
       await conn3x("plan -out=saved");
       const engine = `-engine=${findEngines()[0]!.program}`;
       await conn3x(`plan ${engine} -out=theirs`);
@@ -179,7 +179,7 @@ describeLab("kinds from the templates", () => {
   );
 
   test("the TypeScript kind plans no changes for drift in an ignored setting", { timeout }, async () => {
-    await startAnew();
+    await resetStateAndHost();
     const file = join(directory, "main.circuit.hcl");
     writeFileSync(
       file,
@@ -191,11 +191,11 @@ describeLab("kinds from the templates", () => {
   });
 
   test("imports an existing object", exhaustive, async () => {
-    await startAnew();
+    await resetStateAndHost();
     await onHost("mkfifo -m 644 /srv/jobs");
     configure(4096, 'import {\nto = conn3x_pipe.web__pipe["web1"]\nid = "web/web1:/srv/jobs"\n}');
     expect(await conn3x("apply -auto-approve")).toContain("1 imported");
-    expect(await shown()).toMatch(/^600 fifo/);
+    expect(await readHostObjects()).toMatch(/^600 fifo/);
   });
 
   test("the conformance suite passes on a real host", { timeout }, async () => {

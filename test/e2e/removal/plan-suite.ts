@@ -8,7 +8,14 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import type { labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { alternatives, oneLine, type RemovalCase, removalStage, respell, step } from "./removal-stage.ts";
+import {
+  alternativeSteps,
+  oneLine,
+  type RemovalCase,
+  respell,
+  setUpRemovalTest,
+  step,
+} from "./removal-stage.ts";
 
 const dataLoss = "all data in the database is deleted";
 
@@ -16,7 +23,7 @@ const dataLoss = "all data in the database is deleted";
  * Registers the tests that check for data loss warnings in plans.
  * @param row a database whose `settings` begin with its name
  */
-export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: RemovalCase): void {
+export function defineDataLossPlanTests(lab: ReturnType<typeof labHosts>, row: RemovalCase): void {
   const causes = {
     removal: "",
     when: step("first", row, "when = false"),
@@ -29,7 +36,7 @@ export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: Removal
     const host = () => lab.hosts[0]!;
 
     test("report the data loss for every cause and in every format", async () => {
-      const { apply, configure, run } = removalStage(lab, program);
+      const { apply, configure, run } = setUpRemovalTest(lab, program);
       await apply(step("first", row));
       expect(
         await run(`plan -replace=conn3x_${row.kind}.test__first_${row.kind}["${host().name}"]`),
@@ -46,8 +53,8 @@ export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: Removal
 
     for (const [i, engine] of findEngines().entries()) {
       const openPlain = async () => {
-        const { directory, configure, run, apply } = removalStage(lab, program);
-        await apply(alternatives([row], "first"));
+        const { directory, configure, run, apply } = setUpRemovalTest(lab, program);
+        await apply(alternativeSteps([row], "first"));
         const provider = { directory: dirname(program.provider()) };
         const workspace = openWorkspace({ engine, directory, files: {}, provider });
         return async (steps: string, commandLine: string, expected = 0): Promise<string> => {
@@ -64,7 +71,7 @@ export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: Removal
       }, async () => {
         const plain = await openPlain();
         await host().must(row.fill);
-        for (const steps of [alternatives([row], "second"), step("renamed", respell(row))]) {
+        for (const steps of [alternativeSteps([row], "second"), step("renamed", respell(row))]) {
           const output = await plain(steps, "apply -auto-approve", 1);
           expect(output).toContain("Cannot delete an object that is still declared");
           await host().must(row.hasData);
@@ -84,9 +91,9 @@ export function dataLossPlanSuite(lab: ReturnType<typeof labHosts>, row: Removal
           expect(await plain(steps, "plan"), cause).toContain(dataLoss);
         // Follow the advice in the error about an object that is still declared.
         await plain(step("first", row).replace('"delete"', '"keep"'), "apply -auto-approve");
-        expect(await plain(alternatives([row], "second"), "apply -auto-approve")).not.toContain(dataLoss);
+        expect(await plain(alternativeSteps([row], "second"), "apply -auto-approve")).not.toContain(dataLoss);
         await host().must(row.hasData);
-        expect(await plain(alternatives([row], "second"), "destroy -auto-approve")).toContain(dataLoss);
+        expect(await plain(alternativeSteps([row], "second"), "destroy -auto-approve")).toContain(dataLoss);
       });
     }
   });

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import type { labHosts } from "../../support/lab/for-tests.ts";
-import type { Bundled } from "../bundled.ts";
-import { fleetBlocks } from "../faults/interrupted-circuit.ts";
+import type { BundledProgram } from "../bundled.ts";
+import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 /** An object that holds data which Conn3x cannot recreate. The scripts run directly on the host as root. */
 export interface RemovalCase {
@@ -42,7 +42,10 @@ export const respell = (row: RemovalCase): RemovalCase => ({
 });
 
 /** Returns two steps for each object, of which only the named one is enabled. */
-export const alternatives = (rows: readonly RemovalCase[], enabled: "first" | "second" | "neither"): string =>
+export const alternativeSteps = (
+  rows: readonly RemovalCase[],
+  enabled: "first" | "second" | "neither",
+): string =>
   rows
     .flatMap((row) => ["first", "second"].map((name) => step(name, row, `when = ${name === enabled}`)))
     .join("");
@@ -51,9 +54,9 @@ export const alternatives = (rows: readonly RemovalCase[], enabled: "first" | "s
  * Creates a configuration directory that is deleted when the current test finishes. Must be called inside a test.
  * @param flags options to add to each command, such as `-engine=tofu`
  */
-export function removalStage(
+export function setUpRemovalTest(
   lab: ReturnType<typeof labHosts>,
-  program: Bundled,
+  program: BundledProgram,
   flags: readonly string[] = [],
 ) {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-removal-"));
@@ -61,7 +64,7 @@ export function removalStage(
   const configure = (steps: string, circuit = "test"): void =>
     writeFileSync(
       join(directory, "main.circuit.hcl"),
-      `circuit "${circuit}" {\n${fleetBlocks(lab.lab, lab.hosts)}${steps}\n}\n`,
+      `circuit "${circuit}" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}\n}\n`,
     );
   /** Runs conn3x, asserts its exit status and returns its output as one line. */
   const run = async (commandLine: string, expected = 0): Promise<string> => {
@@ -87,10 +90,10 @@ export function removalStage(
  */
 export async function expectKeptWhenRespelled(
   lab: ReturnType<typeof labHosts>,
-  program: Bundled,
+  program: BundledProgram,
   row: Omit<RemovalCase, "remove">,
 ): Promise<void> {
-  const { apply } = removalStage(lab, program);
+  const { apply } = setUpRemovalTest(lab, program);
   await apply(step("old", row));
   await lab.hosts[0]!.must(row.fill);
   await apply(step("new", { ...row, settings: row.respelled ?? row.settings }));

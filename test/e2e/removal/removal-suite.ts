@@ -7,13 +7,13 @@ import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import type { labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { alternatives, type RemovalCase, removalStage, respell, step } from "./removal-stage.ts";
+import { alternativeSteps, type RemovalCase, respell, setUpRemovalTest, step } from "./removal-stage.ts";
 
 /**
  * Registers the removal tests for the given objects.
  * @param externalEngine whether the test with `-engine` runs by default or only with the tag `exhaustive`
  */
-export function removalSuite(
+export function defineRemovalTests(
   lab: ReturnType<typeof labHosts>,
   rows: readonly RemovalCase[],
   externalEngine: "default" | "exhaustive" = "exhaustive",
@@ -27,12 +27,12 @@ export function removalSuite(
       rows.map((row) => step(name, edit(row))).join("");
 
     async function moveBetweenSteps(flags: readonly string[]): Promise<void> {
-      const { apply, configure, run } = removalStage(lab, program, flags);
-      await apply(alternatives(rows, "first"));
+      const { apply, configure, run } = setUpRemovalTest(lab, program, flags);
+      await apply(alternativeSteps(rows, "first"));
       await onHost(({ fill }) => fill);
       const moves: readonly (readonly [steps: string, circuit?: string])[] = [
-        [alternatives(rows, "second")],
-        [alternatives(rows, "first")],
+        [alternativeSteps(rows, "second")],
+        [alternativeSteps(rows, "first")],
         [steps("renamed", respell), "other"],
       ];
       for (const move of moves) {
@@ -41,7 +41,7 @@ export function removalSuite(
       }
 
       // A disabled step declares nothing, so the objects are deleted now.
-      configure(alternatives(rows, "neither"));
+      configure(alternativeSteps(rows, "neither"));
       const removal = await run("apply -auto-approve");
       for (const { location } of rows)
         if (location !== undefined) expect(removal).toContain(`all data in ${location} is deleted`);
@@ -49,8 +49,8 @@ export function removalSuite(
     }
 
     async function adoptMissing(flags: readonly string[], row: RemovalCase): Promise<void> {
-      await removalStage(lab, program).apply(step("made", row));
-      const { configure, run } = removalStage(lab, program, flags);
+      await setUpRemovalTest(lab, program).apply(step("made", row));
+      const { configure, run } = setUpRemovalTest(lab, program, flags);
       configure(step("adopting", row));
       await run("plan -out=saved");
       await host().must(row.remove);

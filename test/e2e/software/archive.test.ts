@@ -8,14 +8,14 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
-import { busyboxFirst, install, serve, server, softwareStage } from "./stage.ts";
+import { busyboxSwitch, installScript, serverUrl, setUpSoftwareTests, startServerScript } from "./stage.ts";
 
 describeLab("archive", () => {
-  const { lab, sh, made, fails, settled, converge, again, drifted, remove, ssh } = softwareStage();
+  const { lab, sh, made, fails, settled, converge, again, drifted, remove, ssh } = setUpSoftwareTests();
   beforeAll(() =>
-    sh(`${install("zip unzip xz-utils zstd bzip2")}
+    sh(`${installScript("zip unzip xz-utils zstd bzip2")}
 ln -s /usr/bin/busybox /usr/bin/wget
-${serve}
+${startServerScript}
 mkdir -p app-1/bin app-1/old app-2/bin app-2/current
 echo 1 >app-1/bin/run; echo 2 >app-2/bin/run; chmod 4777 app-1/bin/run
 echo x >"app-1/old/it's ü"; ln -s bin app-1/current; echo x >app-2/old; echo x >app-2/current/run; ln app-2/old app-2/.same
@@ -46,7 +46,7 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
     "extracts a %s archive with strip and owner",
     async (format) => {
       const path = `/opt/${format}`;
-      await settled("archive", { path, url: `${server}/app-1.${format}`, strip: 1, owner: "plain" });
+      await settled("archive", { path, url: `${serverUrl}/app-1.${format}`, strip: 1, owner: "plain" });
       expect(await list(path)).toBe("./bin ./bin/run ./current ./old ./old/it's ü");
       expect(await sh(`find ${path} ! -user plain; stat -c %a ${path}/current/run`)).toBe("755");
     },
@@ -54,8 +54,8 @@ drwxr-xr-x b'; tar -cf ../newline a*`),
 
   describe.each(["gnu", "busybox"])("%s", (tools) => {
     beforeAll(async () => {
-      if (tools === "busybox") await sh(busyboxFirst.on);
-      return () => sh(busyboxFirst.off);
+      if (tools === "busybox") await sh(busyboxSwitch.on);
+      return () => sh(busyboxSwitch.off);
     });
 
     test("upgrades and removes only the archive's own files", async () => {

@@ -2,12 +2,12 @@
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { install, softwareStage } from "./stage.ts";
+import { installScript, setUpSoftwareTests } from "./stage.ts";
 
 describeLab("certificate", () => {
   const { lab, sh, made, fails, settled, converge, imported, again, drifted, remove, planned, object } =
-    softwareStage();
-  beforeAll(() => sh(install("openssl")));
+    setUpSoftwareTests();
+  beforeAll(() => sh(installScript("openssl")));
 
   const named = (name: string) => ({
     path: `/srv/tls/${name}.crt`,

@@ -2,10 +2,10 @@
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { softwareStage } from "./stage.ts";
+import { setUpSoftwareTests } from "./stage.ts";
 
 describeLab("dpkg", () => {
-  const { lab, sh, made, fails, settled, converge, again, remove, planned, object } = softwareStage();
+  const { lab, sh, made, fails, settled, converge, again, remove, planned, object } = setUpSoftwareTests();
   beforeAll(() =>
     sh(String.raw`mkdir -p /tmp/shop/DEBIAN /tmp/shop/opt; cd /tmp/shop; echo packaged >opt/page; cd DEBIAN
 printf 'Package: shop\nVersion: 1\nArchitecture: all\nMaintainer: x <x@localhost>\nDescription: x\n' >control

@@ -3,12 +3,12 @@ import { beforeAll, expect, test } from "vitest";
 import { built } from "../../contract/kinds/flatpak.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { softwareStage, unpack } from "./stage.ts";
+import { setUpSoftwareTests, unpackScript } from "./stage.ts";
 
 describeLab("flatpak", () => {
-  const { lab, sh, settled, converge, fails, remove, planned } = softwareStage();
+  const { lab, sh, settled, converge, fails, remove, planned } = setUpSoftwareTests();
   beforeAll(async () => {
-    built.olderCommit = await sh(String.raw`${unpack("flatpak")}
+    built.olderCommit = await sh(String.raw`${unpackScript("flatpak")}
 rm -r /usr/share/flatpak/triggers
 build() {
   mkdir -p /tmp/build/usr /tmp/build/files; echo $2 >/tmp/build/usr/version; printf '[Runtime]\nname=%s\n' $1 >/tmp/build/metadata

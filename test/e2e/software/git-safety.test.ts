@@ -2,13 +2,13 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { busyboxFirst, softwareStage, unpack } from "./stage.ts";
+import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "./stage.ts";
 
 describeLab("git safety", () => {
-  const { sh, made, fails, converge, remove, driver } = softwareStage();
+  const { sh, made, fails, converge, remove, driver } = setUpSoftwareTests();
   // `app` has the submodule `lib`, which has the submodule `deep`. The tag `next` starts to track an ignored `.env` in each.
   beforeAll(() =>
-    sh(`${unpack("git acl")}
+    sh(`${unpackScript("git acl")}
 for pair in user.name=Test user.email=test@localhost init.defaultBranch=main protocol.file.allow=always 'safe.directory=*'; do
   git config --system "\${pair%=*}" "\${pair#*=}"
 done
@@ -160,8 +160,8 @@ echo '* filter=spy' >.gitattributes; ${addFilter(".git/config")}`);
   );
 
   test("discard overwrites no ignored file with BusyBox's tools", exhaustive, async ({ onTestFinished }) => {
-    onTestFinished(async () => void (await sh(busyboxFirst.off)));
-    await sh(busyboxFirst.on);
+    onTestFinished(async () => void (await sh(busyboxSwitch.off)));
+    await sh(busyboxSwitch.on);
     await keepsIgnoredFiles("discard", ["cache/data"]);
   });
 

@@ -4,7 +4,7 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
-import { install, makePgpKey, softwareStage } from "./stage.ts";
+import { installScript, makePgpKey, setUpSoftwareTests } from "./stage.ts";
 
 describeLab("git", () => {
   const {
@@ -21,9 +21,9 @@ describeLab("git", () => {
     planned,
     driver,
     object,
-  } = softwareStage();
+  } = setUpSoftwareTests();
   beforeAll(() =>
-    sh(`${install("git gpg gpg-agent")}
+    sh(`${installScript("git gpg gpg-agent")}
 for pair in user.name=Test user.email=test@localhost init.defaultBranch=main protocol.file.allow=always safe.directory=/srv/origin/.git; do
   git config --system "\${pair%=*}" "\${pair#*=}"
 done
@@ -33,7 +33,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
 
   const url = "file:///srv/origin";
   /** Copies the repository so that a test can modify it, and returns the settings for a checkout of the copy. */
-  const forked = async (name: string) => {
+  const forkRepository = async (name: string) => {
     await sh(`cp -a /srv/origin /srv/${name}`);
     return { url: `file:///srv/${name}`, path: `/opt/${name}` };
   };
@@ -52,7 +52,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
   });
 
   test("follows a branch to the commit shown in the plan, even if the branch is rewritten", async () => {
-    const code = { ...(await forked("moving")), depth: 1 };
+    const code = { ...(await forkRepository("moving")), depth: 1 };
     const first = await settled("git", code);
     const reviewed = await commit("/srv/moving", "4");
     const seen = await driver("git").read(first);
@@ -143,7 +143,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
   });
 
   test("checks out submodules and repairs their drift", async () => {
-    const code = await forked("outer");
+    const code = await forkRepository("outer");
     await sh(`cd /srv/outer; git submodule -q add ${url} lib; git commit -qm lib`);
     const stored = await converge("git", code, await settled("git", { ...code, submodules: false }));
     await sh("git -C /opt/outer/lib checkout -q v1");
@@ -153,7 +153,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
   });
 
   test("checks out only tags and commits that are signed by a key in signed_by", async () => {
-    const code = await forked("signed");
+    const code = await forkRepository("signed");
     const pgp = await sh(makePgpKey("release"));
     const ssh = await sh(
       "cd /srv/signed; git tag -u release -m signed v4; ssh-keygen -qt ed25519 -N '' -f /root/sign; git config gpg.format ssh; cat /root/sign.pub",

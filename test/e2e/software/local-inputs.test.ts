@@ -8,13 +8,13 @@ import { checkOwnedPath } from "../../../src/resources/framework/paths/owned-inp
 import { requireTrustedTrees } from "../../../src/resources/framework/paths/trusted-tree.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { softwareStage, unpack } from "./stage.ts";
+import { setUpSoftwareTests, unpackScript } from "./stage.ts";
 
 describeLab("local inputs", () => {
-  const { sh, fails, made, planned } = softwareStage();
+  const { sh, fails, made, planned } = setUpSoftwareTests();
   beforeAll(
     () =>
-      sh(`${unpack("acl curl git openssl")}
+      sh(`${unpackScript("acl curl git openssl")}
 mkdir /opt/busybox /opt/plain-tools; busybox --install -s /opt/busybox
 for tool in sh id awk find ls sed tr readlink; do ln -s "$(command -v $tool)" /opt/plain-tools; done
 printf %s ${script`${requireTrustedTrees(["/srv/top/tree"]).text}`.text} >/opt/check

@@ -6,7 +6,7 @@
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { install, makePgpKey, softwareStage } from "./stage.ts";
+import { installScript, makePgpKey, setUpSoftwareTests } from "./stage.ts";
 
 const rpmRepository = String.raw`mkdir -p /etc/rpm /etc/dnf/vars /srv/rpm; cd /srv/rpm
 echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros; echo 12 >/etc/dnf/vars/releasever; rpm --initdb
@@ -33,9 +33,9 @@ printf '[options]\nSigLevel = Never\n[vendor]\nServer = file:///srv/pacman\n' >/
 package base 1-1 provides PROVIDES system; pacman -U --noconfirm /srv/pacman/base.pkg.tar.gz`;
 
 describeLab("package managers", { timeout: 300_000 }, () => {
-  const { sh, made, fails, settled, converge, again, remove, planned, driver, ssh } = softwareStage();
+  const { sh, made, fails, settled, converge, again, remove, planned, driver, ssh } = setUpSoftwareTests();
   beforeAll(() =>
-    sh(`${install("dnf zypper rpm createrepo-c pacman-package-manager gpg gpg-agent")}
+    sh(`${installScript("dnf zypper rpm createrepo-c pacman-package-manager gpg gpg-agent")}
 ${rpmRepository}
 ${pacmanRepository}`),
   );

@@ -6,13 +6,13 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
-import { install, softwareStage } from "./stage.ts";
+import { installScript, setUpSoftwareTests } from "./stage.ts";
 
 describeLab("python", () => {
   const { lab, sh, fails, settled, converge, imported, drifted, remove, planned, object, provider, ssh } =
-    softwareStage();
+    setUpSoftwareTests();
   beforeAll(() =>
-    sh(String.raw`${install("python3-venv zip")}
+    sh(String.raw`${installScript("python3-venv zip")}
 mkdir /srv/wheels; cd /tmp
 wheel() {
   info=$1-$2.dist-info; mkdir $info; echo "print('$2')" >$1.py; touch $info/RECORD

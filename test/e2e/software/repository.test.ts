@@ -1,23 +1,23 @@
 /** Tests `repository` with apt and a signed repository. managers.test.ts covers the other package managers. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { makePackages } from "../kinds/x-packages.ts";
+import { packageBuildFunctions } from "../kinds/x-packages.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { install, makePgpKey, serve, server, softwareStage } from "./stage.ts";
+import { installScript, makePgpKey, serverUrl, setUpSoftwareTests, startServerScript } from "./stage.ts";
 
 describeLab("repository", () => {
-  const { lab, sh, made, fails, settled, converge, imported, remove, planned } = softwareStage();
+  const { lab, sh, made, fails, settled, converge, imported, remove, planned } = setUpSoftwareTests();
   beforeAll(() =>
-    sh(`${install("gpg gpg-agent")}
+    sh(`${installScript("gpg gpg-agent")}
 ln -s /usr/bin/busybox /usr/bin/wget
-${serve}
+${startServerScript}
 ${makePgpKey("vendor")} >key.asc; ${makePgpKey("stranger")} >stranger.asc; gpg --export vendor >key.gpg; ln -s ../x-apt apt
-${makePackages}
+${packageBuildFunctions}
 c3x_pk x-tool 1.0; c3x_pk conn3x-lib 3.0; c3x_index
 printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Packages | cut -c-64) $(wc -c <Packages) | gpg -u vendor --clearsign >InRelease`),
   );
 
-  const vendor = { name: "vendor", url: `${server}/apt`, suites: ["./"] };
+  const vendor = { name: "vendor", url: `${serverUrl}/apt`, suites: ["./"] };
   const files = () => sh("find /etc/apt -name 'vendor*' | sort");
 
   test("installs from a new repository even if the package lists were fresh, and rolls back a broken edit", async () => {
@@ -42,7 +42,7 @@ printf 'Date: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru)" $(sha256sum <Pack
   test("downloads and armors a binary key, and restores it after drift", async () => {
     const signed = {
       ...vendor,
-      key_url: `${server}/key.gpg`,
+      key_url: `${serverUrl}/key.gpg`,
       key_checksum: await sh("sha256sum /srv/www/key.gpg | cut -c-64"),
     };
     const stored = await settled("repository", signed);

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { softwareStage } from "./stage.ts";
+import { setUpSoftwareTests } from "./stage.ts";
 
 describeLab("snap", () => {
-  const { lab, sh, host, settled, converge, remove } = softwareStage();
+  const { lab, sh, host, settled, converge, remove } = setUpSoftwareTests();
   beforeAll(() =>
     host().must(
       "cat >/usr/bin/snap; chmod +x /usr/bin/snap; touch /run/snapd.socket",

@@ -1,5 +1,5 @@
 /**
- * @module Helpers for testing the kinds that install software: shortcuts built on `kindStage`, and shell scripts that
+ * @module Helpers for testing the kinds that install software: shortcuts built on `createKindFixture`, and shell scripts that
  * prepare a host.
  */
 import { expect } from "vitest";
@@ -8,10 +8,10 @@ import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { jsonText, toJson } from "../../../src/values/json/json.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
-export function softwareStage() {
-  const stage = kindStage();
+export function setUpSoftwareTests() {
+  const stage = createKindFixture();
   const refreshed = async (kind: string, stored: StoredInstance) => {
     const read = await stage.driver(kind).read(stored);
     expect(read.diagnostics).toEqual([]);
@@ -61,21 +61,21 @@ export function softwareStage() {
   };
 }
 
-export const install = (packages: string): string =>
+export const installScript = (packages: string): string =>
   `DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends install ${packages} >&2`;
 
 /**
  * Returns a script that extracts packages without their maintainer scripts and largest dependencies, which is much
  * faster than installing them.
  */
-export const unpack = (packages: string): string =>
+export const unpackScript = (packages: string): string =>
   `apt-get -qqy --no-install-recommends --print-uris install ${packages} | cut -d' ' -f2 | grep -Ev '^(perl|libperl|shared-mime|ca-cert|gnupg-l10n)' |
   while read -r deb; do dpkg-deb --fsys-tarfile "/srv/lab-apt/$deb" | tar -x --keep-directory-symlink --exclude=./usr/share/doc -C /; done; ldconfig`;
 
-export const server = "http://127.0.0.1:8080";
+export const serverUrl = "http://127.0.0.1:8080";
 
 /** A script that serves /srv/www at {@link serverUrl} and changes to that directory. */
-export const serve =
+export const startServerScript =
   "mkdir -p /srv/www/cgi-bin; cd /srv/www; systemd-run -q -p Type=forking busybox httpd -p 8080 -h /srv/www";
 
 /** Returns a script that generates a PGP key for root and prints the public key. */
@@ -83,13 +83,13 @@ export const makePgpKey = (name: string): string =>
   `gpg -q --batch --passphrase '' --quick-gen-key ${name} rsa2048 sign never >&2; gpg --export --armor ${name}`;
 
 /** Scripts that switch the shell and all tools except unzip to BusyBox, and back. */
-export const busyboxFirst = {
+export const busyboxSwitch = {
   on: "busybox --install -s /usr/local/sbin; rm /usr/local/sbin/unzip; ln -sf busybox /bin/sh",
   off: "/bin/ln -sf dash /bin/sh; /bin/rm -f /usr/local/sbin/*",
 };
 
 /** Scripts that switch the core utilities to uutils, and back. They require the package `rust-coreutils`. */
-export const uutilsFirst = {
+export const uutilsSwitch = {
   on: "ln -s /usr/lib/cargo/bin/coreutils/* /usr/local/sbin",
   off: "/bin/rm -f /usr/local/sbin/*",
 };

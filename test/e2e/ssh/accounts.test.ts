@@ -6,7 +6,7 @@ import type { Login, TransportName } from "../../../src/host/ssh/login/login.ts"
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { whyNoLab } from "../../support/lab/available.ts";
+import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const lab = labHosts(1);
@@ -14,17 +14,17 @@ const host = () => lab.hosts[0];
 const password = "Old words 47";
 let pools: SessionPool[] = [];
 
-type Changes = { [K in keyof Login]?: Login[K] | undefined };
-function connect(user: string, changes: Changes): Session {
+type LoginOverrides = { [K in keyof Login]?: Login[K] | undefined };
+function connect(user: string, changes: LoginOverrides): Session {
   const pool = createSessionPool();
   pools.push(pool);
   const { knownHostsFile } = lab.lab;
   const base = { host: host().name, user, knownHostsFile, agent: false, sshConfigFile: "none" };
   return pool.session(resolveLogin({ ...base, ...changes, address: host().address }));
 }
-const says = async (session: Session): Promise<string> =>
+const queryUser = async (session: Session): Promise<string> =>
   (await session.ask(raw("id -un"))).stdout.toString().trim();
-const failure = (work: Promise<unknown>): Promise<HostError> =>
+const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
@@ -34,11 +34,11 @@ const sshd = (settings: string): Promise<string> =>
     "cat >/etc/ssh/sshd_config.d/zz-test.conf; systemctl reset-failed ssh; systemctl restart ssh",
     `UsePAM yes\n${settings}`,
   );
-const key = (): Changes => ({ privateKeyFile: lab.lab.keyFile });
+const key = (): LoginOverrides => ({ privateKeyFile: lab.lab.keyFile });
 const transports: readonly TransportName[] = ["ssh2", "openssh"];
 
 beforeAll(async () => {
-  if (whyNoLab() !== undefined) return;
+  if (checkLabRequirements() !== undefined) return;
   await host().must(
     `for u in both expired forced; do
        useradd -m -s /bin/bash $u
@@ -67,8 +67,8 @@ describeLab("two-factor authentication", () => {
       `PasswordAuthentication yes\nKbdInteractiveAuthentication yes\nAuthenticationMethods ${methods}\n`,
     );
     for (const transport of transports)
-      expect(await says(connect("both", { ...key(), password, transport }))).toBe("both");
-    const half = await failure(says(connect("both", key())));
+      expect(await queryUser(connect("both", { ...key(), password, transport }))).toBe("both");
+    const half = await expectFailure(queryUser(connect("both", key())));
     expect(half).toMatchObject({ code: "login_refused" });
   });
 });
@@ -81,7 +81,9 @@ describeLab("a restricted account", () => {
     await sshd("");
     for (const transport of transports) {
       const before = await refusals();
-      const error = await failure(says(connect("expired", { ...key(), transport, connectTimeout: 5 })));
+      const error = await expectFailure(
+        queryUser(connect("expired", { ...key(), transport, connectTimeout: 5 })),
+      );
       expect(error).toMatchObject({ code: "unreachable", hostDown: true });
       expect(error.message).toContain("closed the connection during authentication");
       expect(error.message + error.advice).toContain("Your account has expired");
@@ -93,7 +95,7 @@ describeLab("a restricted account", () => {
     await sshd("");
     await host().must("usermod -s /usr/sbin/nologin both");
     for (const transport of transports) {
-      const error = await failure(says(connect("both", { ...key(), transport })));
+      const error = await expectFailure(queryUser(connect("both", { ...key(), transport })));
       expect(error).toMatchObject({ code: "no_shell" });
       expect(error.message).toMatch(
         /^The account both on web1 has no login shell\. Server message: .*not available/,
@@ -106,7 +108,7 @@ describeLab("a restricted account", () => {
          echo UsePAM ${pam} >/etc/ssh/sshd_config.d/zz-test.conf
          systemctl reset-failed ssh; systemctl restart ssh`,
       );
-      const error = await failure(says(connect("both", key())));
+      const error = await expectFailure(queryUser(connect("both", key())));
       expect(error.message).toContain("maintenance until noon");
       expect(error.message).not.toContain("did not start a shell");
     }
@@ -117,7 +119,7 @@ describeLab("a restricted account", () => {
   test("reports an expired password and does not change it", async () => {
     await sshd("");
     for (const transport of transports) {
-      const error = await failure(says(connect("forced", { ...key(), transport })));
+      const error = await expectFailure(queryUser(connect("forced", { ...key(), transport })));
       expect(error).toMatchObject({ code: "login_refused" });
       expect(error.message).toMatch(
         /^The password of forced on web1 has expired\. Server message: .*Password change required/,
@@ -125,10 +127,12 @@ describeLab("a restricted account", () => {
     }
     await sshd("PasswordAuthentication no\nKbdInteractiveAuthentication yes\n");
     const before = await host().must("getent shadow forced");
-    const asked = await failure(says(connect("forced", { password })));
+    const asked = await expectFailure(queryUser(connect("forced", { password })));
     expect(asked.advice).toMatch(/the prompt "You are required to change your password.*Current password:"/);
     expect(asked.advice).not.toContain(password);
-    expect(await failure(says(connect("forced", { password, transport: "openssh" })))).toMatchObject({
+    expect(
+      await expectFailure(queryUser(connect("forced", { password, transport: "openssh" }))),
+    ).toMatchObject({
       code: "login_refused",
     });
     expect(await host().must("getent shadow forced")).toBe(before);

@@ -13,7 +13,7 @@ import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { whyNoLab } from "../../support/lab/available.ts";
+import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const lab = labHosts(1);
@@ -51,7 +51,7 @@ const sshd = (settings: string): Promise<string> =>
   );
 
 beforeAll(async () => {
-  if (whyNoLab() !== undefined) return;
+  if (checkLabRequirements() !== undefined) return;
   execFileSync("ssh-keygen", ["-q", "-t", "rsa", "-b", "2048", "-N", "", "-f", rsa]);
   execFileSync("ssh-keygen", ["-q", "-t", "rsa", "-b", "1024", "-N", "", "-f", small]);
   for (const key of [rsa, small])

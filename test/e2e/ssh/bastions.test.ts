@@ -9,7 +9,7 @@ import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { whyNoLab } from "../../support/lab/available.ts";
+import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const lab = labHosts(2);
@@ -20,8 +20,8 @@ let directory: string;
 let innerKey: string;
 let pools: SessionPool[] = [];
 
-type Changes = { [K in keyof Login]?: Login[K] | undefined };
-function login(changes: Changes): Login {
+type LoginOverrides = { [K in keyof Login]?: Login[K] | undefined };
+function login(changes: LoginOverrides): Login {
   const { keyFile, knownHostsFile } = lab.lab;
   return resolveLogin({
     host: "target",
@@ -38,14 +38,14 @@ function login(changes: Changes): Login {
 /**
  * Logs in and returns the fields of `SSH_CONNECTION` (client, client port, server, server port), followed by the user.
  */
-async function seen(settings: Login): Promise<string[]> {
+async function queryConnection(settings: Login): Promise<string[]> {
   const pool = createSessionPool();
   pools.push(pool);
   const { stdout } = await pool.session(settings).ask(script`echo $SSH_CONNECTION $(id -un)`);
   return stdout.toString().trim().split(" ");
 }
 
-const failure = (work: Promise<unknown>): Promise<HostError> =>
+const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
@@ -62,7 +62,7 @@ async function config(text: string): Promise<{ sshConfigFile: string }> {
 const plain = { user: undefined, privateKeyFile: undefined, knownHostsFile: undefined };
 
 beforeAll(async () => {
-  if (whyNoLab() !== undefined) return;
+  if (checkLabRequirements() !== undefined) return;
   directory = await mkdtemp(join(tmpdir(), "conn3x-bastions-"));
   // Start a second sshd with its own host key on the bastion's loopback interface, where only the bastion can reach it.
   await bastion().must(
@@ -90,10 +90,10 @@ const sessionsOnBastion = async (): Promise<number> =>
 describeLab("a bastion", () => {
   test("is the source of the connection, with a bastion block and with proxy_jump", async () => {
     const { address } = bastion();
-    expect((await seen(login({ bastions: [{ address }] })))[0]).toBe(address);
-    expect((await seen(login({ proxyJump: `plain@${address}:22` })))[0]).toBe(address);
-    expect((await seen(login({ proxyJump: `ssh://${address}` })))[0]).toBe(address);
-    expect((await seen(login({})))[0]).not.toBe(address);
+    expect((await queryConnection(login({ bastions: [{ address }] })))[0]).toBe(address);
+    expect((await queryConnection(login({ proxyJump: `plain@${address}:22` })))[0]).toBe(address);
+    expect((await queryConnection(login({ proxyJump: `ssh://${address}` })))[0]).toBe(address);
+    expect((await queryConnection(login({})))[0]).not.toBe(address);
   });
 
   test("uses one connection for all sessions behind it and closes it with the pool", async () => {
@@ -112,10 +112,10 @@ describeLab("a bastion", () => {
   test("can be chained with other bastions", async () => {
     const inner = { address: "127.0.0.1", port: 2022, hostKey: innerKey };
     const bastions = [{ address: bastion().address }, inner];
-    expect((await seen(login({ bastions })))[0]).toBe(bastion().address);
+    expect((await queryConnection(login({ bastions })))[0]).toBe(bastion().address);
     expect(
       (
-        await seen(
+        await queryConnection(
           login({ address: "127.0.0.1", port: 2022, hostKey: innerKey, bastions: bastions.slice(0, 1) }),
         )
       )[3],
@@ -124,24 +124,28 @@ describeLab("a bastion", () => {
 
   test("is named in errors about its host key, a refused login and an unreachable target", async () => {
     const { address } = bastion();
-    const unknown = await failure(
-      seen(login({ bastions: [{ address, knownHostsFile: join(directory, "nothing") }] })),
+    const unknown = await expectFailure(
+      queryConnection(login({ bastions: [{ address, knownHostsFile: join(directory, "nothing") }] })),
     );
     expect(unknown).toMatchObject({ code: "host_key_unknown", host: "target" });
     expect(unknown.message).toContain(
       `Cannot reach target through its jump host: The host key of ${address} is unknown`,
     );
-    const changed = await failure(seen(login({ bastions: [{ address, hostKey: innerKey }] })));
+    const changed = await expectFailure(
+      queryConnection(login({ bastions: [{ address, hostKey: innerKey }] })),
+    );
     expect(changed).toMatchObject({ code: "host_key_changed", hostDown: true });
     expect(changed.message).toContain(
       `Cannot reach target through its jump host: ${address} presented the host key`,
     );
-    const refused = await failure(seen(login({ bastions: [{ address, user: "nobody" }] })));
+    const refused = await expectFailure(queryConnection(login({ bastions: [{ address, user: "nobody" }] })));
     expect(refused).toMatchObject({ code: "login_refused", hostDown: true });
     expect(refused.message).toBe(
       `Cannot reach target through its jump host: ${address} refused the login as nobody`,
     );
-    const nothing = await failure(seen(login({ address: "127.0.0.1", port: 9, bastions: [{ address }] })));
+    const nothing = await expectFailure(
+      queryConnection(login({ address: "127.0.0.1", port: 9, bastions: [{ address }] })),
+    );
     expect(nothing).toMatchObject({ code: "unreachable", hostDown: true });
     expect(nothing.message).toContain(`${address} could not connect to 127.0.0.1 port 9`);
   });
@@ -150,7 +154,7 @@ describeLab("a bastion", () => {
     await bastion().must(
       "echo 'AllowTcpForwarding no' >/etc/ssh/sshd_config.d/zz-forward.conf; systemctl reload ssh; sleep 0.3",
     );
-    const error = await failure(seen(login({ bastions: [{ address: bastion().address }] })));
+    const error = await expectFailure(queryConnection(login({ bastions: [{ address: bastion().address }] })));
     await bastion().must("rm /etc/ssh/sshd_config.d/zz-forward.conf; systemctl reload ssh; sleep 0.3");
     expect(error).toMatchObject({ code: "unreachable" });
     expect(error.advice).toContain("AllowTcpForwarding");
@@ -161,7 +165,7 @@ describeLab("a bastion", () => {
     pools.push(pool);
     const session = pool.session(login({ bastions: [{ address: bastion().address }] }));
     await session.ask(script`true`);
-    const running = failure(session.run({ script: "sleep 10" }));
+    const running = expectFailure(session.run({ script: "sleep 10" }));
     await new Promise((later) => setTimeout(later, 300));
     await bastion().must("pkill -9 -f '^sshd: deploy'; true");
     expect(await running).toMatchObject({ code: "lost", started: true });
@@ -185,10 +189,10 @@ Host inner
 Host outer
   HostName ${bastion().address}
   User deploy`);
-    const [from, , , , user] = await seen(login({ address: "target", ...plain, ...settings }));
+    const [from, , , , user] = await queryConnection(login({ address: "target", ...plain, ...settings }));
     expect([from, user]).toEqual([bastion().address, "plain"]);
-    const direct = await failure(
-      seen(login({ address: "target", ...plain, ...settings, proxyJump: "outer,none-such" })),
+    const direct = await expectFailure(
+      queryConnection(login({ address: "target", ...plain, ...settings, proxyJump: "outer,none-such" })),
     );
     expect(direct.message).toContain("none-such");
   });
@@ -199,16 +203,16 @@ Host outer
     const jump = `Host jump\n  HostName ${address}\n`;
     const aim = `Host target\n  HostName ${target().address}\n  User deploy\n`;
     const good = await config(`${aim}${jump}  ProxyJump none\n${all}`);
-    expect((await seen(login({ address: "target", ...plain, ...good })))[0]).toBe(address);
-    const bad = await failure(
-      seen(login({ address: "target", ...plain, ...(await config(aim + jump + all)) })),
+    expect((await queryConnection(login({ address: "target", ...plain, ...good })))[0]).toBe(address);
+    const bad = await expectFailure(
+      queryConnection(login({ address: "target", ...plain, ...(await config(aim + jump + all)) })),
     );
     expect(bad).toMatchObject({ code: "login_settings" });
     expect(bad.message).toBe(
       `The jump hosts for jump form a loop: deploy@${target().address}:22 via deploy@${address}:22 via deploy@${address}:22`,
     );
-    const growing = await failure(
-      seen(login({ address: "target", ...plain, ...(await config("ProxyJump %h-x\n")) })),
+    const growing = await expectFailure(
+      queryConnection(login({ address: "target", ...plain, ...(await config("ProxyJump %h-x\n")) })),
     );
     expect(growing).toMatchObject({ code: "login_settings" });
   });
@@ -219,23 +223,29 @@ describeLab("a proxy command", () => {
     `ssh -F none -i ${lab.lab.keyFile} -o UserKnownHostsFile=${lab.lab.knownHostsFile} -W '[%h]:%p' deploy@${bastion().address}`;
 
   test("carries the connection, from the login or from ssh_config", async () => {
-    expect((await seen(login({ proxyCommand: ssh() })))[0]).toBe(bastion().address);
+    expect((await queryConnection(login({ proxyCommand: ssh() })))[0]).toBe(bastion().address);
     const settings = await config(
       `Host target\n  HostName ${target().address}\n  User deploy\n  ProxyCommand ${ssh()}`,
     );
-    expect((await seen(login({ address: "target", ...plain, ...settings })))[0]).toBe(bastion().address);
+    expect((await queryConnection(login({ address: "target", ...plain, ...settings })))[0]).toBe(
+      bastion().address,
+    );
   });
 
   test("is reported with its output when it fails or times out", async () => {
-    const error = await failure(seen(login({ proxyCommand: "sh -c 'echo no way >&2; exit 3'" })));
+    const error = await expectFailure(
+      queryConnection(login({ proxyCommand: "sh -c 'echo no way >&2; exit 3'" })),
+    );
     expect(error).toMatchObject({ code: "unreachable", hostDown: true });
     expect(error.message).toBe(
       "The proxy command for target failed: it exited with status 3. Output: no way",
     );
-    const silent = await failure(seen(login({ proxyCommand: "sleep 61", connectTimeout: 1 })));
-    expect(silent.message).toContain("did not finish the key exchange within 1 s");
-    expect((await failure(seen(login({ proxyCommand: "/no/such/program" })))).message).toContain(
-      "status 127",
+    const silent = await expectFailure(
+      queryConnection(login({ proxyCommand: "sleep 61", connectTimeout: 1 })),
     );
+    expect(silent.message).toContain("did not finish the key exchange within 1 s");
+    expect(
+      (await expectFailure(queryConnection(login({ proxyCommand: "/no/such/program" })))).message,
+    ).toContain("status 127");
   });
 });

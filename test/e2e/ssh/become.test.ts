@@ -10,9 +10,9 @@ import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { runAsUser } from "../../../src/resources/framework/run-as-user.ts";
-import { whyNoLab } from "../../support/lab/available.ts";
+import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { exercise, text } from "./exercise.ts";
+import { checkSession, decodeResult } from "./exercise.ts";
 
 const lab = labHosts(1);
 const host = () => lab.hosts[0];
@@ -41,7 +41,7 @@ function connect(more: Partial<Login> = {}): Session {
     }),
   );
 }
-const failure = (work: Promise<unknown>): Promise<HostError> =>
+const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
@@ -54,7 +54,7 @@ const sudoers = (...lines: string[]): Promise<string> =>
   );
 
 beforeAll(async () => {
-  if (whyNoLab() !== undefined) return;
+  if (checkLabRequirements() !== undefined) return;
   await host().must("chpasswd", `plain:${plainPassword}\nroot:${rootPassword}\n`);
 });
 afterEach(async () => {
@@ -66,8 +66,12 @@ afterEach(async () => {
  * Asserts that a query, a command with input and a large upload run as `user`. Each new channel needs the password
  * again.
  */
-async function works(session: Session, user = "root"): Promise<void> {
-  expect(text(await session.ask(raw("id -un; echo err >&2; exit 4")))).toEqual([4, `${user}\n`, "err\n"]);
+async function expectSessionWorks(session: Session, user = "root"): Promise<void> {
+  expect(decodeResult(await session.ask(raw("id -un; echo err >&2; exit 4")))).toEqual([
+    4,
+    `${user}\n`,
+    "err\n",
+  ]);
   const run = await session.run({
     script: "cat; id -un",
     stdin: Buffer.from("in\0\xff", "latin1"),
@@ -86,7 +90,7 @@ describeLab("sudo with a password", () => {
 
   test("supports all session operations", async () => {
     await sudoers("plain ALL=(ALL) ALL");
-    await exercise(connect(), host());
+    await checkSession(connect(), host());
   });
 
   test.each([
@@ -105,14 +109,14 @@ describeLab("sudo with a password", () => {
     ["authentication disabled", "Defaults !authenticate"],
   ])("works with %s", async (_name, line) => {
     await sudoers(line, "plain ALL=(ALL) ALL");
-    await works(connect());
-    await works(connect({ becomeUser: "deploy" }), "deploy");
+    await expectSessionWorks(connect());
+    await expectSessionWorks(connect({ becomeUser: "deploy" }), "deploy");
   });
 
   test.each(["de_DE.UTF-8", "ja_JP.UTF-8", "C"])("works in the locale %s", async (locale) => {
     await sudoers("plain ALL=(ALL) ALL");
     await host().must("cat >/etc/environment", `LC_ALL=${locale}\nLANGUAGE=${locale.slice(0, 2)}\n`);
-    await works(connect());
+    await expectSessionWorks(connect());
     await host().must(": >/etc/environment");
   });
 
@@ -121,7 +125,7 @@ describeLab("sudo with a password", () => {
     async (line) => {
       await sudoers(line, "plain ALL=(ALL) ALL");
       await host().must("journalctl --rotate; journalctl --vacuum-time=1s; true");
-      const error = await failure(connect({ becomePassword: "open barley" }).ask(script`true`));
+      const error = await expectFailure(connect({ becomePassword: "open barley" }).ask(script`true`));
       expect(error).toMatchObject({ code: "become_refused", started: false, hostDown: true });
       expect(error.message).toContain("rejected the become_password for plain");
       expect(JSON.stringify(error) + error.message + error.advice).not.toContain("barley");
@@ -136,7 +140,7 @@ describeLab("sudo with a password", () => {
     await host().must("mv /usr/bin/sudo /usr/bin/sudo.away");
     try {
       await host().must("printf '#!/bin/sh\\nexec sleep 30\\n' >/usr/bin/sudo; chmod 755 /usr/bin/sudo");
-      const error = await failure(connect({ connectTimeout: 2 }).ask(script`true`));
+      const error = await expectFailure(connect({ connectTimeout: 2 }).ask(script`true`));
       expect(error).toMatchObject({ code: "unreachable", hostDown: true, started: false });
       expect(error.message).toMatch(/^sudo on .* did not start \/bin\/sh within 2 s$/);
     } finally {
@@ -146,18 +150,18 @@ describeLab("sudo with a password", () => {
 
   test("reports a user whom sudoers does not allow", async () => {
     await sudoers("# nothing");
-    const unknown = await failure(connect().ask(script`true`));
+    const unknown = await expectFailure(connect().ask(script`true`));
     expect(unknown).toMatchObject({ code: "become_refused" });
     expect(unknown.message).toContain("not in sudoers");
     await sudoers("plain ALL=(ALL) /usr/bin/apt-get");
-    const other = await failure(connect().ask(script`true`));
+    const other = await expectFailure(connect().ask(script`true`));
     expect(other.message).toContain("only other commands");
   });
 
   test("reports a missing become_password", async () => {
     await sudoers("plain ALL=(ALL) ALL");
     const { becomePassword: _none, ...login } = connect().login;
-    const error = await failure(pools[0]!.session(login).ask(script`true`));
+    const error = await expectFailure(pools[0]!.session(login).ask(script`true`));
     expect(error.message).toContain("a password is required");
     expect(error.advice).toContain("become_password");
   });
@@ -172,13 +176,13 @@ describeLab("sudo with requiretty", () => {
   };
 
   test("allocates a terminal that passes all bytes unchanged", async () => {
-    await works(session());
+    await expectSessionWorks(session());
     const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     const own = session();
     const facts = await own.ask(
       raw("printf 'a\\r\\n\\003\\004\\021\\023\\0b'; printf 'e\\r\\n\\n' >&2; exit 3"),
     );
-    expect(text(facts)).toEqual([3, "a\r\n\x03\x04\x11\x13\0b", "e\r\n\n"]);
+    expect(decodeResult(facts)).toEqual([3, "a\r\n\x03\x04\x11\x13\0b", "e\r\n\n"]);
     const echoed = await own.run({ script: "cat", stdin: Buffer.concat(Array(500).fill(all)) });
     expect(echoed.stdout.equals(Buffer.concat(Array(500).fill(all)))).toBe(true);
   });
@@ -188,7 +192,7 @@ describeLab("sudo with requiretty", () => {
     await host().must(`printf '%s\\n' '#!/bin/bash' 'read() { sleep 0.3; builtin read "$@"; }' '[ "$1" = -c ] || exec dash "$@"' 'eval "$2"' >/bin/slow-bash
 chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     try {
-      expect(text(await session().ask(script`echo here`))).toEqual([0, "here\n", ""]);
+      expect(decodeResult(await session().ask(script`echo here`))).toEqual([0, "here\n", ""]);
     } finally {
       await host().must("ln -sf dash /bin/sh");
     }
@@ -201,8 +205,8 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     const asPlain = runAsUser({ user: "plain", command: `cd /; ${command}`, input: raw(":") });
     const own = session();
     for (const timeout of [{}, { timeout: 20 }])
-      expect(text(await own.run({ script: asPlain.text, ...timeout }))).toEqual([3, "plain\n", ""]);
-    expect(text(await own.ask(asPlain))).toEqual([3, "plain\n", ""]);
+      expect(decodeResult(await own.run({ script: asPlain.text, ...timeout }))).toEqual([3, "plain\n", ""]);
+    expect(decodeResult(await own.ask(asPlain))).toEqual([3, "plain\n", ""]);
   });
 
   test("reports that a command's stdout and stderr are merged", async () => {
@@ -217,12 +221,12 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     const answers = await Promise.all([1, 2, 3].map((i) => own.run({ script: `echo ${i}` })));
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(["1\n", "2\n", "3\n"]);
     const facts = await Promise.all([1, 2, 3].map((i) => own.ask(script`echo ${i}; echo ${-i} >&2`)));
-    expect(facts.map(text)).toEqual([1, 2, 3].map((i) => [0, `${i}\n`, `-${i}\n`]));
+    expect(facts.map(decodeResult)).toEqual([1, 2, 3].map((i) => [0, `${i}\n`, `-${i}\n`]));
     await expect(own.run({ script: "sleep 20", timeout: 1 })).rejects.toMatchObject({ code: "timeout" });
   });
 
   test("reports write errors as usual", async () => {
-    const error = await failure(
+    const error = await expectFailure(
       session().put({ path: "/proc/nothing", content: Buffer.alloc(100_000), follow: true }),
     );
     expect(error).toMatchObject({ code: "write" });
@@ -239,28 +243,28 @@ describeLab("doas", () => {
   test("works without a password", async () => {
     await doas("permit nopass plain");
     const { becomePassword: _none, ...login } = connect(more).login;
-    await works(pools[0]!.session(login));
-    await exercise(pools[0]!.session(login), host());
-    await works(connect(more));
+    await expectSessionWorks(pools[0]!.session(login));
+    await checkSession(pools[0]!.session(login), host());
+    await expectSessionWorks(connect(more));
   });
 
   test("works with a password, which it reads from a terminal", async () => {
     await doas("permit plain");
-    await works(connect(more));
-    await works(connect({ ...more, becomeUser: "deploy" }), "deploy");
+    await expectSessionWorks(connect(more));
+    await expectSessionWorks(connect({ ...more, becomeUser: "deploy" }), "deploy");
   });
 
   test("reports a wrong password, a missing password and an unauthorized user", async () => {
     await doas("permit plain");
-    const wrong = await failure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
+    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused" });
     expect(wrong.message).toContain(`doas on ${host().name} rejected the become_password for plain`);
     expect(wrong.message + wrong.advice).not.toContain("barley");
     const { becomePassword: _none, ...login } = connect(more).login;
-    const missing = await failure(pools.at(-1)!.session(login).ask(script`true`));
+    const missing = await expectFailure(pools.at(-1)!.session(login).ask(script`true`));
     expect(missing.message).toContain("a password is required");
     await doas("permit deploy");
-    expect(await failure(connect(more).ask(script`true`))).toMatchObject({ code: "become_refused" });
+    expect(await expectFailure(connect(more).ask(script`true`))).toMatchObject({ code: "become_refused" });
   });
 });
 
@@ -268,35 +272,35 @@ describeLab("su", () => {
   const more: Partial<Login> = { becomeMethod: "su", becomePassword: rootPassword };
 
   test("works with root's password", async () => {
-    await works(connect(more));
-    await exercise(connect(more), host());
+    await expectSessionWorks(connect(more));
+    await checkSession(connect(more), host());
   });
 
   test("becomes another user with that user's password, regardless of the login shell", async () => {
     await host().must("chpasswd; usermod -s /usr/bin/fish deploy", "deploy:words\n");
-    await works(connect({ ...more, becomeUser: "deploy", becomePassword: "words" }), "deploy");
+    await expectSessionWorks(connect({ ...more, becomeUser: "deploy", becomePassword: "words" }), "deploy");
     await host().must("usermod -s /bin/bash deploy");
   });
 
   test("needs no password when logged in as root", async () => {
     const { becomePassword: _none, ...login } = connect({ ...more, user: "root", becomeUser: "plain" }).login;
-    await works(pools[0]!.session(login), "plain");
-    await works(connect({ ...more, user: "root", becomeUser: "plain" }), "plain");
+    await expectSessionWorks(pools[0]!.session(login), "plain");
+    await expectSessionWorks(connect({ ...more, user: "root", becomeUser: "plain" }), "plain");
   });
 
   test("reports a wrong password and a missing password", async () => {
-    const wrong = await failure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
+    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused", started: false });
     expect(wrong.message).toContain("rejected the become_password");
     expect(wrong.message + wrong.advice).not.toContain("barley");
     const { becomePassword: _none, ...login } = connect(more).login;
-    const missing = await failure(pools.at(-1)!.session(login).ask(script`true`));
+    const missing = await expectFailure(pools.at(-1)!.session(login).ask(script`true`));
     expect(missing.message).toBe(`su on ${host().name} requires a password for plain`);
   });
 
   test("works in a non-English locale", async () => {
     await host().must("cat >/etc/environment", "LC_ALL=de_DE.UTF-8\nLANGUAGE=de\n");
-    await works(connect(more));
+    await expectSessionWorks(connect(more));
     await host().must(": >/etc/environment");
   });
 });

@@ -4,14 +4,14 @@ import { raw, script } from "../../../src/host/shell/script.ts";
 import type { CommandResult, Session } from "../../../src/host/ssh/session.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 
-export const text = ({ status, stdout, stderr }: CommandResult): [number, string, string] => [
+export const decodeResult = ({ status, stdout, stderr }: CommandResult): [number, string, string] => [
   status,
   stdout.toString("latin1"),
   stderr.toString("latin1"),
 ];
 
 /** Asserts that queries, commands, timeouts and file uploads work in a session. */
-export async function exercise(session: Session, host: LabHost): Promise<void> {
+export async function checkSession(session: Session, host: LabHost): Promise<void> {
   const facts = await Promise.all(
     [
       "printf 'a\\0b'; printf '\\377' >&2; exit 3",
@@ -23,7 +23,7 @@ export async function exercise(session: Session, host: LabHost): Promise<void> {
       "printf %s 'quotes '\\'' \" \\ $HOME'",
       "kill -9 $(sh -c 'echo $PPID')",
       "i=0; while [ $i -lt 2000 ]; do echo 'a line that is repeated a good many times'; i=$((i+1)); done",
-    ].map(async (source) => text(await session.ask(raw(source)))),
+    ].map(async (source) => decodeResult(await session.ask(raw(source)))),
   );
   expect(facts.slice(0, 4)).toEqual([
     [3, "a\0b", "\xff"],
@@ -45,7 +45,7 @@ export async function exercise(session: Session, host: LabHost): Promise<void> {
     expect([echoed.status, echoed.stdout.equals(stdin), echoed.stderr.toString()]).toEqual([5, true, "e\0"]);
     // The background process outlasts the test's timeout, so the command must not wait for it.
     const child = await session.run({ script: "echo a; sleep 300 & echo b; read x || echo end", timeout });
-    expect(text(child)).toEqual([0, "a\nb\nend\n", ""]);
+    expect(decodeResult(child)).toEqual([0, "a\nb\nend\n", ""]);
     expect((await session.run({ script: "kill -TERM $$", timeout })).status).toBe(143);
   }
   await expect(session.run({ script: "sleep 47 & sleep 47", timeout: 1 })).rejects.toMatchObject({

@@ -34,7 +34,7 @@ afterEach(async () => {
   pools = [];
 });
 
-const failure = (work: Promise<unknown>): Promise<HostError> =>
+const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
@@ -47,7 +47,7 @@ describeLab("a frozen sshd", () => {
 
   test("fails the login at the connect timeout", async () => {
     await host().freeze();
-    const work = failure(connect({ connectTimeout: 2 }).ask(script`true`));
+    const work = expectFailure(connect({ connectTimeout: 2 }).ask(script`true`));
     expect((await work).message).toContain("within 2 s");
     expect(await work).toMatchObject({ code: "unreachable", hostDown: true, started: false });
   });
@@ -55,11 +55,13 @@ describeLab("a frozen sshd", () => {
   test("is detected by keep-alive messages during queries, commands and uploads", async () => {
     const session = connect({ keepalive: 1 });
     await session.ask(script`true`);
-    const running = failure(session.run({ script: "sleep 20" }));
+    const running = expectFailure(session.run({ script: "sleep 20" }));
     await pause(500);
     await host().freeze();
-    const asked = failure(session.ask(script`echo fact`));
-    const writing = failure(session.put({ path: "/root/f", content: Buffer.alloc(300_000), follow: true }));
+    const asked = expectFailure(session.ask(script`echo fact`));
+    const writing = expectFailure(
+      session.put({ path: "/root/f", content: Buffer.alloc(300_000), follow: true }),
+    );
     const work = Promise.all([running, asked, writing]);
     const errors = await work;
     expect(errors[1].message).toContain("keep-alive messages for 4 s");
@@ -72,7 +74,7 @@ describeLab("a frozen sshd", () => {
   test("does not lead to a claim that a timed-out command was stopped", async () => {
     const session = connect({ keepalive: 30 });
     await session.ask(script`true`);
-    const running = failure(session.run({ script: "sleep 20", timeout: 1 }));
+    const running = expectFailure(session.run({ script: "sleep 20", timeout: 1 }));
     await pause(500);
     await host().freeze();
     const error = await running;
@@ -84,7 +86,7 @@ describeLab("a frozen sshd", () => {
   test("does not delay the end of a run", async () => {
     const session = connect();
     await session.ask(script`true`);
-    const asked = failure(session.ask(script`sleep 5`));
+    const asked = expectFailure(session.ask(script`sleep 5`));
     await pause(200);
     await host().freeze();
     await pools[0]!.close();
@@ -94,7 +96,7 @@ describeLab("a frozen sshd", () => {
   test("does not block other hosts", async () => {
     const other = lab.hosts[1];
     await host().freeze();
-    const frozen = failure(connect({ connectTimeout: 5 }).ask(script`true`));
+    const frozen = expectFailure(connect({ connectTimeout: 5 }).ask(script`true`));
     const work = connect({ address: other.address, host: other.name }).ask(script`true`);
     expect(await findFirstSettled({ frozen, work })).toBe("work");
     expect((await work).status).toBe(0);
@@ -109,10 +111,10 @@ describeLab("a disconnected host", () => {
     const session = connect({ keepalive: 1, connectTimeout: 3 });
     await session.ask(script`true`);
     await host().cut();
-    const work = failure(session.ask(script`true`));
+    const work = expectFailure(session.ask(script`true`));
     expect((await work).message).toContain("keep-alive messages for 4 s");
     expect(await work).toMatchObject({ code: "lost" });
-    expect(await failure(session.ask(script`true`))).toMatchObject({ code: "unreachable" });
+    expect(await expectFailure(session.ask(script`true`))).toMatchObject({ code: "unreachable" });
     await host().mend();
     await session.reset!();
     expect((await session.ask(script`echo back`)).stdout.toString()).toBe("back\n");
@@ -125,7 +127,10 @@ describeLab("a killed connection", () => {
   test("fails running requests as already started, and the next request reconnects", async () => {
     const session = connect();
     await session.ask(script`true`);
-    const work = [failure(session.ask(script`sleep 3`)), failure(session.run({ script: "sleep 3" }))];
+    const work = [
+      expectFailure(session.ask(script`sleep 3`)),
+      expectFailure(session.run({ script: "sleep 3" })),
+    ];
     await pause(500);
     await killSessions();
     for (const error of await Promise.all(work)) expect(error).toMatchObject({ code: "lost", started: true });
@@ -138,7 +143,7 @@ describeLab("a killed connection", () => {
     onTestFinished(relay.close);
     const session = connect({ address: relay.address, port: relay.port, hostKey: host().hostKey });
     await session.ask(script`true`);
-    const work = failure(
+    const work = expectFailure(
       session.put({ path: "/srv/cut/f", content: Buffer.alloc(4_000_000, 1), follow: true }),
     );
     await expect.poll(() => host().must("ls -A /srv/cut | grep -c conn3x; true")).toBe("1\n");
@@ -209,7 +214,7 @@ describeLab("a restrictive sshd", () => {
     await host().must(`cp -p ${key} /root/kept; rm ${key}; ssh-keygen -q -t ed25519 -N '' -f ${key}`);
     await sshd("");
     try {
-      const error = await failure(connect().ask(script`true`));
+      const error = await expectFailure(connect().ask(script`true`));
       expect(error).toMatchObject({ code: "host_key_changed", hostDown: true });
       const print = (await host().must(`ssh-keygen -lf ${key}`)).split(" ")[1]!;
       expect(error.message).toContain(print);
@@ -237,14 +242,16 @@ describeLab("a restrictive sshd", () => {
     await host().must("echo 'deploy:open sesame' | chpasswd; echo 'Authorised users only' >/etc/issue.ssh");
     await sshd(`Banner /etc/issue.ssh\nUsePAM yes\n${settings}`);
     expect((await connect({ password: "open sesame" }).ask(script`echo in`)).stdout.toString()).toBe("in\n");
-    const error = await failure(connect({ password: "open barley", connectTimeout: 20 }).ask(script`true`));
+    const error = await expectFailure(
+      connect({ password: "open barley", connectTimeout: 20 }).ask(script`true`),
+    );
     expect(error).toMatchObject({ code: "login_refused" });
     expect(error.message + error.advice).not.toContain("barley");
   });
 
   test("reports a ForceCommand", async () => {
     await sshd('Match User plain\n  ForceCommand echo "forced: $SSH_ORIGINAL_COMMAND"\n');
-    const error = await failure(connect({ user: "plain", become: false }).ask(script`true`));
+    const error = await expectFailure(connect({ user: "plain", become: false }).ask(script`true`));
     expect(error).toMatchObject({ code: "no_shell", message: expect.stringContaining("forced") });
   });
 
@@ -256,7 +263,7 @@ describeLab("a restrictive sshd", () => {
     const { privateKeyFile: _named, ...login } = connect().login;
     const pool = createSessionPool();
     pools.push(pool);
-    const error = await failure(pool.session({ ...login, privateKey }).ask(script`true`));
+    const error = await expectFailure(pool.session({ ...login, privateKey }).ask(script`true`));
     expect(error).toMatchObject({ code: "login_refused", hostDown: true });
     expect(error.advice).toContain(print);
     expect(error.advice).toMatch(/accepts: .*publickey/);
@@ -269,7 +276,7 @@ describeLab("writing a file", () => {
     path: string,
     more: { content?: Buffer; login?: Partial<Login> } = {},
   ): Promise<HostError> => {
-    const error = await failure(
+    const error = await expectFailure(
       connect(more.login).put({ path, content: more.content ?? content, follow: true }),
     );
     expect(error).toMatchObject({ code: "write", hostDown: false });

@@ -30,7 +30,7 @@ afterEach(async () => {
   pools = [];
 });
 
-interface Watched extends StreamedContent {
+interface MeasuredContent extends StreamedContent {
   /** Megabytes read so far. */
   read(): number;
   /** Returns the peak memory growth of this process, in bytes. */
@@ -38,7 +38,7 @@ interface Watched extends StreamedContent {
 }
 
 /** Returns a stream of `count` distinct megabytes that are generated on demand. */
-function megabytes(count: number): Watched {
+function generateMegabytes(count: number): MeasuredContent {
   const make = (i: number): Buffer => Buffer.alloc(bytesInMegabyte, `megabyte ${i}\n`);
   const hash = createHash("sha256");
   for (let i = 0; i < count; i++) hash.update(make(i));
@@ -61,7 +61,7 @@ function megabytes(count: number): Watched {
 
 describeLab("a large file", () => {
   test.each(["ssh2", "openssh"] as const)("is streamed with constant memory use (%s)", async (transport) => {
-    const content = megabytes(400);
+    const content = generateMegabytes(400);
     const session = connect(transport);
     await session.put({ path: "/srv/large", content, follow: true, mode: 0o640 });
     expect(await host().must("stat -c '%s %a' /srv/large; sha256sum </srv/large; rm /srv/large")).toBe(
@@ -76,7 +76,7 @@ describeLab("a large file", () => {
       await host().must(
         "mkdir -p /mnt/full; mount -t tmpfs -o size=8m none /mnt/full; echo old >/mnt/full/f",
       );
-      const content = megabytes(400);
+      const content = generateMegabytes(400);
       const error = await connect(transport)
         .put({ path: "/mnt/full/f", content, follow: true })
         .then(
@@ -93,7 +93,7 @@ describeLab("a large file", () => {
   test("leaves the old file intact if the connection is lost, and the next upload succeeds", async () => {
     await host().must("mkdir -p /srv/cut; echo old >/srv/cut/f");
     const session = connect("ssh2");
-    const content = megabytes(400);
+    const content = generateMegabytes(400);
     const work = session.put({ path: "/srv/cut/f", content, follow: true }).then(
       () => expect.fail("this should have failed"),
       (e: HostError) => e,

@@ -13,7 +13,7 @@ import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { whyNoLab } from "../../support/lab/available.ts";
+import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const lab = labHosts(1);
@@ -22,8 +22,8 @@ const host = () => lab.hosts[0];
 let directory: string;
 const at = (name: string): string => join(directory, name);
 let pools: SessionPool[] = [];
-type Changes = { [K in keyof Login]?: Login[K] | undefined };
-function connect(changes: Changes = {}): Session {
+type LoginOverrides = { [K in keyof Login]?: Login[K] | undefined };
+function connect(changes: LoginOverrides = {}): Session {
   const pool = createSessionPool();
   pools.push(pool);
   const { address, name } = host();
@@ -33,9 +33,9 @@ function connect(changes: Changes = {}): Session {
     resolveLogin({ ...base, sshConfigFile: "none", ...changes, address: changes.address ?? address }),
   );
 }
-const says = async (session: Session): Promise<string> =>
+const queryUser = async (session: Session): Promise<string> =>
   (await session.ask(raw("id -un"))).stdout.toString().trim();
-const failure = (work: Promise<unknown>): Promise<HostError> =>
+const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
@@ -55,7 +55,7 @@ const sshd = (settings: string): Promise<string> =>
 let agent: { socket: string; pid: number } | undefined;
 const before = process.env.SSH_AUTH_SOCK;
 beforeAll(() => {
-  if (whyNoLab() !== undefined) return;
+  if (checkLabRequirements() !== undefined) return;
   directory = mkdtempSync(join(tmpdir(), "conn3x-logins-"));
   const printed = execFileSync("ssh-agent", ["-a", at("agent")], { encoding: "utf8" });
   agent = { socket: at("agent"), pid: Number(/SSH_AGENT_PID=(\d+)/.exec(printed)![1]) };
@@ -75,23 +75,23 @@ afterAll(() => {
 const add = (key: string): void => void execFileSync("ssh-add", ["-q", key], { stdio: "ignore" });
 
 describeLab("an agent", () => {
-  const agentOnly: Changes = { privateKeyFile: undefined, agent: true };
+  const agentOnly: LoginOverrides = { privateKeyFile: undefined, agent: true };
 
   test("authenticates with an RSA key on a host that rejects SHA-1", async () => {
     const rsa = keyPair("rsa", "-t", "rsa", "-b", "2048");
     await authorise(rsa);
     add(rsa);
     await sshd("PubkeyAcceptedAlgorithms rsa-sha2-512,rsa-sha2-256\n");
-    expect(await says(connect(agentOnly))).toBe("deploy");
-    expect(await says(connect({ privateKeyFile: rsa }))).toBe("deploy");
+    expect(await queryUser(connect(agentOnly))).toBe("deploy");
+    expect(await queryUser(connect({ privateKeyFile: rsa }))).toBe("deploy");
     // The host still advertises both signature algorithms when it accepts only one.
     for (const only of ["rsa-sha2-512", "rsa-sha2-256"]) {
       await sshd(`PubkeyAcceptedAlgorithms ${only}\n`);
-      expect(await says(connect(agentOnly))).toBe("deploy");
-      expect(await says(connect({ privateKeyFile: rsa }))).toBe("deploy");
+      expect(await queryUser(connect(agentOnly))).toBe("deploy");
+      expect(await queryUser(connect({ privateKeyFile: rsa }))).toBe("deploy");
     }
     await sshd("PubkeyAcceptedAlgorithms ssh-ed25519\n");
-    const refused = await failure(says(connect({ privateKeyFile: rsa })));
+    const refused = await expectFailure(queryUser(connect({ privateKeyFile: rsa })));
     expect(refused.advice.match(/SHA256:/g)).toHaveLength(1);
     await sshd("");
   });
@@ -102,22 +102,22 @@ describeLab("an agent", () => {
     await authorise(wanted);
     add(wanted);
     execFileSync("ssh-add", ["-q", "-d", at("rsa")], { stdio: "ignore" });
-    const refused = await failure(says(connect(agentOnly)));
+    const refused = await expectFailure(queryUser(connect(agentOnly)));
     expect(refused).toMatchObject({ code: "login_refused", message: expect.stringContaining("Too many") });
-    const config = (text: string): Changes => {
+    const config = (text: string): LoginOverrides => {
       writeFileSync(at("config"), text);
       return { ...agentOnly, sshConfigFile: at("config") };
     };
     // Keep the private key only in the agent, and only the public key on disk.
     rmSync(wanted);
-    expect(await says(connect({ ...agentOnly, privateKeyFile: `${wanted}.pub` }))).toBe("deploy");
+    expect(await queryUser(connect({ ...agentOnly, privateKeyFile: `${wanted}.pub` }))).toBe("deploy");
     for (const text of [
       `IdentityFile ${wanted}\n`,
       `IdentityFile ${wanted}.pub\n`,
       `IdentityFile ${at("many-0")}\nIdentityFile ${wanted}.pub\n`,
       `IdentityFile ${wanted}\nIdentitiesOnly yes\n`,
     ]) {
-      expect(await says(connect(config(text)))).toBe("deploy");
+      expect(await queryUser(connect(config(text)))).toBe("deploy");
     }
   });
 
@@ -133,7 +133,7 @@ describeLab("an agent", () => {
       [named, `${print} (agent)`],
       [ofFile, `(${lab.lab.keyFile})`],
     ] as const) {
-      const error = await failure(says(session));
+      const error = await expectFailure(queryUser(session));
       expect(error.code).toBe("login_refused");
       expect(error.message).toMatch(/^web1 accepted key SHA256:/);
       expect(error.message).toContain(source);
@@ -149,10 +149,10 @@ describeLab("an agent", () => {
     execFileSync("ssh-add", ["-q", "-D"], { stdio: "ignore" });
     add(locked);
     execFileSync("ssh-keygen", ["-q", "-p", "-P", "", "-N", "secret words", "-f", locked]);
-    expect(await says(connect({ privateKeyFile: locked, agent: true }))).toBe("deploy");
-    expect(await says(connect({ privateKeyFile: locked, passphrase: "secret words" }))).toBe("deploy");
+    expect(await queryUser(connect({ privateKeyFile: locked, agent: true }))).toBe("deploy");
+    expect(await queryUser(connect({ privateKeyFile: locked, passphrase: "secret words" }))).toBe("deploy");
     execFileSync("ssh-add", ["-q", "-D"], { stdio: "ignore" });
-    expect(await failure(says(connect({ privateKeyFile: locked, agent: true })))).toMatchObject({
+    expect(await expectFailure(queryUser(connect({ privateKeyFile: locked, agent: true })))).toMatchObject({
       code: "login_settings",
       message: expect.stringContaining("is encrypted"),
     });
@@ -160,16 +160,16 @@ describeLab("an agent", () => {
 });
 
 describeLab("known hosts", () => {
-  const file = (text: string): Changes => {
+  const file = (text: string): LoginOverrides => {
     const knownHostsFile = at(`known_hosts-${Math.random()}`);
     writeFileSync(knownHostsFile, text);
     return { knownHostsFile };
   };
-  const config = (text: string): Changes => {
+  const config = (text: string): LoginOverrides => {
     writeFileSync(at("config"), text);
     return { knownHostsFile: undefined, sshConfigFile: at("config") };
   };
-  const accepted = (changes: Changes): string => {
+  const accepted = (changes: LoginOverrides): string => {
     const { knownHostsFile } = changes;
     const args = ["-F", "none", "-i", lab.lab.keyFile, "-o", `UserKnownHostsFile=${knownHostsFile}`];
     const strict = [
@@ -190,22 +190,22 @@ describeLab("known hosts", () => {
     const hashed = file(`${address} ${hostKey}\n`);
     execFileSync("ssh-keygen", ["-q", "-H", "-f", hashed.knownHostsFile!], { stdio: "ignore" });
     expect(readFileSync(hashed.knownHostsFile!, "utf8")).not.toContain(address);
-    expect(await says(connect(hashed))).toBe("deploy");
+    expect(await queryUser(connect(hashed))).toBe("deploy");
     const range = address.replace(/\.\d+$/, ".*");
-    expect(await says(connect(file(`${range},!10.0.0.1 ${hostKey}\n`)))).toBe("deploy");
-    expect(await failure(says(connect(file(`${range},!${address} ${hostKey}\n`))))).toMatchObject({
+    expect(await queryUser(connect(file(`${range},!10.0.0.1 ${hostKey}\n`)))).toBe("deploy");
+    expect(await expectFailure(queryUser(connect(file(`${range},!${address} ${hostKey}\n`))))).toMatchObject({
       code: "host_key_unknown",
     });
     const alias = config(
       `HostKeyAlias gate\nUserKnownHostsFile ${file(`gate ${hostKey}\n`).knownHostsFile}\n`,
     );
-    expect(await says(connect(alias))).toBe("deploy");
+    expect(await queryUser(connect(alias))).toBe("deploy");
   });
 
   test("rejects a revoked key even with accept-new, and explains that an authority needs the openssh transport", async () => {
     const { address, hostKey } = host();
-    const revoked = await failure(
-      says(
+    const revoked = await expectFailure(
+      queryUser(
         connect({ ...file(`${address} ${hostKey}\n@revoked * ${hostKey}\n`), hostKeyChecking: "accept-new" }),
       ),
     );
@@ -213,7 +213,7 @@ describeLab("known hosts", () => {
       code: "host_key_changed",
       message: expect.stringMatching(/is revoked in .* line 2$/),
     });
-    const authority = await failure(says(connect(file(`@cert-authority *,other ${hostKey}\n`))));
+    const authority = await expectFailure(queryUser(connect(file(`@cert-authority *,other ${hostKey}\n`))));
     expect(authority).toMatchObject({ code: "host_key_unknown" });
     expect(authority.advice).toContain('certificates require transport = "openssh"');
     expect(authority.advice).toContain(`\n    ${address} ${hostKey.split(" ").slice(0, 2).join(" ")}\n`);
@@ -221,13 +221,13 @@ describeLab("known hosts", () => {
 
   test("records new keys in a format that ssh accepts, and honours HashKnownHosts", async () => {
     const plain = file("");
-    expect(await says(connect({ ...plain, hostKeyChecking: "accept-new" }))).toBe("deploy");
+    expect(await queryUser(connect({ ...plain, hostKeyChecking: "accept-new" }))).toBe("deploy");
     expect(accepted(plain)).toBe("deploy\n");
     const knownHostsFile = at("hashed-new");
     const hashing = config(
       `HashKnownHosts yes\nStrictHostKeyChecking accept-new\nUserKnownHostsFile ${knownHostsFile}\n`,
     );
-    expect(await says(connect(hashing))).toBe("deploy");
+    expect(await queryUser(connect(hashing))).toBe("deploy");
     expect(readFileSync(knownHostsFile, "utf8")).toMatch(/^\|1\|/);
     expect(accepted({ knownHostsFile })).toBe("deploy\n");
   });
@@ -254,15 +254,15 @@ describeLab("certificates", () => {
       certificateFile: `${user}-cert.pub`,
       knownHostsFile: at("ca_hosts"),
     };
-    expect(await says(connect(changes))).toBe("deploy");
-    expect(await failure(says(connect({ ...changes, transport: "ssh2" })))).toMatchObject({
+    expect(await queryUser(connect(changes))).toBe("deploy");
+    expect(await expectFailure(queryUser(connect({ ...changes, transport: "ssh2" })))).toMatchObject({
       code: "login_settings",
       message: expect.stringContaining("certificate_file"),
     });
     const beside = { ...changes, certificateFile: undefined };
-    expect(await says(connect(beside))).toBe("deploy");
+    expect(await queryUser(connect(beside))).toBe("deploy");
     const { knownHostsFile } = lab.lab;
-    const unseen = await failure(says(connect({ ...beside, knownHostsFile, transport: "ssh2" })));
+    const unseen = await expectFailure(queryUser(connect({ ...beside, knownHostsFile, transport: "ssh2" })));
     expect(unseen).toMatchObject({ code: "login_refused" });
     expect(unseen.advice).toContain(
       `${user}-cert.pub was not used, because certificates require transport = "openssh"`,
@@ -272,7 +272,7 @@ describeLab("certificates", () => {
 });
 
 describeLab("the system's ssh", () => {
-  const openssh: Changes = { transport: "openssh" };
+  const openssh: LoginOverrides = { transport: "openssh" };
 
   test("supports queries, concurrent commands, uploads and become, and disconnects at the end", async () => {
     const session = connect({ ...openssh, become: true });
@@ -288,16 +288,16 @@ describeLab("the system's ssh", () => {
   });
 
   test("handles refused logins, lost connections and MaxSessions like the ssh2 transport", async () => {
-    expect(await failure(says(connect({ ...openssh, user: "nobody" })))).toMatchObject({
+    expect(await expectFailure(queryUser(connect({ ...openssh, user: "nobody" })))).toMatchObject({
       code: "login_refused",
     });
     const session = connect(openssh);
     await session.ask(script`true`);
-    const running = failure(session.run({ script: "sleep 20" }));
+    const running = expectFailure(session.run({ script: "sleep 20" }));
     await new Promise((later) => setTimeout(later, 1500));
     await host().must("pkill -9 -f '^sshd: deploy'; true");
     expect(await running).toMatchObject({ code: "lost", started: true });
-    expect(await says(session)).toBe("deploy");
+    expect(await queryUser(session)).toBe("deploy");
     await sshd("MaxSessions 1\n");
     const few = connect(openssh);
     const both = await Promise.all([few.ask(script`echo 1`), few.run({ script: "echo 2" })]);
@@ -308,24 +308,24 @@ describeLab("the system's ssh", () => {
   test("supports passwords, passphrases and a sudo that requires a terminal", async () => {
     await host().must("chpasswd; echo 'Defaults requiretty' >/etc/sudoers.d/zz-test", "plain:open sesame\n");
     await sshd("PasswordAuthentication yes\n");
-    const byPassword: Changes = {
+    const byPassword: LoginOverrides = {
       ...openssh,
       user: "plain",
       privateKeyFile: undefined,
       password: "open sesame",
     };
     writeFileSync(at("config"), "PubkeyAuthentication no\n");
-    expect(await says(connect({ ...byPassword, sshConfigFile: at("config") }))).toBe("plain");
-    const refused = await failure(
-      says(connect({ ...byPassword, password: "open barley", sshConfigFile: at("config") })),
+    expect(await queryUser(connect({ ...byPassword, sshConfigFile: at("config") }))).toBe("plain");
+    const refused = await expectFailure(
+      queryUser(connect({ ...byPassword, password: "open barley", sshConfigFile: at("config") })),
     );
     expect(refused).toMatchObject({ code: "login_refused" });
     expect(refused.message + refused.advice).not.toContain("barley");
     expect(
-      await says(connect({ ...openssh, privateKeyFile: at("locked"), passphrase: "secret words" })),
+      await queryUser(connect({ ...openssh, privateKeyFile: at("locked"), passphrase: "secret words" })),
     ).toBe("deploy");
     const root = connect({ ...openssh, become: true });
-    expect(await says(root)).toBe("root");
+    expect(await queryUser(root)).toBe("root");
     expect(
       await root.run({ script: "cat; echo err >&2", stdin: Buffer.from("\r\n\x03\0\xff", "latin1") }),
     ).toMatchObject({

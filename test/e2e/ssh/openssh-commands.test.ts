@@ -13,21 +13,21 @@ import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { whyNoLab } from "../../support/lab/available.ts";
+import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
 const lab = labHosts(2);
 const gate = () => lab.hosts[0];
 const target = () => lab.hosts[1];
-const words = "pass phrase 4711";
+const keyPassphrase = "pass phrase 4711";
 const password = "gate word 4712";
 
 let directory: string;
 let keyText: string;
 let pools: SessionPool[] = [];
 
-type Changes = { [K in keyof Login]?: Login[K] | undefined };
-function connect(changes: Changes): Session {
+type LoginOverrides = { [K in keyof Login]?: Login[K] | undefined };
+function connect(changes: LoginOverrides): Session {
   const pool = createSessionPool();
   pools.push(pool);
   const { keyFile, knownHostsFile } = lab.lab;
@@ -46,14 +46,14 @@ function connect(changes: Changes): Session {
   );
 }
 /** Returns the connection as the host reports it: `CLIENT CLIENT-PORT SERVER SERVER-PORT USER`. */
-const seen = async (session: Session): Promise<string[]> =>
+const queryConnection = async (session: Session): Promise<string[]> =>
   (await session.ask(raw("echo $SSH_CONNECTION $(id -un)"))).stdout.toString().trim().split(" ");
-const failure = (work: Promise<unknown>): Promise<HostError> =>
+const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),
     (error: HostError) => error,
   );
-const fingerprintOf = (key: string): string => {
+const computeFingerprint = (key: string): string => {
   const file = join(directory, "fingerprint.pub");
   writeFileSync(file, `${key}\n`);
   return execFileSync("ssh-keygen", ["-l", "-f", file], { encoding: "utf8" }).split(" ")[1]!;
@@ -85,12 +85,12 @@ const privateFiles = (): string =>
     .join("\n");
 
 beforeAll(async () => {
-  if (whyNoLab() !== undefined) return;
+  if (checkLabRequirements() !== undefined) return;
   directory = mkdtempSync(join(tmpdir(), "conn3x-ways-"));
   // Keep the sockets separate from those of test files that run concurrently.
   process.env.XDG_RUNTIME_DIR = directory;
   const file = join(directory, "locked");
-  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", words, "-f", file]);
+  execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", keyPassphrase, "-f", file]);
   keyText = readFileSync(file, "utf8");
   rmSync(file);
   const publicKey = readFileSync(`${file}.pub`, "utf8");
@@ -108,16 +108,20 @@ afterAll(() => {
   if (directory) rmSync(directory, { recursive: true });
 });
 
-const asText = (): Changes => ({ privateKeyFile: undefined, privateKey: keyText, passphrase: words });
+const inlineKeyLogin = (): LoginOverrides => ({
+  privateKeyFile: undefined,
+  privateKey: keyText,
+  passphrase: keyPassphrase,
+});
 
 describeLab("an inline private key", () => {
   test("is loaded into a dedicated agent that exits with the session", async () => {
-    const session = connect(asText());
-    expect((await seen(session))[4]).toBe("deploy");
+    const session = connect(inlineKeyLogin());
+    expect((await queryConnection(session))[4]).toBe("deploy");
     const running = commandLines();
     const files = privateFiles();
     expect(running).toContain(`ssh-agent -a ${directory}`);
-    for (const secret of [words, keyText.split("\n")[2]!]) {
+    for (const secret of [keyPassphrase, keyText.split("\n")[2]!]) {
       expect(running).not.toContain(secret);
       expect(files).not.toContain(secret);
     }
@@ -131,14 +135,20 @@ describeLab("an inline private key", () => {
   });
 
   test("causes the same errors as with the ssh2 transport if it is unusable", async () => {
-    expect(await failure(seen(connect({ ...asText(), passphrase: "wrong" })))).toMatchObject({
+    expect(
+      await expectFailure(queryConnection(connect({ ...inlineKeyLogin(), passphrase: "wrong" }))),
+    ).toMatchObject({
       code: "login_settings",
       message: "The passphrase for the private key private_key is incorrect",
     });
-    expect(await failure(seen(connect({ ...asText(), passphrase: undefined })))).toMatchObject({
+    expect(
+      await expectFailure(queryConnection(connect({ ...inlineKeyLogin(), passphrase: undefined }))),
+    ).toMatchObject({
       message: "The private key private_key is encrypted",
     });
-    expect(await failure(seen(connect({ ...asText(), privateKey: "nonsense" })))).toMatchObject({
+    expect(
+      await expectFailure(queryConnection(connect({ ...inlineKeyLogin(), privateKey: "nonsense" }))),
+    ).toMatchObject({
       code: "login_settings",
     });
   });
@@ -146,8 +156,8 @@ describeLab("an inline private key", () => {
   test("is offered without any keys from the local agent or key files", async () => {
     const other = join(directory, "other");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", other]);
-    const refused = await failure(
-      seen(connect({ privateKeyFile: undefined, privateKey: readFileSync(other, "utf8") })),
+    const refused = await expectFailure(
+      queryConnection(connect({ privateKeyFile: undefined, privateKey: readFileSync(other, "utf8") })),
     );
     expect(refused).toMatchObject({ code: "login_refused" });
   });
@@ -157,15 +167,19 @@ describeLab("a pinned host key", () => {
   test("is the only accepted key, whether given as a key or as a fingerprint", async () => {
     const key = target().hostKey.split(" ").slice(0, 2).join(" ");
     const nothing = { knownHostsFile: join(directory, "nothing") };
-    expect((await seen(connect({ ...nothing, hostKey: key })))[4]).toBe("deploy");
-    expect((await seen(connect({ ...nothing, hostKey: fingerprintOf(key) })))[4]).toBe("deploy");
+    expect((await queryConnection(connect({ ...nothing, hostKey: key })))[4]).toBe("deploy");
+    expect((await queryConnection(connect({ ...nothing, hostKey: computeFingerprint(key) })))[4]).toBe(
+      "deploy",
+    );
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(directory, "wrong")]);
     const wrong = readFileSync(join(directory, "wrong.pub"), "utf8").split(" ").slice(0, 2).join(" ");
-    for (const hostKey of [wrong, fingerprintOf(wrong)]) {
-      const error = await failure(seen(connect({ hostKey })));
+    for (const hostKey of [wrong, computeFingerprint(wrong)]) {
+      const error = await expectFailure(queryConnection(connect({ hostKey })));
       expect(error).toMatchObject({ code: "host_key_changed", hostDown: true });
     }
-    expect(await failure(seen(connect({ hostKey: "gibberish" })))).toMatchObject({ code: "login_settings" });
+    expect(await expectFailure(queryConnection(connect({ hostKey: "gibberish" })))).toMatchObject({
+      code: "login_settings",
+    });
   });
 });
 
@@ -180,7 +194,7 @@ describeLab("bastions", () => {
       privateKeyFile: "/dev/null",
     };
     const session = connect({ bastions: [first] });
-    const [from, , , , user] = await seen(session);
+    const [from, , , , user] = await queryConnection(session);
     expect([from, user]).toEqual([gate().address, "deploy"]);
     expect(commandLines()).not.toContain(password);
     expect(privateFiles()).not.toContain(password);
@@ -191,40 +205,46 @@ describeLab("bastions", () => {
   });
 
   test("can be chained, with each address resolved by the previous bastion", async () => {
-    const inner = { address: "127.0.0.1", user: "plain", hostKey: fingerprintOf(gate().hostKey) };
+    const inner = { address: "127.0.0.1", user: "plain", hostKey: computeFingerprint(gate().hostKey) };
     const bastions = [
       { address: gate().address, user: "gate", password, privateKeyFile: "/dev/null" },
       inner,
     ];
-    const [from, , , , user] = await seen(connect({ ...asText(), bastions: bastions.slice(0, 1) }));
+    const [from, , , , user] = await queryConnection(
+      connect({ ...inlineKeyLogin(), bastions: bastions.slice(0, 1) }),
+    );
     expect([from, user]).toEqual([gate().address, "deploy"]);
     const through = connect({
       bastions: [{ ...bastions[0]! }, { ...inner, privateKeyFile: lab.lab.keyFile }],
     });
-    expect((await seen(through))[0]).toBe(gate().address);
+    expect((await queryConnection(through))[0]).toBe(gate().address);
   });
 
   test("are named in errors about a refused login or a changed host key", async () => {
-    const refused = await failure(seen(connect({ bastions: [{ address: gate().address, user: "nobody" }] })));
+    const refused = await expectFailure(
+      queryConnection(connect({ bastions: [{ address: gate().address, user: "nobody" }] })),
+    );
     expect(refused).toMatchObject({ code: "login_refused", host: "target" });
     expect(refused.message).toContain(
       `Cannot reach target through its jump host: ${gate().address} refused the login`,
     );
-    const changed = await failure(
-      seen(connect({ bastions: [{ address: gate().address, hostKey: fingerprintOf(target().hostKey) }] })),
+    const changed = await expectFailure(
+      queryConnection(
+        connect({ bastions: [{ address: gate().address, hostKey: computeFingerprint(target().hostKey) }] }),
+      ),
     );
     expect(changed.message).toContain(
       `Cannot reach target through its jump host: The host key of ${gate().address}`,
     );
-    const nothing = await failure(
-      seen(connect({ address: "127.0.0.1", port: 9, bastions: [{ address: gate().address }] })),
+    const nothing = await expectFailure(
+      queryConnection(connect({ address: "127.0.0.1", port: 9, bastions: [{ address: gate().address }] })),
     );
     expect(nothing).toMatchObject({ code: "unreachable" });
   });
 
   test("use the login's key and known_hosts file with proxy_jump, as with the ssh2 transport", async () => {
-    const [from] = await seen(connect({ proxyJump: `plain@${gate().address}:22` }));
+    const [from] = await queryConnection(connect({ proxyJump: `plain@${gate().address}:22` }));
     expect(from).toBe(gate().address);
-    expect((await seen(connect({ proxyJump: "none" })))[0]).not.toBe(gate().address);
+    expect((await queryConnection(connect({ proxyJump: "none" })))[0]).not.toBe(gate().address);
   });
 });

@@ -7,7 +7,7 @@ import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { exercise, text } from "./exercise.ts";
+import { checkSession, decodeResult } from "./exercise.ts";
 
 const lab = labHosts(1);
 const host = () => lab.hosts[0];
@@ -44,10 +44,10 @@ describeLab("login shells", () => {
     "supports %s",
     async (shell) => {
       await host().must(`usermod -s ${shell} deploy`);
-      await exercise(connect(), host());
+      await checkSession(connect(), host());
       const root = connect({ become: true });
-      expect(text(await root.ask(raw("id -un; echo $HOME")))).toEqual([0, "root\n/root\n", ""]);
-      await exercise(root, host());
+      expect(decodeResult(await root.ask(raw("id -un; echo $HOME")))).toEqual([0, "root\n/root\n", ""]);
+      await checkSession(root, host());
     },
   );
 
@@ -68,7 +68,7 @@ describeLab("/bin/sh", () => {
 
   test.each(["dash", "bash", "/usr/bin/busybox"])("can be %s", async (sh) => {
     await host().must(`ln -sf ${sh} /bin/sh`);
-    await exercise(connect({ become: true }), host());
+    await checkSession(connect({ become: true }), host());
   });
 });
 
@@ -82,7 +82,7 @@ describeLab("a BusyBox-only userland", () => {
     );
     const session = connect();
     expect((await session.ask(raw("command -v mv"))).stdout.toString()).toBe("/opt/bb/mv\n");
-    await exercise(session, host());
+    await checkSession(session, host());
     const dir = "/home/deploy/links";
     await host().must(
       `mkdir -p ${dir}/sub; cd ${dir}; ln -s sub to-sub; ln -s sub/new to-new; chown -R deploy .`,
@@ -118,8 +118,8 @@ describeLab("start-up files that print output", () => {
   test.each(Object.keys(noise))("are tolerated in bash: %s", async (name) => {
     await host().must(`cat >${loginHome}/.bashrc`, `${noise[name]}\n`);
     const session = connect();
-    expect(text(await session.ask(script`echo in`))).toEqual([0, "in\n", ""]);
-    expect(text(await session.run({ script: "cat", stdin: Buffer.from("x") }))).toEqual([0, "x", ""]);
+    expect(decodeResult(await session.ask(script`echo in`))).toEqual([0, "in\n", ""]);
+    expect(decodeResult(await session.run({ script: "cat", stdin: Buffer.from("x") }))).toEqual([0, "x", ""]);
   });
 
   test.each([
@@ -132,8 +132,8 @@ describeLab("start-up files that print output", () => {
       "echo Welcome; printf half\n",
     );
     const session = connect();
-    expect(text(await session.ask(script`echo in`))).toEqual([0, "in\n", ""]);
-    expect(text(await session.run({ script: "cat", stdin: Buffer.from("x") }))).toEqual([0, "x", ""]);
+    expect(decodeResult(await session.ask(script`echo in`))).toEqual([0, "in\n", ""]);
+    expect(decodeResult(await session.run({ script: "cat", stdin: Buffer.from("x") }))).toEqual([0, "x", ""]);
   });
 
   test("receive no data if they read standard input, and cause an error that quotes their output", async () => {
@@ -154,7 +154,7 @@ describeLab("locale and umask", () => {
     for (const become of [false, true]) {
       const session = connect({ become });
       const fact = await session.ask(raw('echo "$LC_ALL|${LANGUAGE-unset}"; sh -c \'echo "$LC_ALL"\''));
-      expect(text(fact)).toEqual([0, "C|unset\nC\n", ""]);
+      expect(decodeResult(fact)).toEqual([0, "C|unset\nC\n", ""]);
       expect((await session.run({ script: 'echo "$LC_ALL"' })).stdout.toString()).toBe("de_DE.UTF-8\n");
       expect((await session.run({ script: 'echo "$LC_ALL"', timeout: 9 })).stdout.toString()).toBe(
         "de_DE.UTF-8\n",
@@ -216,7 +216,11 @@ describeLab("sudo", () => {
   test("becomes an unprivileged user and sets that user's HOME", async () => {
     await sudoers("Defaults:deploy !requiretty");
     const session = connect({ become: true, becomeUser: "plain" });
-    expect(text(await session.ask(raw("id -un; echo $HOME")))).toEqual([0, "plain\n/home/plain\n", ""]);
+    expect(decodeResult(await session.ask(raw("id -un; echo $HOME")))).toEqual([
+      0,
+      "plain\n/home/plain\n",
+      "",
+    ]);
     await session.put({ path: "/home/plain/mine", content: Buffer.from("x"), follow: true });
     expect(await host().must("stat -c %U /home/plain/mine")).toBe("plain\n");
   });

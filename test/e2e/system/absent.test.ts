@@ -1,11 +1,11 @@
 /** Tests `absent` on a real host. */
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { circuitStage } from "../circuit-stage.ts";
-import { softwareStage } from "../software/stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
+import { setUpSoftwareTests } from "../software/stage.ts";
 
 describeLab("absent", () => {
-  const { lab, sh, settled, converge, fails, ssh } = softwareStage();
+  const { lab, sh, settled, converge, fails, ssh } = setUpSoftwareTests();
   const path = "/srv/a/old";
   const prepare = (script: string) =>
     sh(`rm -rf /srv/a; mkdir -p /srv/a/kept; cd /srv/a; : >kept/file; ${script}`);
@@ -57,12 +57,12 @@ describeLab("absent", () => {
 
   test("the plan describes the object that will be removed", async () => {
     await prepare("ln -s kept old");
-    expect(await circuitStage(lab, step).run("plan")).toContain('removes a symbolic link to "kept"');
+    expect(await createCircuitFixture(lab, step).run("plan")).toContain('removes a symbolic link to "kept"');
   });
 
   test.each([path, `${path}/sub/new`])("conflicts with a step that creates %s", async (other) => {
     await prepare("true");
-    const { run } = circuitStage(lab, `${step}step "new" {\ndirectory { path = "${other}" }\n}`);
+    const { run } = createCircuitFixture(lab, `${step}step "new" {\ndirectory { path = "${other}" }\n}`);
     expect(await run("plan", 1)).toContain("Conflicting path types");
   });
 });

@@ -5,14 +5,14 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { circuitStage } from "../circuit-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
 import { attachDevice } from "./loop-devices.ts";
-import { systemStage } from "./stage.ts";
-import { swapStandIn } from "./stand-ins.ts";
+import { setUpSystemTests } from "./stage.ts";
+import { swapStub } from "./stand-ins.ts";
 
 describeLab("fstab entries at boot", () => {
   const { lab, host, must, cat, install, settled, driver, refreshedPlanErrors, forcedApplyErrors, planText } =
-    systemStage();
+    setUpSystemTests();
   const releases: (() => void)[] = [];
   const [a, b] = ["/dev/lab/a", "/dev/lab/b"];
   const data = { path: "/mnt/data", source: a, type: "ext4" };
@@ -20,7 +20,7 @@ describeLab("fstab entries at boot", () => {
   const expectBootable = () => must("findmnt --verify && unshare -m mount -a");
 
   beforeAll(async () => {
-    await must(swapStandIn);
+    await must(swapStub);
     for (const name of ["a", "b"]) releases.push(await attachDevice(host(), name, "32M"));
   });
   afterAll(() => {
@@ -143,7 +143,7 @@ wipefs -a ${a} ${b} && mkfs.ext4 -L data ${a}`);
   });
 
   test("writes an entry whose source is formatted by an earlier step of the same run", async () => {
-    const { run } = circuitStage(
+    const { run } = createCircuitFixture(
       lab,
       `step "format" {\nfilesystem {\ndevice = "${b}"\ntype = "ext4"\nlabel = "new"\n}\n}
 step "entry" {\nmount {\npath = "/mnt/data"\nsource = "LABEL=new"\ntype = "ext4"\nmounted = false\n}\n}`,

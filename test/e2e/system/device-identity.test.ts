@@ -11,15 +11,15 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { circuitStage } from "../circuit-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
 import { attachDevice } from "./loop-devices.ts";
-import { systemStage } from "./stage.ts";
-import { swapStandIn } from "./stand-ins.ts";
+import { setUpSystemTests } from "./stage.ts";
+import { swapStub } from "./stand-ins.ts";
 
 describeLab("device identity", () => {
   const { lab, host, must, install, settled, apply, object, driver, refreshedPlanErrors, forcedApplyErrors } =
-    systemStage();
+    setUpSystemTests();
   const releases: (() => void)[] = [];
   const [a, b] = ["/dev/lab/a", "/dev/lab/b"];
   const exchangeNames = "cd /dev/lab && mv a c && mv b a && mv c b";
@@ -28,7 +28,7 @@ describeLab("device identity", () => {
 
   beforeAll(async () => {
     await install("lvm2");
-    await must(`${swapStandIn}\nprintf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
+    await must(`${swapStub}\nprintf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
     for (const name of ["a", "b"]) releases.push(await attachDevice(host(), name, "20M"));
   });
   afterAll(() => {
@@ -280,10 +280,10 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     expect(await must(`e2label ${a}`)).toBe("ours\n");
   }
 
-  test("uses a replaced disk only after state rm", () => replaceDisk(circuitStage(lab, steps).run));
+  test("uses a replaced disk only after state rm", () => replaceDisk(createCircuitFixture(lab, steps).run));
 
   test("a saved plan does not relabel a file system other than the one it planned to adopt", async () => {
-    const { run } = circuitStage(lab, steps);
+    const { run } = createCircuitFixture(lab, steps);
     await must(`mkfs.ext4 -L old ${a}`);
     await run("plan -out=saved");
     await must(foreignExt4);
@@ -294,7 +294,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
   const overwriting = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext2"\noverwrite = "ext4"\n}\n}`;
 
   test("a forced replacement does not overwrite another disk", async () => {
-    const { run } = circuitStage(lab, overwriting);
+    const { run } = createCircuitFixture(lab, overwriting);
     await run("apply -auto-approve");
     await must(foreignExt4);
     const address = `conn3x_filesystem.test__data["${host().name}"]`;
@@ -322,7 +322,11 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
       { tags: ["exhaustive"] },
       async ([, wasSkipped]) => {
         const outside = 'variable "on" { default = true }';
-        const { run, directory } = circuitStage(lab, overwriting.replace("\n", "\nwhen = var.on\n"), outside);
+        const { run, directory } = createCircuitFixture(
+          lab,
+          overwriting.replace("\n", "\nwhen = var.on\n"),
+          outside,
+        );
         await must(`mkfs.ext4 ${a}`);
         await run("compile");
         const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
@@ -342,7 +346,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     test(`plain ${engine.name} does not erase a file system when device changes to another name of its disk`, {
       tags: i === 0 ? [] : ["exhaustive"],
     }, async () => {
-      const { run, directory } = circuitStage(lab, steps);
+      const { run, directory } = createCircuitFixture(lab, steps);
       await run("apply -auto-approve");
       const before = await must(`blkid -p ${a}`);
       const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
@@ -361,7 +365,7 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
     test(`uses a replaced disk only after state rm under plain ${engine.name}`, {
       tags: ["exhaustive"],
     }, async () => {
-      const { run, directory } = circuitStage(lab, steps);
+      const { run, directory } = createCircuitFixture(lab, steps);
       await run("compile");
       const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
       const workspace = openWorkspace({ engine, directory, files: {}, provider });

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { findEngines, titled } from "../../engines/engine.ts";
+import { findEngines, withTitles } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 
@@ -13,7 +13,7 @@ const provider = { directory: join(import.meta.dirname, "../../../dist/provider"
 describeLab("first facts", () => {
   const lab = labHosts(1);
 
-  test.each(titled(findEngines()))(
+  test.each(withTitles(findEngines()))(
     "with %s, facts can change during the apply or determine a for_each",
     async (_, engine) => {
       const host = lab.hosts[0]!;

@@ -4,10 +4,11 @@ import { beforeAll, expect, test } from "vitest";
 import { factsScript } from "../../../src/resources/data/facts/facts.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { systemStage } from "./stage.ts";
+import { setUpSystemTests } from "./stage.ts";
 
 describeLab("host settings", () => {
-  const { lab, host, must, cat, settled, again, planText, removed, imported, driver, ssh } = systemStage();
+  const { lab, host, must, cat, settled, again, planText, removed, imported, driver, ssh } =
+    setUpSystemTests();
   beforeAll(() =>
     must(`echo '127.0.1.1 one.example.com two' >>/etc/hosts
 cd /usr/share/i18n/locales && sed '/^LC_CTYPE/,/^END LC_CTYPE/d' C | tee xx_XX yy_YY >zz_ZZ`),

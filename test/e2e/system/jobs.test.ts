@@ -3,11 +3,11 @@
 import { describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { systemStage } from "./stage.ts";
+import { setUpSystemTests } from "./stage.ts";
 
 describeLab("kinds that run programs", () => {
   const { lab, must, cat, ssh, settled, apply, problem, planText, applyText, removed, imported } =
-    systemStage();
+    setUpSystemTests();
   const whenWritten = (path: string) =>
     must(`for i in $(seq 300); do [ -s ${path} ] && break; sleep 0.1; done; cat ${path}`);
   labContractSuite(lab, import.meta.filename);

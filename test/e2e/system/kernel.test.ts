@@ -6,15 +6,15 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { systemStage } from "./stage.ts";
-import { apparmorStandIn, moduleStandIn, selinuxStandIn } from "./stand-ins.ts";
+import { setUpSystemTests } from "./stage.ts";
+import { apparmorStub, moduleStub, selinuxStub } from "./stand-ins.ts";
 
 describeLab("kernel settings", () => {
   const { lab, must, cat, install, settled, apply, again, problem, planText, applyText, removed, imported } =
-    systemStage();
+    setUpSystemTests();
   beforeAll(async () => {
     await install("kmod apparmor");
-    for (const standIn of [moduleStandIn, selinuxStandIn, apparmorStandIn]) await must(standIn);
+    for (const standIn of [moduleStub, selinuxStub, apparmorStub]) await must(standIn);
   });
   labContractSuite(lab, import.meta.filename);
 

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { circuitStage } from "../circuit-stage.ts";
+import { createCircuitFixture } from "../circuit-stage.ts";
 
 const step = (name: string, kind: string, ...settings: string[]): string =>
   `step "${name}" {\n${kind} {\n${settings.join("\n")}\n}\n}\n`;
@@ -28,10 +28,10 @@ describeLab("the next apply recovers from", { timeout: 180_000 }, () => {
   const sh = (script: string) => lab.hosts[0]!.must(script);
 
   /** Creates a circuit that runs the steps between two marker steps, each of which appends a line to /srv/ran. */
-  async function around(steps: string) {
+  async function createMarkedCircuit(steps: string) {
     await sh("rm -f /srv/ran");
     const mark = (name: string) => step(name, "command", `run = "echo ${name} >>/srv/ran"`);
-    const { run } = circuitStage(lab, mark("before") + steps + mark("after"));
+    const { run } = createCircuitFixture(lab, mark("before") + steps + mark("after"));
     return {
       fails: () => run("apply -auto-approve", 1),
       async repairs(proof: string) {
@@ -45,21 +45,21 @@ describeLab("the next apply recovers from", { timeout: 180_000 }, () => {
 
   test("a package transaction that was killed", async () => {
     await sh(whileUnpacking("kill -9 $PPID"));
-    const { fails, repairs } = await around(demo);
+    const { fails, repairs } = await createMarkedCircuit(demo);
     expect(await fails()).toContain("dpkg");
     await repairs(isInstalled);
   });
 
   test("a package that was unpacked before its dependency", async () => {
     await sh("dpkg --purge conn3x-demo conn3x-lib && dpkg --unpack /srv/lab-apt/conn3x-demo_2.0*.deb");
-    const { run } = circuitStage(lab, demo);
+    const { run } = createCircuitFixture(lab, demo);
     expect(await run("apply -auto-approve")).toContain("Unfinished package installation");
     await sh(isInstalled);
   });
 
   test("a disk that filled up", async () => {
     await sh("mkdir /small && mount -t tmpfs -o size=64k none /small && echo old >/small/conf");
-    const { fails, repairs } = await around(
+    const { fails, repairs } = await createMarkedCircuit(
       step("fill", "command", 'run = "! cat /dev/zero >/small/filler"') +
         step("hit", "line", 'path = "/small/conf"', 'line = "new"'),
     );
@@ -69,7 +69,7 @@ describeLab("the next apply recovers from", { timeout: 180_000 }, () => {
   });
 
   test("a user that was deleted during the apply", async () => {
-    const { fails, repairs } = await around(
+    const { fails, repairs } = await createMarkedCircuit(
       step("account", "user", 'name = "webapp"') +
         step("somebody", "command", 'run = "userdel webapp"') +
         step("hit", "directory", 'path = "/srv/webapp"', 'owner = "webapp"'),
@@ -80,7 +80,7 @@ describeLab("the next apply recovers from", { timeout: 180_000 }, () => {
 
   test("a reboot during a package transaction", { tags: ["exhaustive"] }, async () => {
     await sh(`mkfifo /run/unpacking; ${whileUnpacking("echo >/run/unpacking; sleep 600")}`);
-    const { fails, repairs } = await around(demo);
+    const { fails, repairs } = await createMarkedCircuit(demo);
     await Promise.all([fails(), sh("cat /run/unpacking").then(() => lab.hosts[0]!.reboot())]);
     await repairs(isInstalled);
   });

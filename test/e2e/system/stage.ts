@@ -4,10 +4,10 @@ import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
-import { kindStage } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-stage.ts";
 
-export function systemStage() {
-  const stage = kindStage();
+export function setUpSystemTests() {
+  const stage = createKindFixture();
   const must = (script: string) => stage.host().must(script);
   /** Applies the settings, and asserts that there are no diagnostics and that the next plan is empty. */
   const settled = async (kind: string, settings: PlainObject, stored?: StoredInstance) => {

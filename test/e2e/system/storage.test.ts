@@ -7,10 +7,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest"
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { storageCases } from "../removal/cases.ts";
-import { removalSuite } from "../removal/removal-suite.ts";
+import { defineRemovalTests } from "../removal/removal-suite.ts";
 import { attachDevice } from "./loop-devices.ts";
-import { systemStage } from "./stage.ts";
-import { swapStandIn } from "./stand-ins.ts";
+import { setUpSystemTests } from "./stage.ts";
+import { swapStub } from "./stand-ins.ts";
 
 describeLab("storage kinds", () => {
   const {
@@ -29,13 +29,13 @@ describeLab("storage kinds", () => {
     applyText,
     removed,
     imported,
-  } = systemStage();
+  } = setUpSystemTests();
   const releases: (() => void)[] = [];
   const [a, b] = ["/dev/lab/a", "/dev/lab/b"];
   const blank = () => must("wipefs -af /dev/lab/*; echo '# theirs' >/etc/fstab");
   beforeAll(async () => {
     await install("lvm2 xfsprogs dosfstools");
-    await must(`${swapStandIn}\nprintf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
+    await must(`${swapStub}\nprintf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
     for (const name of ["a", "b", "c"]) releases.push(await attachDevice(host(), name, "404M"));
   });
   afterAll(() => {
@@ -45,7 +45,7 @@ describeLab("storage kinds", () => {
 
   describe("on blank devices", () => {
     beforeEach(async () => void (await blank()));
-    removalSuite(lab, storageCases);
+    defineRemovalTests(lab, storageCases);
   });
 
   describe("mount", () => {

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 
 export const executablePath = process.env.CONN3X_CHROMIUM ?? "/usr/bin/chromium";
-export const isLeftOut = !existsSync(executablePath) && process.env.CI !== "true";
-if (isLeftOut)
+export const skipBrowserTests = !existsSync(executablePath) && process.env.CI !== "true";
+if (skipBrowserTests)
   process.stdout.write(
     `Skipping the browser tests because ${executablePath} does not exist. Set CONN3X_CHROMIUM to use another path.\n`,
   );

@@ -11,7 +11,7 @@ import { change, plan } from "../../../src/cli/render/testing/plan-builders.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { PlannedChange } from "../../../src/engine/index.ts";
 import { at } from "../../../src/values/path.ts";
-import { executablePath, isLeftOut } from "./chromium.ts";
+import { executablePath, skipBrowserTests } from "./chromium.ts";
 
 const edit = (host: string, member: string, line: string, kind: "config" | "drift" = "config") =>
   change({
@@ -29,11 +29,11 @@ const small = [
   change({ host: "db2", after: { path: "/etc/config" }, unread: true, decision: { action: "none" } }),
 ];
 
-const htmlOf = (changes: readonly PlannedChange[], warnings: readonly Diagnostic[] = []) =>
+const renderReport = (changes: readonly PlannedChange[], warnings: readonly Diagnostic[] = []) =>
   reportHtml(planReport(plan(changes)), warnings, new Date(0));
-const hostsIn = (page: Page) => page.locator("tbody th").allTextContents();
+const listVisibleHosts = (page: Page) => page.locator("tbody th").allTextContents();
 
-describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
+describe.skipIf(skipBrowserTests)("the HTML report", { timeout: 180_000 }, () => {
   let browser: Browser;
   let directory: string;
   beforeAll(async () => {
@@ -45,7 +45,11 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
     rmSync(directory, { recursive: true });
   }, 60_000);
 
-  async function open(html: string, options: BrowserContextOptions = {}, complaints: readonly RegExp[] = []) {
+  async function open(
+    html: string,
+    options: BrowserContextOptions = {},
+    expectedErrors: readonly RegExp[] = [],
+  ) {
     const file = join(directory, "page.html");
     writeFileSync(file, html);
     const { href } = pathToFileURL(file);
@@ -57,15 +61,15 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
     page.on("pageerror", ({ message }) => noticed.push(message));
     onTestFinished(async () => {
       await page.close();
-      expect(noticed).toEqual(complaints.map((one) => expect.stringMatching(one)));
+      expect(noticed).toEqual(expectedErrors.map((one) => expect.stringMatching(one)));
     }, 60_000);
     await page.goto(href);
     return page;
   }
 
   test("filters by host, step, reason, status and text, and shows the number of hidden changes", async () => {
-    const page = await open(htmlOf(small));
-    expect(await hostsIn(page)).toEqual(["db2", "web1", "web2", "web10"]);
+    const page = await open(renderReport(small));
+    expect(await listVisibleHosts(page)).toEqual(["db2", "web1", "web2", "web10"]);
     for (const [name, text, hosts] of [
       ["host", "web1", ["web1"]],
       ["host", "web*, !web2", ["web1", "web10"]],
@@ -73,7 +77,7 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
       ["text", "WELCOME", ["web2"]],
     ] as const) {
       await page.fill(`[name=${name}]`, text);
-      expect(await hostsIn(page), text).toEqual(hosts);
+      expect(await listVisibleHosts(page), text).toEqual(hosts);
       await page.fill(`[name=${name}]`, "");
     }
     for (const [name, value] of [
@@ -85,14 +89,14 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
       await page.selectOption(`[name=${name}]`, "");
     }
     await page.getByLabel("Show changes only").uncheck();
-    expect(await hostsIn(page)).toContain("db1");
+    expect(await listVisibleHosts(page)).toContain("db1");
     await page.getByText("1 not read").click();
     await page.reload();
-    expect(await hostsIn(page)).toEqual(["db2"]);
+    expect(await listVisibleHosts(page)).toEqual(["db2"]);
   });
 
   test("opens the diff of a single host using only the keyboard", async () => {
-    const page = await open(htmlOf(small));
+    const page = await open(renderReport(small));
     const focused = () => page.locator(":focus").getAttribute("aria-label");
     await page.getByLabel("Group identical hosts").focus();
     for (const key of ["Tab", "ArrowDown", "ArrowDown", "Enter"]) await page.keyboard.press(key);
@@ -103,7 +107,7 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
     await page.keyboard.press("End");
     expect(await focused()).toBe("motd on web2: to update");
     await page.keyboard.type("//etc/m");
-    expect(await hostsIn(page)).toEqual(["web2"]);
+    expect(await listVisibleHosts(page)).toEqual(["web2"]);
   });
 
   test("gives a step and a handler with the same name separate cells", async () => {
@@ -112,14 +116,14 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
       after: { run: "true" },
       decision: { action: "create" },
     });
-    const page = await open(htmlOf([edit("web1", "config", "workers = 8"), handler]));
+    const page = await open(renderReport([edit("web1", "config", "workers = 8"), handler]));
     expect(await page.locator("thead th").allTextContents()).toEqual(["config", "config (handler)"]);
     expect(await page.locator("tbody td").allTextContents()).toEqual(["~", "!"]);
   });
 
   test("fits a phone screen, supports dark mode, and prints in light colours with full diffs", async () => {
     const long = edit("web1", "long", Array.from({ length: 100 }, (_, i) => `line ${i}`).join("\n"));
-    const page = await open(htmlOf([...small, long]), {
+    const page = await open(renderReport([...small, long]), {
       viewport: { width: 320, height: 640 },
       colorScheme: "dark",
     });
@@ -135,7 +139,7 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
   });
 
   test("shows the plan as text if JavaScript is disabled", async () => {
-    const page = await open(htmlOf(small), { javaScriptEnabled: false });
+    const page = await open(renderReport(small), { javaScriptEnabled: false });
     expect(await page.textContent("main")).toMatch(
       /~ config +file \/etc\/config +web1 web2 web10 +will be updated because its content changed/,
     );
@@ -143,7 +147,7 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
 
   test("escapes markup from hosts and blocks an injected script", async () => {
     const attack = '</script></pre></title><!--<script><img src="http://127.0.0.1:1/">';
-    const html = htmlOf(
+    const html = renderReport(
       [{ ...edit(attack, attack, attack), circuit: attack, unread: true }],
       [warningDiagnostic("test-problem", attack, attack)],
     );
@@ -151,7 +155,7 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
       /Content Security Policy/,
     ]);
     expect(await page.locator("img").count()).toBe(0);
-    expect([await hostsIn(page), await page.textContent("ins")]).toEqual([[attack], `+ ${attack}`]);
+    expect([await listVisibleHosts(page), await page.textContent("ins")]).toEqual([[attack], `+ ${attack}`]);
   });
 
   test("stays small and fast with 1,000 hosts × 40 steps that all differ", async () => {
@@ -163,21 +167,23 @@ describe.skipIf(isLeftOut)("the HTML report", { timeout: 180_000 }, () => {
         i === 7777 ? "drift" : "config",
       ),
     );
-    const html = htmlOf(fleet);
+    const html = renderReport(fleet);
     expect(Buffer.byteLength(html)).toBeLessThan(15e6);
     const page = await open(html);
-    expect(await hostsIn(page)).toEqual(["web777", "web0 and 998 more"]);
+    expect(await listVisibleHosts(page)).toEqual(["web777", "web0 and 998 more"]);
     expect(await page.getAttribute(".unusual button", "aria-label")).toBe("step7 on web777: to update");
     await page.getByLabel("Group identical hosts").uncheck();
     // The number of elements is a machine-independent proxy for rendering time.
     expect(await page.evaluate("document.querySelectorAll('*').length")).toBeLessThan(12_000);
     await page.fill("[name=text]", "value 39999 ");
-    expect(await hostsIn(page)).toEqual(["web999"]);
+    expect(await listVisibleHosts(page)).toEqual(["web999"]);
   });
 });
 
 test("omits diffs that would make the report too large and notes the omission", () => {
-  const html = htmlOf(Array.from({ length: 20 }, (_, i) => edit(`web${i}`, "big", `${i}${"x".repeat(1e6)}`)));
+  const html = renderReport(
+    Array.from({ length: 20 }, (_, i) => edit(`web${i}`, "big", `${i}${"x".repeat(1e6)}`)),
+  );
   expect(Buffer.byteLength(html)).toBeLessThan(15e6);
   expect(html).toContain("The diffs of 12 instances are omitted");
 });

@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { executablePath, isLeftOut } from "./chromium.ts";
+import { executablePath, skipBrowserTests } from "./chromium.ts";
 
 const lacksMdbook = spawnSync("mdbook", ["--version"]).status !== 0;
 if (lacksMdbook) process.stdout.write("Skipping the site tests because mdbook is not on the PATH.\n");
 
-describe.skipIf(isLeftOut || lacksMdbook)("the documentation site", { timeout: 240_000 }, () => {
+describe.skipIf(skipBrowserTests || lacksMdbook)("the documentation site", { timeout: 240_000 }, () => {
   let site: string;
   let browser: Browser;
 

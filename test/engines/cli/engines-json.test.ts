@@ -128,7 +128,7 @@ for (const engine of findEngines()) {
       site.write(circuit(site, edited));
       await conn3x("compile");
     };
-    const lineShapes = (stdout: string) => shapesOf(stdout, engine);
+    const lineShapes = (stdout: string) => extractLineShapes(stdout, engine);
     const equalTo = (text: string) => comparable(parse(text), engine);
     const theirs = async (...args: string[]) => {
       const { status, stdout, stderr } = await workspace.run(args);
@@ -197,7 +197,7 @@ for (const engine of findEngines()) {
       chmodSync(site.path("srv/site/page"), 0o600);
       rmSync(site.path("srv/large"));
       const back = (await conn3x("apply", "-json", "-auto-approve")).stdout;
-      expect(kindsOf(lineShapes(back))).toEqual(kindsOf(lineShapes(there)));
+      expect(distinctLineTypes(lineShapes(back))).toEqual(distinctLineTypes(lineShapes(there)));
     });
 
     test("prints diagnostics with all the fields of the engine's diagnostics", async () => {
@@ -232,17 +232,17 @@ const parse = (text: string): JsonObject<number> => JSON.parse(text);
 const additions = new Set(["urn", "conn3x"]);
 
 /** The fields that differ between programs or that only Terraform prints. */
-const own = new Set(["terraform_version", "timestamp", "applyable", "complete"]);
+const programSpecificFields = new Set(["terraform_version", "timestamp", "applyable", "complete"]);
 
 /** Checks whether a field is printed by OpenTofu but not by Terraform. */
-const notTerraforms = (name: string, within: readonly string[]): boolean =>
+const isOpenTofuOnly = (name: string, within: readonly string[]): boolean =>
   name === "forget" || (name === "type" && within.at(-2) === "variables");
 
 /** Normalizes a plan or state by removing the fields that are allowed to differ. */
 function comparable(json: JsonObject<number>, engine: Engine): Json<number> {
   return map(json, (name, value, within) => {
-    if (additions.has(name) || own.has(name)) return undefined;
-    if (engine.name === "terraform" && notTerraforms(name, within)) return undefined;
+    if (additions.has(name) || programSpecificFields.has(name)) return undefined;
+    if (engine.name === "terraform" && isOpenTofuOnly(name, within)) return undefined;
     // Conn3x also marks the hash of sensitive content as sensitive.
     if (name === "sha256" && value === true) return undefined;
     // The order of these lists is unspecified.
@@ -280,7 +280,7 @@ function map(
 }
 
 /** Returns the structure of each output line. The result is sorted because hosts are processed concurrently. */
-function shapesOf(stdout: string, engine: Engine): readonly string[] {
+function extractLineShapes(stdout: string, engine: Engine): readonly string[] {
   const lines = stdout.trimEnd().split("\n").map(parse);
   return (
     lines
@@ -294,7 +294,7 @@ function shapesOf(stdout: string, engine: Engine): readonly string[] {
 }
 
 /** Returns the distinct types of output lines, ignoring the instance that each refers to. */
-const kindsOf = (shapes: readonly string[]): readonly string[] =>
+const distinctLineTypes = (shapes: readonly string[]): readonly string[] =>
   [...new Set(shapes.map((text) => text.replace(/"(addr|resource|resource_key)":"(\\.|[^"])*"/g, '"$1":""')))]
     .map((text) => text.replace(/"(add|change)":\d+/g, '"$1":0'))
     .sort();
@@ -306,15 +306,15 @@ const isOverride = (diagnostic: Json<number> | undefined): boolean =>
 const shape = (line: JsonObject<number>, engine: Engine): Json<number> =>
   map(line, (name, value, within) => {
     if (lineAdditions.has(name)) return undefined;
-    if (engine.name === "terraform" && notTerraforms(name, within)) return undefined;
+    if (engine.name === "terraform" && isOpenTofuOnly(name, within)) return undefined;
     if (name === "value") return "value";
     // Conn3x counts removed objects separately from instances that leave the host unchanged, such as commands.
     if (name === "remove" || name === "forget") return typeof value;
-    return kept.has(name) || typeof value === "object" ? value : typeof value;
+    return identifyingFields.has(name) || typeof value === "object" ? value : typeof value;
   });
 
 const lineAdditions = new Set([...additions, "host", "circuit", "step", "kept"]);
-const kept = new Set([
+const identifyingFields = new Set([
   "@level",
   "type",
   "action",

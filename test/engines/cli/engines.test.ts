@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
-import { findEngines, titled } from "../engine.ts";
+import { findEngines, withTitles } from "../engine.ts";
 import { openWorkspace } from "../workspace.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
@@ -28,7 +28,7 @@ afterAll(async () => {
 
 const conn3x = (...args: readonly string[]) => program.run(args, { cwd: site.directory });
 
-describe.each(titled(findEngines()))("%s", (_, engine) => {
+describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   const workspace = () => openWorkspace({ engine, provider, files: {}, directory: site.directory });
 
   test("prints outputs exactly like the engine", async () => {

@@ -9,8 +9,8 @@ import { emitJson } from "../../../src/compiler/emit/json.ts";
 import { emitTree } from "../../../src/compiler/emit/tree.ts";
 import { loadConfiguration } from "../../../src/compiler/source/load.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import { asModules } from "../../differential/circuit-corpus.ts";
-import { findEngines, titled } from "../engine.ts";
+import { compileAsModules } from "../../differential/circuit-corpus.ts";
+import { findEngines, withTitles } from "../engine.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
 import type { Workspace } from "../workspace.ts";
 
@@ -103,25 +103,25 @@ it.skipIf(engines.length > 0)("no engine is installed to check the compiled circ
   expect(engines).toEqual([]);
 });
 
-describe.each(titled(engines))("%s", (_, engine) => {
+describe.each(withTitles(engines))("%s", (_, engine) => {
   const workspaceWith = (files: Readonly<Record<string, string>>): Workspace => open(engine, files);
-  const fine = async (run: ReturnType<Workspace["run"]>): Promise<void> => {
+  const expectSuccess = async (run: ReturnType<Workspace["run"]>): Promise<void> => {
     const { status, stdout, stderr } = await run;
     expect(status, stdout + stderr).toBe(0);
   };
 
   it("accepts the formatting of the compiled files", async () => {
-    const { "main.tf": _, ...files } = asModules(emitHcl);
-    await fine(workspaceWith(files).run(["fmt", "-check", "-diff", "-recursive", "-no-color"]));
+    const { "main.tf": _, ...files } = compileAsModules(emitHcl);
+    await expectSuccess(workspaceWith(files).run(["fmt", "-check", "-diff", "-recursive", "-no-color"]));
   });
 
   it.each([
     ["HCL", emitHcl],
     ["JSON", emitJson],
   ] as const)("validates the compiled %s files", async (_, emit) => {
-    const workspace = workspaceWith(asModules(emit));
-    await fine(workspace.run(["get"]));
-    await fine(workspace.run(["validate", "-no-color"]));
+    const workspace = workspaceWith(compileAsModules(emit));
+    await expectSuccess(workspace.run(["get"]));
+    await expectSuccess(workspace.run(["validate", "-no-color"]));
   });
 
   it("validates and plans circuits that are compiled inside modules", async () => {
@@ -131,9 +131,9 @@ describe.each(titled(engines))("%s", (_, engine) => {
     for (const { directory, outputs } of emitTree(configuration, emitHcl)) {
       for (const [name, text] of outputs) workspace.write(join(directory, name), text);
     }
-    await fine(workspace.run(["get"]));
-    await fine(workspace.run(["fmt", "-check", "-recursive", "-no-color"]));
-    await fine(workspace.run(["validate", "-no-color"]));
+    await expectSuccess(workspace.run(["get"]));
+    await expectSuccess(workspace.run(["fmt", "-check", "-recursive", "-no-color"]));
+    await expectSuccess(workspace.run(["validate", "-no-color"]));
     const { plan, stdout, stderr } = await workspace.plan();
     expect(plan?.resource_changes?.map(({ address }) => address).sort(), stdout + stderr).toEqual([
       'conn3x_file.base__motd["h1"]',
@@ -146,8 +146,8 @@ describe.each(titled(engines))("%s", (_, engine) => {
   it("produces the same plan from HCL and from JSON", { tags: ["exhaustive"] }, async () => {
     const [hcl, json] = await Promise.all(
       [emitHcl, emitJson].map(async (emit) => {
-        const workspace = workspaceWith(asModules(emit));
-        await fine(workspace.run(["get"]));
+        const workspace = workspaceWith(compileAsModules(emit));
+        await expectSuccess(workspace.run(["get"]));
         const { plan, stdout, stderr } = await workspace.plan();
         expect(plan, stdout + stderr).toBeDefined();
         return [...plan!.resource_changes!].sort((a, b) => (a.address < b.address ? -1 : 1));

@@ -14,7 +14,7 @@ import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";
 import { isPlainObject, type Plain, toPlain } from "../../../src/values/plain.ts";
 import { Unknown, type Value } from "../../../src/values/value.ts";
-import { asModules, circuitNames, compileCircuit, inputs } from "../../differential/circuit-corpus.ts";
+import { circuitNames, compileAsModules, compileCircuit, inputs } from "../../differential/circuit-corpus.ts";
 import { findEngines } from "../engine.ts";
 import { openWorkspace } from "../workspace.ts";
 
@@ -73,7 +73,7 @@ describe.skipIf(engine === undefined)("plans of circuits", () => {
   let expected: Planned;
   beforeAll(async () => {
     const provider = await bundleProvider("test/engines/uncompared-process.ts");
-    const workspace = openWorkspace({ engine: engine!, files: asModules(emitHcl), provider });
+    const workspace = openWorkspace({ engine: engine!, files: compileAsModules(emitHcl), provider });
     try {
       await workspace.run(["get"]);
       const { plan, stdout, stderr } = await workspace.plan();

@@ -5,7 +5,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { configuration, expressionsFor, ourAnswer } from "../../differential/answers.ts";
+import { configuration, evaluateLikeConsole, loadExpressions } from "../../differential/answers.ts";
 import { failure, findEngine } from "../../differential/console.ts";
 
 const engine = findEngine();
@@ -14,16 +14,16 @@ if (engine === undefined) {
     "Neither tofu nor terraform is on the PATH, so expressions are only compared with recorded results.",
   );
 }
-const mayFail = (expression: string): boolean => ourAnswer(expression) === failure;
+const mayFail = (expression: string): boolean => evaluateLikeConsole(expression) === failure;
 
 describe.skipIf(engine === undefined)("a real engine", () => {
-  const expressions = engine === undefined ? [] : expressionsFor(engine.name);
+  const expressions = engine === undefined ? [] : loadExpressions(engine.name);
   const answers = engine?.evaluate(expressions, configuration, mayFail) ?? [];
 
   it.each(expressions.map((expression, i) => [expression, answers[i]!] as const))(
     "evaluates %s to the same result as our evaluator",
     (expression, answer) => {
-      expect(ourAnswer(expression)).toBe(answer);
+      expect(evaluateLikeConsole(expression)).toBe(answer);
     },
   );
 

@@ -17,7 +17,7 @@ import { validateConfiguration } from "../../../src/engine/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { circuitFile, declarations } from "../../differential/circuit-generator.ts";
-import { findEngines, titled } from "../engine.ts";
+import { findEngines, withTitles } from "../engine.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
 import type { Workspace } from "../workspace.ts";
 
@@ -37,7 +37,7 @@ const compile = (files: readonly SourceFile[]): Configuration =>
   compileFiles(files, { directory: ".", kinds });
 
 /** Appends the source of up to three circuit files that the error output mentions. */
-function reported(output: string): string {
+function appendCircuitSources(output: string): string {
   const named = new Set([...output.matchAll(/\bc(\d+)\.circuit/g)].map(([, id]) => Number(id)));
   return [output, ...[...named].slice(0, 3).map((id) => `c${id}.circuit.hcl:\n${texts[id]}`)].join("\n");
 }
@@ -47,7 +47,7 @@ function expectNoErrors(found: readonly Diagnostic[]): void {
   const lines = errors.map(({ summary, detail, range }) =>
     [summary, detail, range?.file.name, range?.file.text.slice(range.start, range.end)].join(" | "),
   );
-  expect(lines, reported(lines.join("\n"))).toEqual([]);
+  expect(lines, appendCircuitSources(lines.join("\n"))).toEqual([]);
 }
 
 describe("generated circuits", () => {
@@ -77,17 +77,17 @@ describe("generated circuits", () => {
   });
 });
 
-describe.each(titled(engines))("%s", (_, engine) => {
+describe.each(withTitles(engines))("%s", (_, engine) => {
   const open = providerWorkspaces();
   const workspaceWith = (files: Readonly<Record<string, string>>): Workspace => open(engine, files);
-  const fine = async (run: ReturnType<Workspace["run"]>): Promise<void> => {
+  const expectSuccess = async (run: ReturnType<Workspace["run"]>): Promise<void> => {
     const { status, stdout, stderr } = await run;
-    expect(status, reported(stdout + stderr)).toBe(0);
+    expect(status, appendCircuitSources(stdout + stderr)).toBe(0);
   };
 
   it("accepts the formatting of the compiled circuits", async () => {
     const files = Object.fromEntries(emitHcl(compile(sources())));
-    await fine(workspaceWith(files).run(["fmt", "-check", "-diff", "-recursive", "-no-color"]));
+    await expectSuccess(workspaceWith(files).run(["fmt", "-check", "-diff", "-recursive", "-no-color"]));
   });
 
   it.each([
@@ -95,6 +95,6 @@ describe.each(titled(engines))("%s", (_, engine) => {
     ["JSON", emitJson],
   ] as const)("validates the circuits when they are compiled to %s", async (_, emit) => {
     const workspace = workspaceWith(Object.fromEntries(emit(compile(sources()))));
-    await fine(workspace.run(["validate", "-no-color"], 240_000));
+    await expectSuccess(workspace.run(["validate", "-no-color"], 240_000));
   });
 });

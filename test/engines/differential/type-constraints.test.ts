@@ -62,7 +62,7 @@ function parsed(text: string): Expression {
   return expression;
 }
 
-function ours(type: string, text: string): string {
+function convertToConstraint(type: string, text: string): string {
   const constraint = parseTypeConstraint(parsed(type));
   if (hasErrors(constraint.diagnostics)) return constraint.diagnostics[0]!.detail;
   const { value } = evaluate(parsed(text), createScope({}));
@@ -90,7 +90,7 @@ describe.skipIf(engine === undefined)("type constraints", () => {
   it.each(cases.map(([type, text], i) => [type, text, answers[i]!] as const))(
     "%s converts %s like the engine",
     (type, text, answer) => {
-      expect(ours(type, text)).toBe(answer);
+      expect(convertToConstraint(type, text)).toBe(answer);
     },
   );
 });

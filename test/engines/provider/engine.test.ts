@@ -10,8 +10,8 @@ import { type ProviderServer, serve } from "../../../provider/serve.ts";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";
 import { createSocketDirectory, type SocketDirectory } from "../../../src/platform/grpc/socket.ts";
-import { findEngines, titled } from "../engine.ts";
-import { actionOf, instanceOf } from "../json.ts";
+import { findEngines, withTitles } from "../engine.ts";
+import { findPlannedAction, findStateInstance } from "../json.ts";
 import { openWorkspace, type Workspace } from "../workspace.ts";
 
 // An engine starts several processes for each of its commands.
@@ -38,7 +38,7 @@ it.skipIf(engines.length === 0)("detects the version of each installed engine", 
   for (const { version } of engines) expect(version).toMatch(/^\d+\.\d+\.\d+/);
 });
 
-describe.each(titled(engines))("%s", (_, engine) => {
+describe.each(withTitles(engines))("%s", (_, engine) => {
   const hostFile = (): string => join(provider.directory, `host-${engine.name}.json`);
   const open = (main: string): Workspace => {
     rmSync(hostFile(), { force: true });
@@ -50,7 +50,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     });
     return workspace;
   };
-  const fine = async (run: Promise<{ status: number; stdout: string; stderr: string }>) => {
+  const expectSuccess = async (run: Promise<{ status: number; stdout: string; stderr: string }>) => {
     const { status, stdout, stderr } = await run;
     expect(status, stdout + stderr).toBe(0);
   };
@@ -68,9 +68,9 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const { write, plan, apply, destroy, state } = open(note("a", `name = "a"\ntext = "hello"${values}`));
     const first = await plan();
     expect(first.status, first.stderr).toBe(2);
-    expect(actionOf(first.plan, "conn3x_note.a")).toBe("create");
-    await fine(apply("tfplan"));
-    const made = instanceOf(await state(), "conn3x_note.a")!;
+    expect(findPlannedAction(first.plan, "conn3x_note.a")).toBe("create");
+    await expectSuccess(apply("tfplan"));
+    const made = findStateInstance(await state(), "conn3x_note.a")!;
     expect(made.values).toMatchObject({
       length: 5,
       lines: ["b", "a"],
@@ -87,18 +87,18 @@ describe.each(titled(engines))("%s", (_, engine) => {
     writeFileSync(hostFile(), readFileSync(hostFile(), "utf8").replace("hello", "tampered"));
     const drifted = await plan();
     expect(drifted.plan?.resource_drift?.map(({ address }) => address)).toEqual(["conn3x_note.a"]);
-    expect(actionOf(drifted.plan, "conn3x_note.a")).toBe("update");
-    await fine(apply());
+    expect(findPlannedAction(drifted.plan, "conn3x_note.a")).toBe("update");
+    await expectSuccess(apply());
     expect(readFileSync(hostFile(), "utf8")).toContain("hello");
 
     write("main.tf", required + note("a", `name = "b"\ntext = "hello"${values}`));
     const renamed = await plan();
-    expect(actionOf(renamed.plan, "conn3x_note.a")).toBe("delete,create");
+    expect(findPlannedAction(renamed.plan, "conn3x_note.a")).toBe("delete,create");
     expect(renamed.plan?.resource_changes?.[0]?.change.replace_paths).toEqual([["name"]]);
-    await fine(apply("tfplan"));
+    await expectSuccess(apply("tfplan"));
     expect(Object.keys(JSON.parse(readFileSync(hostFile(), "utf8")))).toEqual(["b"]);
 
-    await fine(destroy());
+    await expectSuccess(destroy());
     expect(readFileSync(hostFile(), "utf8")).toBe("{}");
   });
 
@@ -123,10 +123,10 @@ describe.each(titled(engines))("%s", (_, engine) => {
       labels: { r: true },
       triggers: [{ "h/1": true }, true],
     });
-    await fine(apply("tfplan"));
+    await expectSuccess(apply("tfplan"));
     const all = await state();
-    const revision = instanceOf(all, "conn3x_note.a")?.values.revision as string;
-    expect(instanceOf(all, "conn3x_note.b")?.values).toMatchObject({
+    const revision = findStateInstance(all, "conn3x_note.a")?.values.revision as string;
+    expect(findStateInstance(all, "conn3x_note.b")?.values).toMatchObject({
       text: `after ${revision}`,
       lines: [revision, "last"],
       labels: { r: `is ${revision}` },
@@ -161,8 +161,8 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const applied = await apply();
     expect(applied.status).toBe(1);
     expect(applied.stderr).toContain("Half of it");
-    expect(instanceOf(await state(), "conn3x_note.a")?.tainted).toBe(true);
-    expect(actionOf((await plan()).plan, "conn3x_note.a")).toBe("delete,create");
+    expect(findStateInstance(await state(), "conn3x_note.a")?.tainted).toBe(true);
+    expect(findPlannedAction((await plan()).plan, "conn3x_note.a")).toBe("delete,create");
   });
 
   it("stores nothing after a failed create, and keeps the prior state after a failed update or delete", async () => {
@@ -170,17 +170,17 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect((await apply()).status).toBe(1);
     expect((await state()).values).toBeUndefined();
     write("main.tf", required + note("a", `name = "a"\ntext = "before"`));
-    await fine(apply());
+    await expectSuccess(apply());
     write("main.tf", required + note("a", `name = "a"\ntext = "throw in apply"`));
     expect((await apply()).status).toBe(1);
-    const kept = instanceOf(await state(), "conn3x_note.a");
+    const kept = findStateInstance(await state(), "conn3x_note.a");
     expect(kept?.values.text).toBe("before");
     expect(kept?.tainted).toBeUndefined();
     write("main.tf", required + note("a", `name = "a"\ntext = "stays whatever happens"`));
-    await fine(apply());
+    await expectSuccess(apply());
     write("main.tf", required);
     expect((await apply()).status).toBe(1);
-    expect(instanceOf(await state(), "conn3x_note.a")?.values.text).toBe("stays whatever happens");
+    expect(findStateInstance(await state(), "conn3x_note.a")?.values.text).toBe("stays whatever happens");
   });
 
   it.each(["validate", "plan", "apply"])("survives a provider that throws in %s", async (call) => {
@@ -193,16 +193,16 @@ describe.each(titled(engines))("%s", (_, engine) => {
 
   it("imports an existing object", async () => {
     const { run, apply, plan, state } = open(note("a", `name = "a"\ntext = "hello"`));
-    await fine(apply());
-    await fine(run(["state", "rm", "conn3x_note.a"]));
-    await fine(run(["import", "-no-color", "conn3x_note.a", "a"]));
-    expect(instanceOf(await state(), "conn3x_note.a")?.values.text).toBe("hello");
+    await expectSuccess(apply());
+    await expectSuccess(run(["state", "rm", "conn3x_note.a"]));
+    await expectSuccess(run(["import", "-no-color", "conn3x_note.a", "a"]));
+    expect(findStateInstance(await state(), "conn3x_note.a")?.values.text).toBe("hello");
     expect((await plan()).status).toBe(0);
   });
 
   it("rejects a move between types, an unknown data source and an unknown function", async () => {
     const { apply, write, plan } = open(`resource "terraform_data" "a" {}\n`);
-    await fine(apply());
+    await expectSuccess(apply());
     write(
       "main.tf",
       `${required + note("a", `name = "a"`)}\nmoved {\n  from = terraform_data.a\n  to = conn3x_note.a\n}\n`,
@@ -277,14 +277,14 @@ describe.each(titled(engines))("%s", (_, engine) => {
         files: { "main.tf": required + main },
         provider: { reattach: reattachVariable(place.path) },
       });
-      await fine(workspace.apply());
+      await expectSuccess(workspace.apply());
       const state = await workspace.state();
-      expect(instanceOf(state, "conn3x_note.a")?.values.length).toBe(2);
-      expect(instanceOf(state, "conn3x_note.b")?.values.length).toBe(7);
+      expect(findStateInstance(state, "conn3x_note.a")?.values.length).toBe(2);
+      expect(findStateInstance(state, "conn3x_note.b")?.values.length).toBe(7);
       const before = opened;
       expect((await workspace.plan()).status).toBe(0);
       expect(opened).toBeGreaterThan(before);
-      await fine(workspace.destroy());
+      await expectSuccess(workspace.destroy());
     });
   });
 });

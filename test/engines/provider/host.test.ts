@@ -13,8 +13,8 @@ import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-ho
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { createSocketDirectory } from "../../../src/platform/grpc/socket.ts";
-import { findEngines, titled } from "../engine.ts";
-import { actionOf, instanceOf } from "../json.ts";
+import { findEngines, withTitles } from "../engine.ts";
+import { findPlannedAction, findStateInstance } from "../json.ts";
 import { openWorkspace, type RunResult, type Workspace } from "../workspace.ts";
 
 // An engine starts several processes for each of its commands.
@@ -87,13 +87,13 @@ it.skipIf(engines.length === 0)("bundles the provider executable", () => {
   expect(existsSync(provider.program)).toBe(true);
 });
 
-describe.each(titled(engines))("%s", (_, engine) => {
+describe.each(withTitles(engines))("%s", (_, engine) => {
   const open = (text: string): Workspace => {
     workspace = openWorkspace({ engine, files: { "main.tf": text, key: host.privateKey }, provider });
     chmodSync(join(workspace.directory, "key"), 0o600);
     return workspace;
   };
-  const fine = async (run: Promise<RunResult>) => {
+  const expectSuccess = async (run: Promise<RunResult>) => {
     const { status, stdout, stderr } = await run;
     expect(status, stdout + stderr).toBe(0);
   };
@@ -106,12 +106,12 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const first = await plan();
     expect(first.status, first.stdout + first.stderr).toBe(2);
     expect(existsSync(file())).toBe(false);
-    await fine(apply("tfplan"));
+    await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("hello\n");
     const before = invocation();
-    const revision = instanceOf(await state(), config)?.values.revision;
+    const revision = findStateInstance(await state(), config)?.values.revision;
     expect(revision).toMatch(/^[0-9a-f]{16}$/);
-    expect(instanceOf(await state(), reload)?.values.triggers).toEqual([revision]);
+    expect(findStateInstance(await state(), reload)?.values.triggers).toEqual([revision]);
 
     const second = await plan();
     expect(second.status, second.stdout + second.stderr).toBe(0);
@@ -122,33 +122,33 @@ describe.each(titled(engines))("%s", (_, engine) => {
     expect(unseen.status, unseen.stdout).toBe(0);
     const drifted = await plan();
     expect(drifted.plan?.resource_drift?.map(({ address }) => address)).toEqual([config]);
-    expect(actionOf(drifted.plan, config)).toBe("update");
-    expect(actionOf(drifted.plan, reload)).toBe("delete,create");
-    await fine(apply("tfplan"));
+    expect(findPlannedAction(drifted.plan, config)).toBe("update");
+    expect(findPlannedAction(drifted.plan, reload)).toBe("delete,create");
+    await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("hello\n");
     const afterDrift = invocation();
     expect(afterDrift).not.toBe(before);
     expect((await plan()).status).toBe(0);
 
     write("main.tf", main('"hello again\\n"'));
-    await fine(apply());
+    await expectSuccess(apply());
     expect(readFileSync(file(), "utf8")).toBe("hello again\n");
     expect(invocation()).not.toBe(afterDrift);
     const revisions = await state();
-    expect(instanceOf(revisions, config)?.values.revision).not.toBe(revision);
+    expect(findStateInstance(revisions, config)?.values.revision).not.toBe(revision);
     expect((await plan()).status).toBe(0);
 
-    await fine(destroy());
+    await expectSuccess(destroy());
     expect(existsSync(join(host.root, "site"))).toBe(false);
   });
 
   it("recreates a deleted file and runs the handler", { tags: ["exhaustive"] }, async () => {
     const { plan, apply } = open(main('"hello\\n"'));
-    await fine(apply());
+    await expectSuccess(apply());
     const before = invocation();
     rmSync(file());
-    expect(actionOf((await plan()).plan, config)).toBe("create");
-    await fine(apply("tfplan"));
+    expect(findPlannedAction((await plan()).plan, config)).toBe("create");
+    await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("hello\n");
     expect(invocation()).not.toBe(before);
     expect((await plan()).status).toBe(0);
@@ -158,13 +158,13 @@ describe.each(titled(engines))("%s", (_, engine) => {
     tags: ["exhaustive"],
   }, async () => {
     const { write, plan, apply } = open(main('"hello\\n"'));
-    await fine(apply());
+    await expectSuccess(apply());
     write("main.tf", main('"hello\\n"', 'mode = "0600"'));
-    expect(actionOf((await plan()).plan, config)).toBe("update");
+    expect(findPlannedAction((await plan()).plan, config)).toBe("update");
     write("main.tf", main('"hello\\n"').replace("/site/config", "/site/other"));
     const moved = await plan();
-    expect(actionOf(moved.plan, config)).toBe("delete,create");
-    await fine(apply("tfplan"));
+    expect(findPlannedAction(moved.plan, config)).toBe("delete,create");
+    await expectSuccess(apply("tfplan"));
     expect(existsSync(file())).toBe(false);
     expect(readFileSync(join(host.root, "site/other"), "utf8")).toBe("hello\n");
     expect((await plan()).status).toBe(0);
@@ -177,12 +177,12 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const text = main('"is ${terraform_data.later.output}\\n"') + later;
     const { write, plan, apply } = open(text);
     expect((await plan()).status).toBe(2);
-    await fine(apply("tfplan"));
+    await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("is v1\n");
     expect((await plan()).status).toBe(0);
     write("main.tf", text.replace('"v1"', '"v2"'));
     expect((await plan()).status).toBe(2);
-    await fine(apply("tfplan"));
+    await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("is v2\n");
     expect((await plan()).status).toBe(0);
   });
@@ -193,7 +193,7 @@ describe.each(titled(engines))("%s", (_, engine) => {
     const { plan, apply } = open(text);
     const planned = await plan();
     expect(planned.status, planned.stdout + planned.stderr).toBe(2);
-    await fine(apply("tfplan"));
+    await expectSuccess(apply("tfplan"));
     expect(readFileSync(file(), "utf8")).toBe("hello\n");
     expect((await plan()).status).toBe(0);
   });
@@ -238,10 +238,10 @@ describe.each(titled(engines))("%s", (_, engine) => {
     chmodSync(key, 0o600);
     // A relative path would be resolved against the working directory of the serving process.
     workspace.write("main.tf", main('"hello\\n"').replaceAll("${path.module}/key", key));
-    await fine(workspace.apply());
+    await expectSuccess(workspace.apply());
     expect(host.connections()).toBe(1);
     expect((await workspace.plan()).status).toBe(0);
-    await fine(workspace.destroy());
+    await expectSuccess(workspace.destroy());
     expect(host.connections()).toBe(1);
   });
 
@@ -269,11 +269,11 @@ resource "conn3x_file" "note" {
 }
 `;
     const { plan, apply } = open(later);
-    await fine(apply());
+    await expectSuccess(apply());
     const replaced = await plan("-replace=terraform_data.machine");
     expect(replaced.status, replaced.stderr).toBe(2);
     expect(replaced.stdout).toContain("Host is not known yet");
-    await fine(apply("tfplan"));
+    await expectSuccess(apply("tfplan"));
     expect((await plan()).status).toBe(0);
   });
 
@@ -281,7 +281,7 @@ resource "conn3x_file" "note" {
     tags: ["exhaustive"],
   }, async () => {
     const { plan, apply } = open(main('"hello\\n"'));
-    await fine(apply());
+    await expectSuccess(apply());
     await host.close();
     const planned = await plan();
     expect(planned.status, planned.stdout + planned.stderr).toBe(0);
@@ -298,7 +298,7 @@ resource "conn3x_file" "note" {
     expect(applied.stderr).toContain(join(host.root, "site"));
     expect(applied.stderr).not.toContain("Internal error");
     rmSync(join(host.root, "site"));
-    await fine(apply());
+    await expectSuccess(apply());
     expect((await plan()).status).toBe(0);
   });
 });

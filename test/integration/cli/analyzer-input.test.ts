@@ -32,10 +32,10 @@ beforeAll(async () => {
 afterAll(() => site.remove());
 
 /** Returns a copy of `masked` in which each masked value is replaced by the corresponding value of `clear`. */
-function unmasked(masked: unknown, clear: unknown): unknown {
+function unmask(masked: unknown, clear: unknown): unknown {
   if (masked === "(sensitive value)") return clear;
   if (typeof masked !== "object" || masked === null) return masked;
-  const entries = Object.entries(masked).map(([name, one]) => [name, unmasked(one, Object(clear)[name])]);
+  const entries = Object.entries(masked).map(([name, one]) => [name, unmask(one, Object(clear)[name])]);
   return Array.isArray(masked) ? entries.map(([, one]) => one) : Object.fromEntries(entries);
 }
 
@@ -50,7 +50,7 @@ test.each(["-var=text=bye", "-step=token"])(
     await conn3x(`plan -analyzer=spy.mjs -out=saved -var=secret=new-s3cret ${option}`);
     const text = await conn3x("show -json saved");
     const [got, shown] = [JSON.parse(read("all")), JSON.parse(text)];
-    expect(unmasked(got, shown)).toEqual(shown);
+    expect(unmask(got, shown)).toEqual(shown);
     expect(read("all")).not.toContain("s3cret");
     expect(text).not.toContain("write-only");
     expect(read("each").trimEnd().split("\n").sort()).toEqual(

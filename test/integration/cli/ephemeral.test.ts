@@ -33,16 +33,16 @@ afterAll(async () => {
   await site?.remove();
 });
 
-const onHost = () => readFileSync(site.path("srv/site/token"), "utf8");
+const readHostToken = () => readFileSync(site.path("srv/site/token"), "utf8");
 
-function expectNoTrace(what: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${what} contains ${trace}`).toBe(false);
+function expectNoTrace(source: string, text: string): void {
+  for (const trace of traces) expect(text.includes(trace), `${source} contains ${trace}`).toBe(false);
 }
 
-function expectNoFileHasIt(directory = site.directory): void {
+function expectNoTraceInFiles(directory = site.directory): void {
   for (const name of readdirSync(directory)) {
     const path = join(directory, name);
-    if (statSync(path).isDirectory()) expectNoFileHasIt(path);
+    if (statSync(path).isDirectory()) expectNoTraceInFiles(path);
     else {
       const bytes = readFileSync(path);
       const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
@@ -58,7 +58,7 @@ async function run(secret: string | undefined, ...args: readonly string[]) {
     env: secret === undefined ? {} : { TF_VAR_secret: secret },
   });
   expectNoTrace(args.join(" "), outcome.stdout + outcome.stderr);
-  expectNoFileHasIt();
+  expectNoTraceInFiles();
   return outcome;
 }
 
@@ -68,7 +68,7 @@ test("writes an ephemeral value to the host and detects changes without storing 
   expect([missing.status, missing.stderr]).toEqual([1, expect.stringContaining("No value for variable")]);
 
   const applied = await run(secrets[0], "apply", "-auto-approve", "-v", "-log=log");
-  expect([applied.status, onHost()]).toEqual([0, `<${secrets[0]}>`]);
+  expect([applied.status, readHostToken()]).toEqual([0, `<${secrets[0]}>`]);
   expect((await run(secrets[0], "plan", "-detailed-exitcode", "-plan-json=plan.json")).status).toBe(0);
   expect(JSON.parse(readFileSync(join(site.directory, "plan.json"), "utf8")).variables).toEqual({
     text: { value: "hello" },
@@ -78,7 +78,7 @@ test("writes an ephemeral value to the host and detects changes without storing 
   writeFileSync(site.path("srv/site/token"), "by hand");
   expect((await run(secrets[0], "drift")).status).toBe(2);
   expect((await run(secrets[0], "apply", "-auto-approve")).status).toBe(0);
-  expect(onHost()).toBe(`<${secrets[0]}>`);
+  expect(readHostToken()).toBe(`<${secrets[0]}>`);
 });
 
 test("requires the ephemeral value again to apply a saved plan", async () => {
@@ -105,7 +105,7 @@ test("requires the ephemeral value again to apply a saved plan", async () => {
 
   expect((await run(after, "plan", "-out=tfplan", "-var=text=other")).status).toBe(0);
   expect((await run(after, "apply", "tfplan")).status).toBe(0);
-  expect(onHost()).toBe(`<${after}>`);
+  expect(readHostToken()).toBe(`<${after}>`);
   expect((await run(after, "plan", "-var=text=other", "-detailed-exitcode")).status).toBe(0);
   rmSync(join(site.directory, "tfplan"));
   expect((await run(after, "destroy", "-auto-approve")).status).toBe(0);

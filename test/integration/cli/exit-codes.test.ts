@@ -6,12 +6,12 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundleProgram, type Program } from "../../support/program.ts";
-import { type TroubledSite, troubledSite } from "./host-trouble.ts";
+import { type FailingHostsSite, openFailingHostsSite } from "./host-trouble.ts";
 
 let program: Program;
-let site: TroubledSite;
+let site: FailingHostsSite;
 beforeAll(async () => {
-  [program, site] = await Promise.all([bundleProgram(), troubledSite()]);
+  [program, site] = await Promise.all([bundleProgram(), openFailingHostsSite()]);
   expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
 });
 afterAll(async () => {
@@ -46,9 +46,9 @@ describe.each(["otherkey", "nobody", "changed"])("a host that cannot be read: %s
       const rest = at === -1 ? [] : command.slice(at);
       const limits = [`-limit=a1,${name}`, `-limit=${name}`, `-limit=a1,${name},!${name}`];
       // The runs are concurrent, so commands that lock the state must wait for the lock.
-      const turns = /^(?:apply|refresh|plan)$/.test(command[0]!) ? ["-lock-timeout=30s"] : [];
+      const lockOptions = /^(?:apply|refresh|plan)$/.test(command[0]!) ? ["-lock-timeout=30s"] : [];
       const done = await Promise.all(
-        limits.map((limit) => conn3x(...options, ...turns, "-var=trouble=true", limit, ...rest)),
+        limits.map((limit) => conn3x(...options, ...lockOptions, "-var=trouble=true", limit, ...rest)),
       );
       expect(
         done.map(({ status }) => status),

@@ -8,7 +8,7 @@ import { join } from "node:path";
  * @param cases branches of `case "$*" in`, such as `"state pull") exit 1;;`. Unmatched commands succeed silently.
  * @returns the path of the script
  */
-export function fakeEngine(directory: string, cases: string): string {
+export function writeFakeEngine(directory: string, cases: string): string {
   const path = join(directory, "engine");
   writeFileSync(
     path,

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect } from "vitest";
 
-export interface Reader {
+export interface PageEnvironment {
   readonly directory: string;
   /**
    * Replaces the hosts and paths on the page with the test's hosts and paths. It is applied to files, commands and
@@ -18,7 +18,7 @@ export interface Reader {
 }
 
 /** Executes the page at the given path, relative to `docs`, and returns the number of commands that were run. */
-export async function followPage(page: string, { directory, ours, run }: Reader): Promise<number> {
+export async function followPage(page: string, { directory, ours, run }: PageEnvironment): Promise<number> {
   const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
   let commands = 0;
   for (const [, info = "", block = ""] of text.matchAll(/^```(.+)\n([\s\S]*?)^```$/gm)) {
@@ -28,12 +28,12 @@ export async function followPage(page: string, { directory, ours, run }: Reader)
       writeFileSync(join(directory, name), ours(block));
     }
     if (language !== "console") continue;
-    for (const { command, shown } of stepsOf(block)) {
-      const [called, ...args] = words(ours(command));
+    for (const { command, shown } of parseTranscript(block)) {
+      const [called, ...args] = splitWords(ours(command));
       expect(called).toBe("conn3x");
-      let rest = masked(await run(args));
+      let rest = normalizeOutput(await run(args));
       for (const passage of shown) {
-        const expected = masked(ours(passage));
+        const expected = normalizeOutput(ours(passage));
         const at = rest.indexOf(expected);
         expect(at, `${command} should print\n${passage}\nin\n${rest}`).toBeGreaterThanOrEqual(0);
         rest = rest.slice(at + expected.length);
@@ -48,16 +48,16 @@ export async function followPage(page: string, { directory, ours, run }: Reader)
  * Normalizes output that varies between runs: durations, and the column widths and line breaks that depend on path
  * lengths.
  */
-const masked = (text: string): string =>
+const normalizeOutput = (text: string): string =>
   text.replace(/after [\d.m]+s/g, "after 0.0s").replace(/(?<=\S)(?: {2,}|\n {6}(?=[a-z]))/g, "  ");
 
-interface Step {
+interface TranscriptCommand {
   readonly command: string;
   /** The passages that must appear in the output, in order. */
   readonly shown: readonly string[];
 }
 
-function stepsOf(block: string): readonly Step[] {
+function parseTranscript(block: string): readonly TranscriptCommand[] {
   return block
     .split(/^\$ /m)
     .slice(1)
@@ -74,5 +74,5 @@ function stepsOf(block: string): readonly Step[] {
 }
 
 /** Splits a command line into words. Only single quotes are supported, because the pages use no other shell quoting. */
-const words = (command: string): readonly string[] =>
+const splitWords = (command: string): readonly string[] =>
   [...command.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain!);

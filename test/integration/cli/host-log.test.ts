@@ -97,7 +97,7 @@ const reversed = (text: string): string => [...text].reverse().join("");
 
 test("X11: every command that connects to hosts logs its requests and responses without secrets", async () => {
   site.write(circuit());
-  for (const [args, says] of [
+  for (const [args, expectedPhrases] of [
     [["plan"], ["read conn3x_file"]],
     [
       ["apply", "-auto-approve"],
@@ -111,8 +111,8 @@ test("X11: every command that connects to hosts logs its requests and responses 
   ] as const) {
     rmSync(logs(), { recursive: true, force: true });
     const [command, ...rest] = args;
-    const spoken = await run(command, "-log=logs", "-v", ...rest);
-    expect([command, spoken.status, spoken.stderr]).toEqual([command, 0, expect.any(String)]);
+    const verbose = await run(command, "-log=logs", "-v", ...rest);
+    expect([command, verbose.status, verbose.stderr]).toEqual([command, 0, expect.any(String)]);
     const text = log();
     for (const word of [
       "connecting to",
@@ -120,17 +120,19 @@ test("X11: every command that connects to hosts logs its requests and responses 
       "trying key",
       "logged in",
       "channel opened",
-      ...says,
+      ...expectedPhrases,
     ])
       expect(text, command).toContain(word);
     for (const secret of Object.values(secrets)) {
       for (const form of [secret, reversed(secret), Buffer.from(secret).toString("base64").slice(0, 12)]) {
         expect(text, `${command}: log`).not.toContain(form);
-        expect(spoken.stderr, `${command}: -v`).not.toContain(form);
+        expect(verbose.stderr, `${command}: -v`).not.toContain(form);
       }
     }
-    expect(spoken.stderr).toMatch(/^web1: connecting to /m);
-    expect(spoken.stderr.split("\n").filter((line) => line !== "" && !line.startsWith("web1: "))).toEqual([]);
+    expect(verbose.stderr).toMatch(/^web1: connecting to /m);
+    expect(verbose.stderr.split("\n").filter((line) => line !== "" && !line.startsWith("web1: "))).toEqual(
+      [],
+    );
     expect([statSync(logs()).mode & 0o777, statSync(join(logs(), "web1.log")).mode & 0o777]).toEqual([
       0o700, 0o600,
     ]);
@@ -141,8 +143,8 @@ test("X11: every command that connects to hosts logs its requests and responses 
 test("-v and -log do not change standard output", async () => {
   site.write(site.circuit);
   const plain = await run("plan");
-  const spoken = await run("plan", "-v", "-log", "logs");
-  expect(spoken.stdout).toBe(plain.stdout);
+  const verbose = await run("plan", "-v", "-log", "logs");
+  expect(verbose.stdout).toBe(plain.stdout);
   expect(plain.stderr).toBe("");
   const json = await run("plan", "-json", "-v");
   for (const line of json.stdout.trim().split("\n")) expect(() => JSON.parse(line)).not.toThrow();

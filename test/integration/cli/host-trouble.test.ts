@@ -6,12 +6,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundleProgram, type Program } from "../../support/program.ts";
-import { type TroubledSite, troubledSite } from "./host-trouble.ts";
+import { type FailingHostsSite, openFailingHostsSite } from "./host-trouble.ts";
 
 let program: Program;
-let site: TroubledSite;
+let site: FailingHostsSite;
 beforeAll(async () => {
-  [program, site] = await Promise.all([bundleProgram(), troubledSite()]);
+  [program, site] = await Promise.all([bundleProgram(), openFailingHostsSite()]);
 });
 afterAll(async () => {
   await site?.remove();
@@ -26,15 +26,15 @@ const contents = (): Record<string, string> =>
       readFileSync(site.file(name), "utf8"),
     ]),
   );
-const stateOf = (name: string): unknown => {
+const readStoredInstance = (name: string): unknown => {
   const { resources } = JSON.parse(readFileSync(join(site.directory, "terraform.tfstate"), "utf8"));
   return resources[0].instances.find((instance: { index_key: string }) => instance.index_key === name);
 };
 const expectWarned = (output: string): void => {
-  const said = output.replace(/\s+/g, " ");
+  const normalized = output.replace(/\s+/g, " ");
   for (const [name, { summary }] of Object.entries(site.troubles)) {
-    expect(said).toContain(`Warning: ${summary}`);
-    expect(said, name).toMatch(new RegExp(`on host ${name} |: (?:\\w+, )*${name}[,.]| ${name}: `));
+    expect(normalized).toContain(`Warning: ${summary}`);
+    expect(normalized, name).toMatch(new RegExp(`on host ${name} |: (?:\\w+, )*${name}[,.]| ${name}: `));
   }
 };
 
@@ -42,7 +42,9 @@ describe("failing hosts", () => {
   test("do not affect other hosts in plan, apply, drift, refresh and run", { timeout: 120_000 }, async () => {
     expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
     const before = contents();
-    const stored = Object.fromEntries(Object.keys(site.troubles).map((name) => [name, stateOf(name)]));
+    const stored = Object.fromEntries(
+      Object.keys(site.troubles).map((name) => [name, readStoredInstance(name)]),
+    );
 
     const planned = await conn3x("plan", "-expand", "-var=text=after", ...troubled);
     expect(planned.status, planned.stdout + planned.stderr).toBe(0);
@@ -56,7 +58,8 @@ describe("failing hosts", () => {
     for (const [name, { summary }] of Object.entries(site.troubles))
       expect(applied.stdout).toMatch(new RegExp(`^ +${name} +note +${summary}`, "m"));
     expect(contents()).toEqual({ ...before, a1: "after", z1: "after" });
-    for (const [name, instance] of Object.entries(stored)) expect(stateOf(name), name).toEqual(instance);
+    for (const [name, instance] of Object.entries(stored))
+      expect(readStoredInstance(name), name).toEqual(instance);
 
     const same = ["-var=text=before", "-limit=port,changed", ...troubled];
     expect(await conn3x("drift", ...same)).toMatchObject({ status: 3 });
@@ -66,7 +69,8 @@ describe("failing hosts", () => {
     expectWarned(drift.stdout + drift.stderr);
     expect(drift.stdout).toMatch(/ z1 +changed outside Conn3x/);
     expect(await conn3x("refresh", ...troubled)).toMatchObject({ status: 1 });
-    for (const [name, instance] of Object.entries(stored)) expect(stateOf(name), name).toEqual(instance);
+    for (const [name, instance] of Object.entries(stored))
+      expect(readStoredInstance(name), name).toEqual(instance);
 
     const run = await conn3x("run", ...troubled, "--", "echo here");
     expect(run.status).toBe(1);
@@ -77,8 +81,8 @@ describe("failing hosts", () => {
     expect(destroyed.status).toBe(1);
     // Only the port of the "port" host was edited, so its object is removed through the address stored in the state.
     for (const name of Object.keys(site.troubles))
-      expect([name, stateOf(name) === undefined]).toEqual([name, name === "port"]);
-    for (const name of site.healthy) expect(stateOf(name)).toBeUndefined();
+      expect([name, readStoredInstance(name) === undefined]).toEqual([name, name === "port"]);
+    for (const name of site.healthy) expect(readStoredInstance(name)).toBeUndefined();
     expect(await conn3x("destroy", "-auto-approve")).toMatchObject({ status: 0 });
   });
 
@@ -89,12 +93,16 @@ describe("failing hosts", () => {
       conn3x("import", ...troubled, `conn3x_file.web__note["${name}"]`, `web/${name}:${site.file(name)}`);
     for (const [name, { summary }] of Object.entries(site.troubles)) {
       const refused = await take(name);
-      const said = (refused.stdout + refused.stderr).replace(/[│╷╵\s]+/g, " ");
-      expect([name, refused.status, said]).toEqual([name, 1, expect.stringContaining(`Error: ${summary}`)]);
-      expect(said).toContain(name);
+      const normalized = (refused.stdout + refused.stderr).replace(/[│╷╵\s]+/g, " ");
+      expect([name, refused.status, normalized]).toEqual([
+        name,
+        1,
+        expect.stringContaining(`Error: ${summary}`),
+      ]);
+      expect(normalized).toContain(name);
     }
     for (const name of site.healthy) expect(await take(name)).toMatchObject({ status: 0 });
     for (const name of names)
-      expect([name, stateOf(name) !== undefined]).toEqual([name, site.healthy.includes(name)]);
+      expect([name, readStoredInstance(name) !== undefined]).toEqual([name, site.healthy.includes(name)]);
   });
 });

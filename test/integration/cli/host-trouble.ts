@@ -8,18 +8,18 @@ import { join } from "node:path";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
 
-export interface Trouble {
+export interface HostFailure {
   /** The login settings that override the working ones. */
   readonly settings: string;
   /** The summary of the expected diagnostic. */
   readonly summary: string;
 }
 
-export interface TroubledSite {
+export interface FailingHostsSite {
   readonly directory: string;
   readonly host: DemoHost;
   /** The failure of each failing host, keyed by host name. */
-  readonly troubles: Readonly<Record<string, Trouble>>;
+  readonly troubles: Readonly<Record<string, HostFailure>>;
   /** The names of the two healthy hosts, which sort first and last. */
   readonly healthy: readonly [string, string];
   /** Returns the path of the file that is managed for the given host name. */
@@ -29,9 +29,9 @@ export interface TroubledSite {
 
 const unusable = "Invalid login settings";
 const refused = "Host refused the login";
-const away = "Host is unreachable";
+const unreachable = "Host is unreachable";
 
-export async function troubledSite(): Promise<TroubledSite> {
+export async function openFailingHostsSite(): Promise<FailingHostsSite> {
   const host = await startDemoHost();
   const directory = mkdtempSync(join(tmpdir(), "conn3x-trouble-"));
   const at = (name: string, text: string, mode = 0o600): string => {
@@ -44,7 +44,7 @@ export async function troubledSite(): Promise<TroubledSite> {
   chmodSync(join(host.root, "bin/sudo"), 0o755);
   at("key", host.privateKey);
   const other = generateKeyPair();
-  const troubles: Record<string, Trouble> = {
+  const troubles: Record<string, HostFailure> = {
     agentless: { settings: "private_key_file = null, agent = true", summary: refused },
     badkey: { settings: `private_key_file = "${at("garbage", "garbage\n")}"`, summary: unusable },
     badconfig: { settings: `ssh_config_file = "${at("bad", 'Host *\nUser "x\n')}"`, summary: unusable },
@@ -53,8 +53,8 @@ export async function troubledSite(): Promise<TroubledSite> {
     missingkey: { settings: `private_key_file = "${directory}/nothing"`, summary: unusable },
     nobody: { settings: "become = true", summary: "Privilege escalation failed" },
     otherkey: { settings: `private_key_file = "${at("other", other.private)}"`, summary: refused },
-    port: { settings: "port = 1", summary: away },
-    proxy: { settings: 'proxy_command = "/nowhere/program"', summary: away },
+    port: { settings: "port = 1", summary: unreachable },
+    proxy: { settings: 'proxy_command = "/nowhere/program"', summary: unreachable },
     unknown: {
       settings: `host_key = null, known_hosts_file = "${at("none", "")}"`,
       summary: "Unknown host key",

@@ -16,7 +16,7 @@ vi.setConfig({ testTimeout: 60_000 });
  */
 const evil = "\x1b]0;x\x07\x1b[2J\u009b2J\x1b[8m\u202e";
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects control characters
-const steering = /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e]/;
+const controlCharacters = /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e]/;
 
 let program: Program;
 let folder: string;
@@ -96,7 +96,7 @@ test.each([
     if (broken) writeFileSync(join(cwd, `n${evil}.circuit.hcl`), `locals {\n  x = 1 + # ${evil}\n}\n`);
     const { stdout, stderr } = await program.run(args, { cwd });
     expect(`${stdout}${stderr}`).not.toBe("");
-    expect(`${stdout}${stderr}`).not.toMatch(steering);
+    expect(`${stdout}${stderr}`).not.toMatch(controlCharacters);
     expect(({} as { polluted?: number }).polluted).toBeUndefined();
   }
 });
@@ -104,7 +104,7 @@ test.each([
 test("conn3x fmt escapes control characters in file names and contents", async () => {
   const { stdout, stderr } = await program.run(["fmt", "-check", "-diff"], { cwd: join(folder, "files") });
   expect(stdout).toContain('variable "a" {}');
-  expect(`${stdout}${stderr}`).not.toMatch(steering);
+  expect(`${stdout}${stderr}`).not.toMatch(controlCharacters);
 });
 
 test("output -raw does not escape control characters", async () => {

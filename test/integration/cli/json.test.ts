@@ -25,7 +25,7 @@ interface Line {
   readonly [name: string]: unknown;
 }
 
-async function lines(...args: string[]) {
+async function runJson(...args: string[]) {
   const { status, stdout, stderr } = await program.run(args, { cwd: site.directory });
   expect(stderr).toBe("");
   expect(stdout).not.toContain("s3cret");
@@ -60,7 +60,7 @@ const page = {
 
 describe("-json output", () => {
   test("reports the planned changes and outputs of a plan", async () => {
-    const { status, all, of } = await lines("plan", "-json");
+    const { status, all, of } = await runJson("plan", "-json");
     expect(status).toBe(0);
     expect(all[0]).toMatchObject({ type: "version", conn3x: "1.2.3", ui: "1.2" });
     expect(of("planned_change")[1]).toMatchObject({
@@ -86,7 +86,7 @@ describe("-json output", () => {
   test("reports the progress and result of an apply", async () => {
     const refused = await program.run(["apply", "-json"], { cwd: site.directory });
     expect([refused.status, refused.stderr.includes("Missing -auto-approve option")]).toEqual([1, true]);
-    const { status, of } = await lines("apply", "-json", "-auto-approve");
+    const { status, of } = await runJson("apply", "-json", "-auto-approve");
     expect(status).toBe(0);
     expect(of("apply_start")[1]).toMatchObject({
       "@message": `${page.addr}: Creating...`,
@@ -116,7 +116,7 @@ describe("-json output", () => {
 
   test("reports drift and replacements", async () => {
     chmodSync(site.path("srv/site/page"), 0o600);
-    const { of } = await lines("plan", "-json");
+    const { of } = await runJson("plan", "-json");
     expect(of("resource_drift")).toMatchObject([
       { "@message": `${page.addr}: Drift detected (update)`, change: { resource: page, action: "update" } },
     ]);
@@ -126,7 +126,7 @@ describe("-json output", () => {
     ]);
     expect(of("change_summary")).toMatchObject([{ changes: { add: 1, change: 1, remove: 1 } }]);
     for (const name of [page.addr, page.urn]) {
-      const asked = await lines("plan", "-json", `-replace=${name}`);
+      const asked = await runJson("plan", "-json", `-replace=${name}`);
       expect(asked.of("planned_change")[0]).toMatchObject({
         change: { resource: page, action: "replace", reason: "requested" },
       });
@@ -135,7 +135,7 @@ describe("-json output", () => {
 
   test("reports errors as diagnostics", async () => {
     site.write(site.circuit.replace("directory {", "directry {"));
-    const { status, all } = await lines("plan", "-json");
+    const { status, all } = await runJson("plan", "-json");
     expect(status).toBe(1);
     expect(all[1]).toMatchObject({
       "@level": "error",
@@ -241,7 +241,7 @@ describe("a saved plan", () => {
 describe("targeting", () => {
   test("selects instances by host, circuit, step and address", async () => {
     const chosen = async (...args: string[]) => {
-      const { of } = await lines("plan", "-json", ...args);
+      const { of } = await runJson("plan", "-json", ...args);
       return of("planned_change").map(
         ({ change }) => (change as { resource: { step: string } }).resource.step,
       );

@@ -39,7 +39,7 @@ test.runIf(hasScript)(
     expect(stdout).toMatch(/ {2}web \/ slow on web1 \(0\.\ds\)/);
     // Erasing must start in the first column. Otherwise part of a word would remain after the terminal echoes ^C.
     expect(stdout.replaceAll("\x1b", "␛")).not.toMatch(/[^\r]␛\[\d+A/);
-    const shown = screen(stdout);
+    const shown = renderScreen(stdout);
     expect(shown).not.toContain("running; steps");
     expect(shown).toMatch(/web \/ page on web1: Created after \d\.\ds\n/);
     expect(shown).not.toContain("Creating...");
@@ -72,7 +72,7 @@ test.runIf(hasScript)(
  * Returns the final screen contents of a terminal with unlimited height. Interprets cursor-up and erase sequences, and
  * drops colours.
  */
-function screen(output: string): string {
+function renderScreen(output: string): string {
   const lines = [""];
   let row = 0;
   // Replace the escape character with a visible symbol to keep the patterns readable.

@@ -15,7 +15,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { bundleProgram, type Program } from "../../support/program.ts";
-import { fakeEngine } from "./fake-engine.ts";
+import { writeFakeEngine } from "./fake-engine.ts";
 
 let program: Program;
 beforeAll(async () => {
@@ -24,15 +24,15 @@ beforeAll(async () => {
 
 /** The configuration directory. The fake engine and the program's temporary directory are next to it. */
 let directory: string;
-let around: string;
+let workspace: string;
 let temporary: string;
 beforeEach(() => {
-  around = mkdtempSync(join(tmpdir(), "conn3x-other-engine-"));
-  [directory, temporary] = [join(around, "site"), join(around, "tmp")];
+  workspace = mkdtempSync(join(tmpdir(), "conn3x-other-engine-"));
+  [directory, temporary] = [join(workspace, "site"), join(workspace, "tmp")];
   mkdirSync(directory);
   mkdirSync(temporary);
 });
-afterEach(() => rmSync(around, { recursive: true, force: true }));
+afterEach(() => rmSync(workspace, { recursive: true, force: true }));
 
 const circuit = `circuit "web" {
   hosts = { web1 = "192.0.2.1" }
@@ -46,7 +46,7 @@ const circuit = `circuit "web" {
 `;
 const write = (name: string, text: string): void => writeFileSync(join(directory, name), text);
 const calls = (): string => {
-  const path = join(around, "calls");
+  const path = join(workspace, "calls");
   return existsSync(path) ? readFileSync(path, "utf8") : "";
 };
 const conn3x = (args: readonly string[], more: Parameters<Program["run"]>[1] = {}) =>
@@ -54,7 +54,7 @@ const conn3x = (args: readonly string[], more: Parameters<Program["run"]>[1] = {
 
 describe("force-unlock", () => {
   const unlock = (input: string | undefined, ...more: readonly string[]) => {
-    const engine = fakeEngine(around, `force-unlock*) echo "Unlocked it";;`);
+    const engine = writeFakeEngine(workspace, `force-unlock*) echo "Unlocked it";;`);
     return conn3x(["force-unlock", `-engine=${engine}`, ...more, "an-id"], { input: input ?? "" });
   };
 
@@ -97,7 +97,7 @@ describe("a configuration with errors", () => {
   const address = 'conn3x_file.web__page["web1"]';
 
   test("does not prevent state rm, and leaves the compiled files unchanged", async () => {
-    const engine = fakeEngine(around, `"state rm"*) echo "Removed $*";;`);
+    const engine = writeFakeEngine(workspace, `"state rm"*) echo "Removed $*";;`);
     write("web.circuit.hcl", circuit);
     expect((await conn3x(["compile"])).status).toBe(0);
     const compiled = readFileSync(join(directory, "web.circuit.tf"), "utf8");
@@ -108,7 +108,7 @@ describe("a configuration with errors", () => {
   });
 
   test("prevents state rm if the engine needs the backend configuration", async () => {
-    const engine = fakeEngine(around, "");
+    const engine = writeFakeEngine(workspace, "");
     write("web.circuit.hcl", circuit);
     write("backend.tf", 'terraform {\n  backend "http" {}\n}\n');
     expect((await conn3x(["compile"])).status).toBe(0);
@@ -122,7 +122,7 @@ describe("a configuration with errors", () => {
 });
 
 test("state push passes the state to the engine on standard input, so that no unencrypted copy is written", async () => {
-  const engine = fakeEngine(around, `"state push"*) cat;;`);
+  const engine = writeFakeEngine(workspace, `"state push"*) cat;;`);
   write("web.circuit.hcl", circuit);
   const { status, stdout } = await conn3x(["state", "push", "-force", `-engine=${engine}`, "-"], {
     input: '{"version": 4}',
@@ -143,7 +143,7 @@ describe("^C", () => {
     ["validate", ["validate"]],
     ["import", ["import", 'conn3x_file.web__page["web1"]', "web/web1:/srv/page"]],
   ])("%s forwards the interrupt to the engine and removes its temporary files", async (command, args) => {
-    const engine = fakeEngine(around, cases(command));
+    const engine = writeFakeEngine(workspace, cases(command));
     write("web.circuit.hcl", circuit);
     const words = args[0] === "state" ? 2 : 1;
     const running = program.spawn(
@@ -169,8 +169,8 @@ kill -INT $pid; wait $pid`,
     expect(readdirSync(temporary)).toEqual([]);
   });
 
-  const interruptedIn = async (command: string, args: readonly string[]) => {
-    const engine = fakeEngine(around, cases(command));
+  const interruptDuring = async (command: string, args: readonly string[]) => {
+    const engine = writeFakeEngine(workspace, cases(command));
     write("web.circuit.hcl", circuit);
     const waiting = `"$@" & pid=$!
 while [ ! -e '${engine}.ready' ]; do sleep 0.05; done
@@ -191,7 +191,7 @@ kill -INT $pid; wait $pid`;
   ])(
     "$args starts no further commands and reports no error when interrupted during $command",
     async ({ args, command }) => {
-      const { status, stdout, stderr } = await interruptedIn(command, args);
+      const { status, stdout, stderr } = await interruptDuring(command, args);
       expect([status, stdout + stderr]).toEqual([1, expect.stringContaining("Stopping")]);
       expect(stderr).not.toContain("Error");
       expect(calls().trim().split("\n").at(-1)).toMatch(new RegExp(`^${command}`));
@@ -202,7 +202,7 @@ kill -INT $pid; wait $pid`;
 
 describe("drift", () => {
   test("fails if the engine cannot read the state", async () => {
-    const engine = fakeEngine(around, `"state pull") echo 'Error: no such bucket' >&2; exit 1;;`);
+    const engine = writeFakeEngine(workspace, `"state pull") echo 'Error: no such bucket' >&2; exit 1;;`);
     write("web.circuit.hcl", circuit);
     const { status, stdout, stderr } = await conn3x(["drift", `-engine=${engine}`]);
     expect(status).toBe(1);
@@ -211,14 +211,14 @@ describe("drift", () => {
   });
 
   test("fails if the engine returns an unsupported state", async () => {
-    const engine = fakeEngine(around, `"state pull") echo '{"version": 7}';;`);
+    const engine = writeFakeEngine(workspace, `"state pull") echo '{"version": 7}';;`);
     write("web.circuit.hcl", circuit);
     const { status, stderr } = await conn3x(["drift", `-engine=${engine}`]);
     expect([status, stderr]).toEqual([1, expect.stringContaining("format is too new")]);
   });
 
   test("fails if the state file cannot be read", async () => {
-    const engine = fakeEngine(around, "");
+    const engine = writeFakeEngine(workspace, "");
     write("web.circuit.hcl", circuit);
     mkdirSync(join(directory, "other.tfstate"));
     const { status, stderr } = await conn3x(["drift", `-engine=${engine}`, "-state=other.tfstate"]);
@@ -227,7 +227,7 @@ describe("drift", () => {
 });
 
 test("reports an engine's failure to show its plan as a normal error, not as a bug", async () => {
-  const engine = fakeEngine(around, `"show -json"*) echo 'Error: out of memory' >&2; exit 1;;`);
+  const engine = writeFakeEngine(workspace, `"show -json"*) echo 'Error: out of memory' >&2; exit 1;;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["plan", `-engine=${engine}`]);
   expect([status, stderr]).toEqual([1, expect.stringContaining("Failed to read the plan from OpenTofu")]);
@@ -236,15 +236,15 @@ test("reports an engine's failure to show its plan as a normal error, not as a b
 });
 
 test("does not pass TF_CLI_ARGS to engine commands that only query data", async () => {
-  const engine = fakeEngine(
-    around,
-    `plan*|show*|"state pull"|validate*) echo "$1 got \${TF_CLI_ARGS_show:-}\${TF_CLI_ARGS:-nothing}" >>'${join(around, "got")}';;`,
+  const engine = writeFakeEngine(
+    workspace,
+    `plan*|show*|"state pull"|validate*) echo "$1 got \${TF_CLI_ARGS_show:-}\${TF_CLI_ARGS:-nothing}" >>'${join(workspace, "got")}';;`,
   );
   write("web.circuit.hcl", circuit);
   const env = { TMPDIR: temporary, TF_CLI_ARGS: "-input=false", TF_CLI_ARGS_show: "-x" };
   await conn3x(["plan", `-engine=${engine}`], { env });
   await conn3x(["validate", `-engine=${engine}`], { env });
-  expect(readFileSync(join(around, "got"), "utf8").split("\n").sort()).toEqual([
+  expect(readFileSync(join(workspace, "got"), "utf8").split("\n").sort()).toEqual([
     "",
     "plan got -x-input=false",
     "show got nothing",
@@ -257,7 +257,7 @@ describe("an engine that exits successfully without doing its work", () => {
   test.each(['{ "resource_changes": [', "", "[1, 2]", '{"format_version": "2.0"}', "noise"])(
     "fails if the engine prints %j as the plan",
     async (printed) => {
-      const engine = fakeEngine(around, `"show -json"*) echo '${printed}';;`);
+      const engine = writeFakeEngine(workspace, `"show -json"*) echo '${printed}';;`);
       write("web.circuit.hcl", circuit);
       const { status, stdout, stderr } = await conn3x(["plan", `-engine=${engine}`]);
       expect([status, stderr]).toEqual([1, expect.stringContaining("Failed to read the plan from OpenTofu")]);
@@ -266,7 +266,7 @@ describe("an engine that exits successfully without doing its work", () => {
   );
 
   test("fails an import that never reached the provider", async () => {
-    const engine = fakeEngine(around, "");
+    const engine = writeFakeEngine(workspace, "");
     write("web.circuit.hcl", circuit);
     const args = [`-engine=${engine}`, 'conn3x_file.web__page["web1"]', "web/web1:/srv/page"];
     const { status, stdout, stderr } = await conn3x(["import", ...args]);
@@ -275,7 +275,7 @@ describe("an engine that exits successfully without doing its work", () => {
   });
 
   test("fails if the output of validate is not a validation result", async () => {
-    const engine = fakeEngine(around, "validate*) echo noise;;");
+    const engine = writeFakeEngine(workspace, "validate*) echo noise;;");
     write("web.circuit.hcl", circuit);
     const { status, stderr } = await conn3x(["validate", `-engine=${engine}`]);
     expect([status, stderr]).toEqual([1, expect.stringContaining("OpenTofu failed")]);
@@ -283,14 +283,14 @@ describe("an engine that exits successfully without doing its work", () => {
 });
 
 test("reports the exit status of an engine that is killed while planning", async () => {
-  const engine = fakeEngine(around, `plan*) echo '{"type": "version"}'; kill -9 $$;;`);
+  const engine = writeFakeEngine(workspace, `plan*) echo '{"type": "version"}'; kill -9 $$;;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["plan", `-engine=${engine}`]);
   expect([status, stderr]).toEqual([1, expect.stringContaining("plan exited with status 137")]);
 });
 
 test("console forwards standard input to the engine, and fails if the engine fails", async () => {
-  const engine = fakeEngine(around, "console*) cat; exit 3;;");
+  const engine = writeFakeEngine(workspace, "console*) cat; exit 3;;");
   write("web.circuit.hcl", circuit);
   const { status, stdout } = await conn3x(["console", `-engine=${engine}`, "-var=x=1"], { input: "1 + 1\n" });
   expect([status, stdout]).toEqual([1, "1 + 1\n"]);
@@ -306,7 +306,7 @@ test("reports an engine that is not executable", async () => {
 });
 
 test("validate reports an unreadable variables file", async () => {
-  const engine = fakeEngine(around, `validate*) echo '{"diagnostics": []}';;`);
+  const engine = writeFakeEngine(workspace, `validate*) echo '{"diagnostics": []}';;`);
   write("web.circuit.hcl", circuit);
   const { status, stderr } = await conn3x(["validate", `-engine=${engine}`, "-var-file=none.tfvars"]);
   expect([status, stderr]).toEqual([1, expect.stringContaining("none.tfvars")]);

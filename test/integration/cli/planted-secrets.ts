@@ -18,24 +18,24 @@ export const secrets = {
   nested: "pl4nted-nested",
 };
 /** Login secrets, which must never be stored. */
-export const logins = {
+export const loginSecrets = {
   password: "pl4nted-password",
   passphrase: "pl4nted-passphrase",
   become_password: "pl4nted-become-password",
   provider_password: "pl4nted-provider-password",
 };
 /** The content that is written outside Conn3x to a file with sensitive content. */
-export const found = "pl4nted-found-on-the-host";
+export const driftedContent = "pl4nted-found-on-the-host";
 
-export const all = { ...secrets, ...logins };
+export const allSecrets = { ...secrets, ...loginSecrets };
 /** The environment variables that set the input variables of {@link circuit}. */
 export const environment = Object.fromEntries(
-  Object.entries(all).map(([name, value]) => [`TF_VAR_${name}`, value]),
+  Object.entries(allSecrets).map(([name, value]) => [`TF_VAR_${name}`, value]),
 );
 
 /** Returns a configuration that uses all the secrets. `more` contains additional steps to append to the circuit. */
 export const circuit = (site: Site, more = ""): string => `
-${Object.keys(all)
+${Object.keys(allSecrets)
   .map((name) => `variable "${name}" {\n  sensitive = true\n}\n`)
   .join("")}
 provider "conn3x" {
@@ -100,9 +100,9 @@ ${more}}
 `;
 
 /** Asserts that the output contains no planted secret. `source` names the command in the failure message. */
-export function expectNothingOf({ stdout, stderr }: Outcome, what: string): void {
+export function expectNoSecrets({ stdout, stderr }: Outcome, source: string): void {
   const text = stdout + stderr;
-  const hashes = [secrets.content, secrets.line, found];
-  for (const value of [...Object.values(all), ...hashes, "pl4nted"])
-    expect(text.includes(value), `${what} shows ${value}`).toBe(false);
+  const hashes = [secrets.content, secrets.line, driftedContent];
+  for (const value of [...Object.values(allSecrets), ...hashes, "pl4nted"])
+    expect(text.includes(value), `${source} shows ${value}`).toBe(false);
 }

@@ -7,24 +7,24 @@ import { bundleProgram, type Program } from "../../support/program.ts";
 
 let program: Program;
 let directory: string;
-const made: string[] = [];
+const directories: string[] = [];
 
 beforeAll(async () => {
   program = await bundleProgram();
 });
 
 afterAll(() => {
-  for (const path of made) rmSync(path, { recursive: true, force: true });
+  for (const path of directories) rmSync(path, { recursive: true, force: true });
 });
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "conn3x-cli-"));
-  made.push(directory);
+  directories.push(directory);
 });
 
 const conn3x = (...args: string[]) => program.run(args, { cwd: directory });
 
-const good = `circuit "web" {
+const validCircuit = `circuit "web" {
   hosts = { web1 = "192.0.2.1" }
   step "site" {
     directory {
@@ -75,7 +75,7 @@ describe("an invalid command line", () => {
 
 describe("validate", () => {
   test("accepts a valid configuration", async () => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good);
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit);
     expect(await conn3x("validate")).toEqual({
       status: 0,
       stdout: "Success! The configuration is valid.\n",
@@ -84,7 +84,7 @@ describe("validate", () => {
   });
 
   test("reports an error with its source location", async () => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good.replace("directory {", "directry {"));
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit.replace("directory {", "directry {"));
     const { status, stdout, stderr } = await conn3x("validate");
     expect([status, stdout]).toEqual([1, ""]);
     expect(stderr).toContain(
@@ -95,7 +95,7 @@ describe("validate", () => {
   });
 
   test("reports errors as JSON with -json", async () => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good.replace("directory {", "directry {"));
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit.replace("directory {", "directry {"));
     const { status, stdout, stderr } = await conn3x("validate", "-json");
     expect([status, stderr]).toEqual([1, ""]);
     const json = JSON.parse(stdout);
@@ -107,7 +107,7 @@ describe("validate", () => {
   });
 
   test("checks values, and treats unset variables as unknown", async () => {
-    const text = good
+    const text = validCircuit
       .replace('hosts = { web1 = "192.0.2.1" }', "hosts = var.hosts")
       .replace('path = "/srv/site"', 'path = "srv/${var.name}"');
     const variables = 'variable "hosts" {}\nvariable "name" {\n  default = "site"\n}\n';
@@ -121,7 +121,7 @@ describe("validate", () => {
   });
 
   test("validates another directory with -chdir", async () => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good);
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit);
     const { status } = await program.run([`-chdir=${directory}`, "validate"], { cwd: tmpdir() });
     expect(status).toBe(0);
   });
@@ -129,7 +129,7 @@ describe("validate", () => {
 
 describe("compile", () => {
   test("writes the compiled files, and -check reports whether they are up to date", async () => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good);
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit);
     expect(await conn3x("compile", "-check")).toMatchObject({ status: 1 });
     expect(readdirSync(directory)).toEqual(["web.circuit.hcl"]);
     const written = await conn3x("compile");
@@ -149,7 +149,7 @@ describe("compile", () => {
 
 describe("existing compiled files", () => {
   const compiled = async () => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good);
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit);
     await conn3x("compile");
   };
 
@@ -178,7 +178,7 @@ describe("existing compiled files", () => {
 });
 
 test("compile reports an output directory that cannot be created", async () => {
-  writeFileSync(join(directory, "web.circuit.hcl"), good);
+  writeFileSync(join(directory, "web.circuit.hcl"), validCircuit);
   const { status, stderr } = await conn3x("compile", "-out=web.circuit.hcl/x");
   expect(status).toBe(1);
   expect(stderr).toContain("Error: Failed to create directory");
@@ -190,7 +190,7 @@ describe("files that cannot be read or written", () => {
     [["plan", "-state=nowhere/x"], "nowhere/.x.lock.info could not be created: no such file or directory."],
     [["state", "list", "-state=."], ".: the path is a directory."],
   ])("%j", async (args, text) => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good);
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit);
     const { status, stderr } = await conn3x(...args);
     expect([status, stderr.replace(/\s+/g, " ").includes(text)], stderr).toEqual([1, true]);
   });
@@ -198,7 +198,7 @@ describe("files that cannot be read or written", () => {
 
 describe("apply", () => {
   test("fails if it cannot prompt for approval", async () => {
-    writeFileSync(join(directory, "web.circuit.hcl"), good);
+    writeFileSync(join(directory, "web.circuit.hcl"), validCircuit);
     const { status, stderr } = await conn3x("apply");
     expect(status).toBe(1);
     expect(stderr).toContain("-auto-approve");

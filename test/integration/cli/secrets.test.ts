@@ -8,7 +8,15 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { bundleProgram, type Outcome, type Program } from "../../support/program.ts";
-import { all, circuit, environment, expectNothingOf, found, logins, secrets } from "./planted-secrets.ts";
+import {
+  allSecrets,
+  circuit,
+  driftedContent,
+  environment,
+  expectNoSecrets,
+  loginSecrets,
+  secrets,
+} from "./planted-secrets.ts";
 import { openSite, type Site } from "./site.ts";
 
 /** Each test runs about a dozen commands. */
@@ -26,25 +34,25 @@ afterAll(async () => {
 
 const run = (...args: string[]) => program.run(args, { cwd: site.directory, env: environment });
 
-async function silent(status: number, ...args: string[]): Promise<Outcome> {
+async function runWithoutLeaks(status: number, ...args: string[]): Promise<Outcome> {
   const outcome = await run(...args);
   expect([args.join(" "), outcome.status, outcome.stderr]).toEqual([
     args.join(" "),
     status,
     status === 1 ? expect.any(String) : expect.not.stringContaining("Error"),
   ]);
-  expectNothingOf(outcome, args.join(" "));
+  expectNoSecrets(outcome, args.join(" "));
   return outcome;
 }
 
 test("Markdown and HTML reports contain no secrets", { timeout: 60_000 }, async () => {
   for (const format of ["markdown", "html"]) {
-    const outcome = await silent(0, "plan", `-format=${format}`);
+    const outcome = await runWithoutLeaks(0, "plan", `-format=${format}`);
     expect(outcome.stdout).toContain("(sensitive)");
     const decoded = outcome.stdout.replace(/&#(\d+);/g, (_, code: string) =>
       String.fromCodePoint(Number(code)),
     );
-    expectNothingOf({ ...outcome, stdout: decoded }, format);
+    expectNoSecrets({ ...outcome, stdout: decoded }, format);
   }
 });
 
@@ -57,10 +65,10 @@ test("the output of validate, plan and the first apply contains no secrets", asy
     ["plan"],
     ["plan", "-json"],
   ])
-    await silent(0, ...args);
-  await silent(0, "plan", "-out=saved");
-  await silent(0, "show", "saved");
-  await silent(0, "apply", "-json", "-auto-approve");
+    await runWithoutLeaks(0, ...args);
+  await runWithoutLeaks(0, "plan", "-out=saved");
+  await runWithoutLeaks(0, "show", "saved");
+  await runWithoutLeaks(0, "apply", "-json", "-auto-approve");
   expect(readFileSync(site.path("srv/content"), "utf8")).toBe(
     `${secrets.content} ${secrets.nested} ${secrets.nested}`,
   );
@@ -68,8 +76,14 @@ test("the output of validate, plan and the first apply contains no secrets", asy
 
 test("the output of commands that read the state contains no secrets", async () => {
   for (const args of [["show"], ["state", "list"], ["output"], ["drift"], ["drift", "-json"], ["plan"]])
-    await silent(0, ...args);
-  const shown = await silent(0, "state", "show", "conn3x_file.web__content", "conn3x_command.web__command");
+    await runWithoutLeaks(0, ...args);
+  const shown = await runWithoutLeaks(
+    0,
+    "state",
+    "show",
+    "conn3x_file.web__content",
+    "conn3x_command.web__command",
+  );
   expect(shown.stdout).toContain("(sensitive value)");
   const asked = await program.run(["console"], {
     cwd: site.directory,
@@ -77,20 +91,20 @@ test("the output of commands that read the state contains no secrets", async () 
     input: `var.content\nlocal.nested\nconn3x_file.web__content["web1"]\nconn3x_command.web__command["web1"].stdout\n"x \${var.line}"\n`,
   });
   expect(asked.status).toBe(0);
-  expectNothingOf(asked, "console");
+  expectNoSecrets(asked, "console");
 });
 
 test("the output for drift and updates contains no secrets", { timeout: 180_000 }, async () => {
-  writeFileSync(site.path("srv/content"), found);
-  await silent(2, "drift");
-  await silent(2, "drift", "-json");
-  await silent(2, "drift", "-format=html");
-  await silent(0, "plan");
-  await silent(0, "plan", "-json", "-replace", 'conn3x_file.web__content["web1"]');
-  await silent(0, "plan", "-refresh-only");
-  await silent(0, "plan", "-destroy", "-json");
-  await silent(0, "refresh");
-  await silent(0, "apply", "-auto-approve", "-format=html");
+  writeFileSync(site.path("srv/content"), driftedContent);
+  await runWithoutLeaks(2, "drift");
+  await runWithoutLeaks(2, "drift", "-json");
+  await runWithoutLeaks(2, "drift", "-format=html");
+  await runWithoutLeaks(0, "plan");
+  await runWithoutLeaks(0, "plan", "-json", "-replace", 'conn3x_file.web__content["web1"]');
+  await runWithoutLeaks(0, "plan", "-refresh-only");
+  await runWithoutLeaks(0, "plan", "-destroy", "-json");
+  await runWithoutLeaks(0, "refresh");
+  await runWithoutLeaks(0, "apply", "-auto-approve", "-format=html");
 });
 
 test("error messages contain no secrets", async () => {
@@ -112,10 +126,10 @@ test("error messages contain no secrets", async () => {
       ["apply", "-auto-approve"],
       ["apply", "-auto-approve", "-json"],
     ])
-      await silent(status, ...args);
+      await runWithoutLeaks(status, ...args);
   }
   site.write(circuit(site, "  nonsense = var.content\n"));
-  await silent(1, "plan");
+  await runWithoutLeaks(1, "plan");
   site.write(circuit(site));
   const missing = await program.run(
     ["plan", "-var", `content=${secrets.content}`, "-var", `unknown=${secrets.line}`],
@@ -124,7 +138,7 @@ test("error messages contain no secrets", async () => {
     },
   );
   expect(missing.status).toBe(1);
-  expectNothingOf(missing, "plan with variables");
+  expectNoSecrets(missing, "plan with variables");
 });
 
 test("files with sensitive values are readable only by their owner, and the state contains no login secrets", async () => {
@@ -136,15 +150,15 @@ test("files with sensitive values are readable only by their owner, and the stat
     const path = join(site.directory, name);
     const text = readFileSync(path, "latin1");
     const stored = name.startsWith("terraform.tfstate");
-    if (stored) for (const value of Object.values(logins)) expect(text, name).not.toContain(value);
-    const holds = Object.values(all).some((value) => text.includes(value));
+    if (stored) for (const value of Object.values(loginSecrets)) expect(text, name).not.toContain(value);
+    const holds = Object.values(allSecrets).some((value) => text.includes(value));
     if (holds || stored) expect([name, statSync(path).mode & 0o077]).toEqual([name, 0]);
   }
   const state = readFileSync(join(site.directory, "terraform.tfstate"), "utf8");
   expect(state).toContain(secrets.content);
   const json = await run("show", "-json");
-  for (const value of Object.values(logins)) expect(json.stdout).not.toContain(value);
-  await silent(0, "destroy", "-json", "-auto-approve");
+  for (const value of Object.values(loginSecrets)) expect(json.stdout).not.toContain(value);
+  await runWithoutLeaks(0, "destroy", "-json", "-auto-approve");
 });
 
 const hasScript = spawnSync("script", ["--version"]).status === 0;
@@ -163,9 +177,9 @@ test.runIf(hasScript)("X11: the live progress display shows no secrets, even whe
   expect(seen.status, seen.stdout).toBe(1);
   expect(seen.stdout).toMatch(/ \/ slow on web1 \(/);
   expect(seen.stdout).toContain("output hidden");
-  expectNothingOf(seen, "a terminal");
+  expectNoSecrets(seen, "a terminal");
   site.write(circuit(site));
-  await silent(0, "destroy", "-auto-approve");
+  await runWithoutLeaks(0, "destroy", "-auto-approve");
 });
 
 test("X11: files left by a killed apply, -log and conn3x run contain no login secrets and are private if sensitive", async () => {
@@ -182,10 +196,10 @@ test("X11: files left by a killed apply, -log and conn3x run contain no login se
     },
   });
   expect(killed.status).toBe(undefined);
-  expectNothingOf(killed, "a killed apply with -v");
+  expectNoSecrets(killed, "a killed apply with -v");
   const said = await run("run", "-v", "-log=logs", "--", "true");
   expect(said.status).toBe(0);
-  expectNothingOf(said, "run -v");
+  expectNoSecrets(said, "run -v");
   // An earlier test created these files. As in OpenTofu, they contain the values of the variables.
   const before = ["saved", "plan.json"];
   const left = readdirSync(site.directory, { recursive: true, withFileTypes: true }).filter(
@@ -194,7 +208,7 @@ test("X11: files left by a killed apply, -log and conn3x run contain no login se
   for (const { name, parentPath } of left) {
     const path = join(parentPath, name);
     const text = readFileSync(path, "latin1");
-    for (const value of Object.values(logins))
+    for (const value of Object.values(loginSecrets))
       expect(text.includes(value), `${path} has ${value}`).toBe(false);
     const holds = Object.values(secrets).some((value) => text.includes(value));
     if (parentPath.endsWith("logs")) expect([path, holds]).toEqual([path, false]);
@@ -203,5 +217,5 @@ test("X11: files left by a killed apply, -log and conn3x run contain no login se
   }
   expect(left.some(({ parentPath }) => parentPath.endsWith("logs"))).toBe(true);
   site.write(circuit(site));
-  await silent(0, "destroy", "-auto-approve");
+  await runWithoutLeaks(0, "destroy", "-auto-approve");
 });

@@ -20,12 +20,12 @@ afterAll(async () => {
 });
 
 const conn3x = (...args: string[]) => program.run(args, { cwd: site.directory });
-const answer = async (...args: string[]) => {
+const runSuccessfully = async (...args: string[]) => {
   const { status, stdout, stderr } = await conn3x(...args);
   expect([status, stderr]).toEqual([0, ""]);
   return stdout;
 };
-const refusal = async (...args: string[]) => {
+const runExpectingError = async (...args: string[]) => {
   const { status, stderr } = await conn3x(...args);
   expect(status).toBe(1);
   return stderr.replace(/\s+/g, " ");
@@ -38,29 +38,29 @@ const urn = "urn:conn3x:default::.::conn3x_file::web__page@web1";
 describe("output", () => {
   test("hides sensitive values unless they are requested by name or as JSON", async () => {
     const path = site.path("srv/site/page");
-    expect(await answer("output")).toBe(`path = "${path}"\nsecret = <sensitive>\n`);
-    expect(await answer("output", "path")).toBe(`"${path}"\n`);
-    expect(await answer("output", "-raw", "path")).toBe(path);
-    expect(await answer("output", "-json", "path")).toBe(`"${path}"\n`);
-    expect(await answer("output", "-raw", "secret")).toBe("s3cret");
-    expect(JSON.parse(await answer("output", "-json"))).toEqual({
+    expect(await runSuccessfully("output")).toBe(`path = "${path}"\nsecret = <sensitive>\n`);
+    expect(await runSuccessfully("output", "path")).toBe(`"${path}"\n`);
+    expect(await runSuccessfully("output", "-raw", "path")).toBe(path);
+    expect(await runSuccessfully("output", "-json", "path")).toBe(`"${path}"\n`);
+    expect(await runSuccessfully("output", "-raw", "secret")).toBe("s3cret");
+    expect(JSON.parse(await runSuccessfully("output", "-json"))).toEqual({
       path: { sensitive: false, type: "string", value: path },
       secret: { sensitive: true, type: "string", value: "s3cret" },
     });
   });
 
   test("reports unknown and missing outputs", async () => {
-    expect(await refusal("output", "paht")).toContain('no output "paht". Did you mean "path"?');
-    expect(await refusal("output", "-raw")).toContain("Missing output name");
+    expect(await runExpectingError("output", "paht")).toContain('no output "paht". Did you mean "path"?');
+    expect(await runExpectingError("output", "-raw")).toContain("Missing output name");
     const { status, stdout } = await conn3x("output", "-state=none");
     expect([status, stdout.includes("Warning: No outputs found")]).toEqual([0, true]);
-    expect(await answer("output", "-json", "-state=none")).toBe("{}\n");
+    expect(await runSuccessfully("output", "-json", "-state=none")).toBe("{}\n");
   });
 });
 
 describe("state", () => {
   test("list and show print the instances in the state", async () => {
-    expect(await answer("state", "list")).toBe(
+    expect(await runSuccessfully("state", "list")).toBe(
       [
         'conn3x_directory.web__site["web1"]',
         page,
@@ -68,62 +68,66 @@ describe("state", () => {
         'conn3x_service_action.web__restart["web1"]\n',
       ].join("\n"),
     );
-    expect(await answer("state", "list", "conn3x_file.web__page")).toBe(`${page}\n`);
-    const shown = await answer("state", "show", page);
+    expect(await runSuccessfully("state", "list", "conn3x_file.web__page")).toBe(`${page}\n`);
+    const shown = await runSuccessfully("state", "show", page);
     expect(shown).toMatch(
       /^# web \/ page on web1\n# conn3x_file\.web__page\["web1"\]:\nresource "conn3x_file" "web__page" \{\n/,
     );
     expect(shown).toContain('mode     = "0640"');
-    expect(await answer("state", "show", urn)).toBe(shown);
-    expect(await refusal("state", "show", "urn:conn3x:default::conn3x_file::x")).toContain(
+    expect(await runSuccessfully("state", "show", urn)).toBe(shown);
+    expect(await runExpectingError("state", "show", "urn:conn3x:default::conn3x_file::x")).toContain(
       "ADDRESS must be an address or a URN such as urn:conn3x:default::.::conn3x_file::web__config@web1",
     );
-    expect(await refusal("state", "show", "conn3x_file.web__pag")).toContain(
+    expect(await runExpectingError("state", "show", "conn3x_file.web__pag")).toContain(
       "Did you mean conn3x_file.web__page?",
     );
-    expect(await refusal("state", "show", "conn3x_file.web__page[web1]")).toContain(
+    expect(await runExpectingError("state", "show", "conn3x_file.web__page[web1]")).toContain(
       `Write the address as 'conn3x_file.web__page["web1"]'`,
     );
-    expect(await refusal("state", "show")).toContain("conn3x state show [options] ADDRESS...");
+    expect(await runExpectingError("state", "show")).toContain("conn3x state show [options] ADDRESS...");
   });
 
   test("mv changes the address of an instance or a resource", async () => {
     const before = state();
     const other = 'conn3x_file.web__other["web1"]';
-    expect(await answer("state", "mv", "-dry-run", page, other)).toBe(`Would move ${page} to ${other}\n`);
-    expect(await answer("state", "mv", "-dry-run", urn, urn.replace("page", "other"))).toBe(
+    expect(await runSuccessfully("state", "mv", "-dry-run", page, other)).toBe(
+      `Would move ${page} to ${other}\n`,
+    );
+    expect(await runSuccessfully("state", "mv", "-dry-run", urn, urn.replace("page", "other"))).toBe(
       `Would move ${page} to ${other}\n`,
     );
     expect(state()).toEqual(before);
-    expect(await answer("state", "mv", page, other)).toBe(`Moved ${page} to ${other}\n`);
-    expect(await answer("state", "list")).toContain(other);
-    await answer("state", "mv", "conn3x_file.web__other", "conn3x_file.web__page");
+    expect(await runSuccessfully("state", "mv", page, other)).toBe(`Moved ${page} to ${other}\n`);
+    expect(await runSuccessfully("state", "list")).toContain(other);
+    await runSuccessfully("state", "mv", "conn3x_file.web__other", "conn3x_file.web__page");
     expect(state().resources).toEqual(before.resources);
-    expect(await refusal("state", "mv", page, "conn3x_line.x")).toContain("Resource type mismatch");
-    expect(await refusal("state", "mv", page, 'conn3x_file.web__token["web1"]')).toContain(
+    expect(await runExpectingError("state", "mv", page, "conn3x_line.x")).toContain("Resource type mismatch");
+    expect(await runExpectingError("state", "mv", page, 'conn3x_file.web__token["web1"]')).toContain(
       "is already in the state",
     );
     expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
   });
 
   test("rm forgets an instance without changing the host, and push restores it", async () => {
-    const pulled = await answer("state", "pull");
+    const pulled = await runSuccessfully("state", "pull");
     expect(JSON.parse(pulled)).toEqual(state());
-    expect(await answer("state", "rm", "-dry-run", page)).toContain(
+    expect(await runSuccessfully("state", "rm", "-dry-run", page)).toContain(
       "Would remove 1 instance from the state.",
     );
-    expect(await answer("state", "rm", "-dry-run", urn)).toContain(`Would remove ${page}\n`);
-    expect(await answer("state", "rm", "conn3x_file.web__page")).toContain(
+    expect(await runSuccessfully("state", "rm", "-dry-run", urn)).toContain(`Would remove ${page}\n`);
+    expect(await runSuccessfully("state", "rm", "conn3x_file.web__page")).toContain(
       `Removed ${page}\nRemoved 1 instance from the state.`,
     );
-    expect(await answer("state", "list")).not.toContain(page);
+    expect(await runSuccessfully("state", "list")).not.toContain(page);
     expect(existsSync(site.path("srv/site/page"))).toBe(true);
     writeFileSync(join(site.directory, "saved"), pulled);
-    expect(await refusal("state", "push", "saved")).toContain("Pushed state is older than the stored state");
+    expect(await runExpectingError("state", "push", "saved")).toContain(
+      "Pushed state is older than the stored state",
+    );
     const other = join(site.directory, "other");
     writeFileSync(other, pulled.replace(/"lineage": "[^"]*"/, '"lineage": "another"'));
-    expect(await refusal("state", "push", "other")).toContain("lineage does not match");
-    await answer("state", "push", "-force", "saved");
+    expect(await runExpectingError("state", "push", "other")).toContain("lineage does not match");
+    await runSuccessfully("state", "push", "-force", "saved");
     expect(state()).toEqual(JSON.parse(pulled));
     for (const name of ["saved", "other"]) rmSync(join(site.directory, name));
     expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
@@ -136,7 +140,7 @@ describe("state", () => {
 
 describe("show -json", () => {
   test("uses OpenTofu's format", async () => {
-    const shown = JSON.parse(await answer("show", "-json"));
+    const shown = JSON.parse(await runSuccessfully("show", "-json"));
     expect(Object.keys(shown)).toEqual(["format_version", "terraform_version", "values"]);
     const found = shown.values.root_module.resources.find(
       ({ address }: { address: string }) => address === page,
@@ -155,27 +159,27 @@ describe("show -json", () => {
       ({ name }: { name: string }) => name === "web__token",
     );
     expect(token.sensitive_values).toMatchObject({ content: true });
-    expect(JSON.parse(await answer("show", "-json", "-state=none"))).not.toHaveProperty("values");
+    expect(JSON.parse(await runSuccessfully("show", "-json", "-state=none"))).not.toHaveProperty("values");
   });
 });
 
 describe("console", () => {
-  const ask = (input: string) => program.run(["console"], { cwd: site.directory, input });
+  const runConsole = (input: string) => program.run(["console"], { cwd: site.directory, input });
 
   test("evaluates expressions with variables and the state", async () => {
-    const { status, stdout } = await ask(`upper(var.text)\nvar.secret\n${page}.mode\n1 + 1\n`);
+    const { status, stdout } = await runConsole(`upper(var.text)\nvar.secret\n${page}.mode\n1 + 1\n`);
     expect([status, stdout]).toEqual([0, '"HELLO"\n(sensitive value)\n"0640"\n2\n']);
   });
 
   test("exits at the first error when reading from a pipe", async () => {
-    const { status, stdout, stderr } = await ask("nope(1)\n2\n");
+    const { status, stdout, stderr } = await runConsole("nope(1)\n2\n");
     expect([status, stdout]).toEqual([1, ""]);
     expect(stderr).toContain("nope");
   });
 });
 
 test("graph prints an edge from each resource to its dependencies", async () => {
-  const text = await answer("graph");
+  const text = await runSuccessfully("graph");
   expect(text).toContain('  "conn3x_file.web__page" -> "conn3x_directory.web__site";\n');
   expect(text).toContain('  "conn3x_file.web__page" [label="web / page"];\n');
   // The token depends on the directory through the page, so a direct edge would be redundant.
@@ -184,7 +188,7 @@ test("graph prints an edge from each resource to its dependencies", async () => 
 
 describe("drift", () => {
   test("reports no drift if nothing has changed", async () => {
-    expect(await answer("drift")).toBe("\nNo drift found in 4 instances on 1 host.\n");
+    expect(await runSuccessfully("drift")).toBe("\nNo drift found in 4 instances on 1 host.\n");
   });
 
   test("reports expected and actual values by host and step, and writes no files", async () => {
@@ -254,7 +258,7 @@ describe("drift", () => {
 
 describe("a deposed object", () => {
   const other = () => join(site.directory, "left.tfstate");
-  const leave = (onlyOld: boolean): void => {
+  const writeDeposedState = (onlyOld: boolean): void => {
     const file = state();
     const resource = file.resources.find(({ name }: { name: string }) => name === "web__page");
     const old = { ...structuredClone(resource.instances[0]), deposed: "6f5eb581" };
@@ -271,34 +275,35 @@ describe("a deposed object", () => {
     );
 
   test("is listed with its instance, shown by show and not by state show, as OpenTofu does", async () => {
-    leave(false);
-    const list = (await answer("state", "list", "-state=left.tfstate")).split("\n");
+    writeDeposedState(false);
+    const list = (await runSuccessfully("state", "list", "-state=left.tfstate")).split("\n");
     expect(list.filter((address) => address === page)).toHaveLength(1);
-    const shown = await answer("show", "-state=left.tfstate");
+    const shown = await runSuccessfully("show", "-state=left.tfstate");
     expect(shown).toContain(`# ${page}:\n`);
     expect(shown).toContain(`# ${page}: (deposed object 6f5eb581)\n`);
-    expect(await answer("state", "show", "-state=left.tfstate", page)).not.toContain("/old");
-    const { resources } = JSON.parse(await answer("show", "-json", "-state=left.tfstate")).values.root_module;
+    expect(await runSuccessfully("state", "show", "-state=left.tfstate", page)).not.toContain("/old");
+    const { resources } = JSON.parse(await runSuccessfully("show", "-json", "-state=left.tfstate")).values
+      .root_module;
     const of = resources.filter(({ address }: { address: string }) => address === page);
     expect(of.map(({ deposed_key }: { deposed_key?: string }) => deposed_key)).toEqual([
       undefined,
       "6f5eb581",
     ]);
-    leave(true);
-    expect((await answer("state", "list", "-state=left.tfstate")).split("\n")).toContain(page);
-    expect(await refusal("state", "show", "-state=left.tfstate", page)).toContain(
+    writeDeposedState(true);
+    expect((await runSuccessfully("state", "list", "-state=left.tfstate")).split("\n")).toContain(page);
+    expect(await runExpectingError("state", "show", "-state=left.tfstate", page)).toContain(
       "Address not found in state",
     );
   });
 
   test("is moved and removed together with its instance", async () => {
-    leave(false);
+    writeDeposedState(false);
     const moved = 'conn3x_file.web__page["web2"]';
-    expect(await answer("state", "mv", "-state=left.tfstate", page, moved)).toBe(
+    expect(await runSuccessfully("state", "mv", "-state=left.tfstate", page, moved)).toBe(
       `Moved ${page} to ${moved}\n`,
     );
     expect(stored()).toEqual(expect.arrayContaining(["web__page web2", "web__page web2 old"]));
-    expect(await answer("state", "rm", "-state=left.tfstate", moved)).toContain(
+    expect(await runSuccessfully("state", "rm", "-state=left.tfstate", moved)).toContain(
       "Removed 1 instance from the state.",
     );
     expect(stored().filter((name: string) => name.startsWith("web__page"))).toEqual([]);

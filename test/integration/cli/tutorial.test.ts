@@ -27,7 +27,7 @@ afterAll(async () => {
 });
 
 /** Replaces the tutorial's host with the test host, and moves its paths under the test host's root directory. */
-const ours = (text: string): string =>
+const substitute = (text: string): string =>
   text
     .replace(
       'web1 = "10.0.1.5"',
@@ -42,7 +42,7 @@ const ours = (text: string): string =>
 test("the commands in the tutorial print the documented output", async () => {
   const commands = await followPage("tutorials/getting-started.md", {
     directory,
-    ours,
+    ours: substitute,
     async run(args) {
       const { stdout, stderr } = await program.run(args, { cwd: directory, input: "yes\n" });
       expect(stderr, args.join(" ")).toBe("");

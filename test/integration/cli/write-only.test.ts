@@ -36,7 +36,7 @@ const circuit = ({ circuit: text }: Site): string =>
   );
 
 const useSecret = (index: number) => writeFileSync(join(site.directory, "secret"), secrets[index]!);
-const onHost = () => readFileSync(site.path("srv/site/token"), "utf8");
+const readHostToken = () => readFileSync(site.path("srv/site/token"), "utf8");
 
 async function run(...args: string[]) {
   const outcome = await program.run(args, { cwd: site.directory });
@@ -45,14 +45,14 @@ async function run(...args: string[]) {
   return outcome;
 }
 
-function expectNoTrace(what: string, text: string): void {
-  for (const trace of traces) expect(text.includes(trace), `${what} contains ${trace}`).toBe(false);
+function expectNoTrace(source: string, text: string): void {
+  for (const trace of traces) expect(text.includes(trace), `${source} contains ${trace}`).toBe(false);
 }
 
-function expectNoFileHasIt(directory = site.directory): void {
+function expectNoTraceInFiles(directory = site.directory): void {
   for (const name of readdirSync(directory)) {
     const path = join(directory, name);
-    if (statSync(path).isDirectory()) expectNoFileHasIt(path);
+    if (statSync(path).isDirectory()) expectNoTraceInFiles(path);
     else if (name !== "secret") {
       const bytes = readFileSync(path);
       const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
@@ -68,8 +68,8 @@ test("never prints, stores or logs a write-only value", async () => {
   await run("show", "saved");
   await run("show", "-json", "saved");
   await run("apply", "-log=log", "saved");
-  expect(onHost()).toBe(secrets[0]);
-  expectNoFileHasIt();
+  expect(readHostToken()).toBe(secrets[0]);
+  expectNoTraceInFiles();
   expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
   for (const args of [
     ["show"],
@@ -89,14 +89,14 @@ test("reports drift and edits without showing the value, and a saved plan writes
   ]);
   await run("drift", "-json");
   await run("apply", "-auto-approve", "-json", "-log=log");
-  expect(onHost()).toBe(secrets[0]);
+  expect(readHostToken()).toBe(secrets[0]);
   useSecret(1);
   const edited = await run("plan", "-out=saved");
   expect(edited.stdout).toContain("its secret_content changed in the configuration");
   await run("apply", "saved");
-  expect(onHost()).toBe(secrets[1]);
+  expect(readHostToken()).toBe(secrets[1]);
   expect((await run("plan", "-detailed-exitcode")).status).toBe(0);
-  expectNoFileHasIt();
+  expectNoTraceInFiles();
 });
 
 test("evaluates a reference to a write-only setting as null", async () => {
@@ -104,5 +104,5 @@ test("evaluates a reference to a write-only setting as null", async () => {
   site.write(output + circuit(site));
   await run("apply", "-auto-approve");
   expect((await run("output", "token")).stdout).toBe("true\n");
-  expectNoFileHasIt();
+  expectNoTraceInFiles();
 });

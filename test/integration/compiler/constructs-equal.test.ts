@@ -18,12 +18,12 @@ import { string } from "../../../src/values/schema/schema.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const folders = ["examples", "circuits"];
-const isOurs = (path: string) => !/(^|\/)node_modules(\/|$)/.test(path);
+const isOutsideNodeModules = (path: string) => !/(^|\/)node_modules(\/|$)/.test(path);
 const circuitFiles = folders
   .flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
   )
-  .filter((path) => path.endsWith(".circuit.hcl") && isOurs(path))
+  .filter((path) => path.endsWith(".circuit.hcl") && isOutsideNodeModules(path))
   .filter((path) => /^circuit "/m.test(readFileSync(join(root, path), "utf8")));
 
 /** The kind from `examples/plugin` is stubbed with the link kind, plus the attributes that the compiler needs. */
@@ -36,14 +36,14 @@ const kinds = new Map(builtIn).set("conn3x_profile_variable", {
   schema: { ...link.schema, attributes: { name: text, value: text } },
 });
 
-function temporary(): string {
+function createTemporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-equal-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   return directory;
 }
 
 /** Compiles a directory and returns the JSON files without their source-line comments. */
-async function compiled(directory: string): Promise<Record<string, unknown>> {
+async function compileToJson(directory: string): Promise<Record<string, unknown>> {
   const configuration = await loadConfiguration(directory, { kinds });
   const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
   expect(errors.map(({ summary, detail }) => `${summary}: ${detail}`)).toEqual([]);
@@ -55,7 +55,7 @@ async function compiled(directory: string): Promise<Record<string, unknown>> {
   );
 }
 
-const blocksOf = ({ items }: Body) => items.filter((item) => item.kind === "block");
+const listBlocks = ({ items }: Body) => items.filter((item) => item.kind === "block");
 const asExpr = (expression: Expression) =>
   ts.expr({ raw: [printExpression(expression).replace(/[`$]/g, "\\$&")] });
 
@@ -83,7 +83,7 @@ function toProps(items: Body["items"]): Record<string, unknown> {
 }
 
 function defineCircuit(app: ts.App, { labels, body }: Block): void {
-  const members = blocksOf(body).filter(({ type }) => ["step", "handler", "module"].includes(type));
+  const members = listBlocks(body).filter(({ type }) => ["step", "handler", "module"].includes(type));
   const circuit = new ts.Circuit(
     app,
     labels[0]!.value,
@@ -111,7 +111,7 @@ function defineMember(app: ts.App, circuit: ts.Circuit, { type, labels, body }: 
       source: source.startsWith(".") ? resolve(app.outdir, source) : source,
     });
   }
-  const kind = blocksOf(body).find(
+  const kind = listBlocks(body).find(
     (block) => !["ssh", "drift", "retries", "lifecycle"].includes(block.type),
   )!;
   const options = { ...toProps(body.items.filter((item) => item !== kind)), ...common };
@@ -131,31 +131,31 @@ async function expectEqual(
   },
 ): Promise<void> {
   const source = readFileSync(path, "utf8");
-  const blocks = blocksOf(parseFile(new SourceFile(path, source)).body);
+  const blocks = listBlocks(parseFile(new SourceFile(path, source)).body);
   const circuits = blocks.filter(({ type }) => type === "circuit");
   const textOf = (some: Block[]) => some.map(({ start, end }) => `${source.slice(start, end)}\n`).join("");
   writeFileSync(`${path}.rest.circuit.hcl`, textOf(blocks.filter((block) => !circuits.includes(block))));
   writeFileSync(path, textOf(circuits));
-  const expected = await compiled(dirname(path));
+  const expected = await compileToJson(dirname(path));
 
   const app = new ts.App({ outdir: dirname(path) });
   define(app, circuits);
   rmSync(path);
   writeFileSync(`${path}.json`, JSON.stringify(ts.synthesize(app)["main.circuit.hcl.json"]));
-  expect(await compiled(dirname(path))).toEqual(expected);
+  expect(await compileToJson(dirname(path))).toEqual(expected);
 }
 
-function fileWith(source: string): string {
-  const path = join(temporary(), "main.circuit.hcl");
+function writeCircuitFile(source: string): string {
+  const path = join(createTemporaryDirectory(), "main.circuit.hcl");
   writeFileSync(path, source);
   return path;
 }
 
 test.each(circuitFiles)("%s compiles to the same output as its constructs", async (path) => {
-  const copy = temporary();
+  const copy = createTemporaryDirectory();
   // An example calls its own modules and the ready-made circuits.
   for (const folder of [path.split("/", 2).join("/"), "circuits"])
-    cpSync(join(root, folder), join(copy, folder), { recursive: true, filter: isOurs });
+    cpSync(join(root, folder), join(copy, folder), { recursive: true, filter: isOutsideNodeModules });
   await expectEqual(join(copy, path));
 });
 
@@ -166,13 +166,13 @@ test.each(documentedKinds().map(({ name, role, example = "" }) => [role, name, e
       (name) => `variable "${name}" {}\n`,
     );
     await expectEqual(
-      fileWith(`${variables.join("")}circuit "web" {\nhosts = { a = "10.0.0.1" }\n${example}\n}\n`),
+      writeCircuitFile(`${variables.join("")}circuit "web" {\nhosts = { a = "10.0.0.1" }\n${example}\n}\n`),
     );
   },
 );
 
 test("synthesizes a data source with its ssh block, and puts an analyzer in a file that external engines ignore", async () => {
-  const app = new ts.App({ outdir: temporary() });
+  const app = new ts.App({ outdir: createTemporaryDirectory() });
   new ts.Block(app, "security", { type: "analyzer", body: {} });
   const body = { path: "/a", ssh: { address: "a" } };
   const data = new ts.Block(app, "a", { type: "data", labels: ["conn3x_file", "a"], body });
@@ -185,7 +185,7 @@ test("synthesizes a data source with its ssh block, and puts an analyzer in a fi
 });
 
 test("handwritten constructs with object references compile to the same output as the HCL", async () => {
-  const path = fileWith(`variable "password" {}
+  const path = writeCircuitFile(`variable "password" {}
 circuit "web" {
   hosts = { a = "10.0.0.1", b = { address = "10.0.0.2", groups = ["canary"] } }
   ssh {

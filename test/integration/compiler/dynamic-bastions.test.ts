@@ -56,7 +56,7 @@ const positions: Readonly<Record<string, (ssh: string) => readonly [text: string
 };
 
 /** Plans a configuration and returns each bastion as `address:port`, or the summary of the first error. */
-async function planned(text: string, address: string): Promise<readonly string[] | string> {
+async function planBastions(text: string, address: string): Promise<readonly string[] | string> {
   const made = `resource "conn3x_thing" "made" {\n  ${thing("made", 'ssh {\n address = "a"\n }')}\n}\n`;
   const run = await startRun({
     configuration: compileFiles([new SourceFile("main.circuit.hcl", made + text)], {
@@ -173,7 +173,7 @@ const blocks: Readonly<Record<string, readonly [text: string, hops: readonly str
 
 describe.each(Object.entries(positions))("in a %s", (_, text) => {
   test.each(Object.entries(blocks))("%s", async (_name, [block, wanted]) => {
-    const found = await planned(...text(`ssh {\n${block}\n}`));
+    const found = await planBastions(...text(`ssh {\n${block}\n}`));
     if (wanted instanceof RegExp) expect(found).toMatch(wanted);
     else expect(found).toEqual(wanted);
   });
@@ -182,5 +182,5 @@ describe.each(Object.entries(positions))("in a %s", (_, text) => {
 test("can iterate over a host variable", async () => {
   const hosts = '{ h = { address = "a", vars = { hops = ["b1", "b2"] } } }';
   const [text, address] = positions.circuit!(`ssh {\n${dynamic("host.vars.hops", value)}\n}`);
-  expect(await planned(text.replace('{ h = "a" }', hosts), address)).toEqual(["b1:", "b2:"]);
+  expect(await planBastions(text.replace('{ h = "a" }', hosts), address)).toEqual(["b1:", "b2:"]);
 });

@@ -19,27 +19,31 @@ const compile = (...steps: readonly string[]) => {
     ),
   };
 };
-const pack = (name: string, settings: string, around = "") =>
+const packageStep = (name: string, settings: string, around = "") =>
   `  step "${name}" {\n${around}    package {\n      ${settings}\n    }\n  }`;
-const mta = pack("mta", 'name = "postfix"');
+const mta = packageStep("mta", 'name = "postfix"');
 
 describe("a package step", () => {
   it.each([
-    ["one package", pack("b", 'name = "exim4"\n      state = "absent"'), ['["exim4"]']],
-    ["several purged packages", pack("b", 'names = ["a", "b"]\n      state = "purged"'), ['["a", "b"]']],
+    ["one package", packageStep("b", 'name = "exim4"\n      state = "absent"'), ['["exim4"]']],
+    [
+      "several purged packages",
+      packageStep("b", 'names = ["a", "b"]\n      state = "purged"'),
+      ['["a", "b"]'],
+    ],
     [
       "a step with for_each",
-      pack("b", 'name = each.key\n      state = "absent"', '    for_each = toset(["a"])\n'),
+      packageStep("b", 'name = each.key\n      state = "absent"', '    for_each = toset(["a"])\n'),
       ['[for conn3x_key, conn3x_value in toset(["a"]) : [conn3x_key]]'],
     ],
     [
       "a state that depends on the host",
-      pack("b", 'name = "a"\n      state = host.vars.state'),
+      packageStep("b", 'name = "a"\n      state = host.vars.state'),
       expect.arrayContaining([expect.stringContaining('contains(["absent", "purged"], coalesce(')]),
     ],
     [
       "a step with a when condition",
-      pack("b", 'name = "a"\n      state = "absent"', "    when = host.vars.old\n"),
+      packageStep("b", 'name = "a"\n      state = "absent"', "    when = host.vars.old\n"),
       expect.arrayContaining([expect.stringContaining("for conn3x_name in")]),
     ],
   ])("receives the packages that later steps remove: %s", (_, later, lists) => {
@@ -50,14 +54,18 @@ describe("a package step", () => {
   });
 
   it.each([
-    ["earlier steps", [pack("b", 'name = "a"\n      state = "absent"'), mta]],
+    ["earlier steps", [packageStep("b", 'name = "a"\n      state = "absent"'), mta]],
     [
       "packages that stay installed",
-      [mta, pack("b", 'name = "a"\n      state = "present"'), pack("c", 'name = "c"')],
+      [mta, packageStep("b", 'name = "a"\n      state = "present"'), packageStep("c", 'name = "c"')],
     ],
     [
       "a name that depends on a later step",
-      [mta, pack("b", 'name = "a"'), pack("c", 'name = "x-${step.b.version}"\n      state = "absent"')],
+      [
+        mta,
+        packageStep("b", 'name = "a"'),
+        packageStep("c", 'name = "x-${step.b.version}"\n      state = "absent"'),
+      ],
     ],
     ["file steps", ['  step "f" {\n    file {\n      path = "/a"\n      content = ""\n    }\n  }', mta]],
   ])("receives no removal list for %s", (_, steps) => {
@@ -65,12 +73,16 @@ describe("a package step", () => {
   });
 
   it("rejects removed_later in the configuration", () => {
-    const own = pack("b", 'name = "a"\n      removed_later = ["x"]');
+    const own = packageStep("b", 'name = "a"\n      removed_later = ["x"]');
     expect(compile(own).diagnostics).toEqual([["error", expect.stringContaining('"removed_later"')]]);
   });
 
   it("receives the removals of its own instances if it has for_each", () => {
-    const own = pack("b", 'name = each.key\n      state = "absent"', '    for_each = toset(["a", "b"])\n');
+    const own = packageStep(
+      "b",
+      'name = each.key\n      state = "absent"',
+      '    for_each = toset(["a", "b"])\n',
+    );
     expect(compile(own).lists).toEqual([
       '[for conn3x_key, conn3x_value in toset(["a", "b"]) : [conn3x_key]]',
     ]);

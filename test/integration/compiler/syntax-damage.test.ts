@@ -19,13 +19,13 @@ const fixtures = join(import.meta.dirname, "../../fixtures/circuits");
 const provider = createProvider({ sessions: createSessionPool() });
 
 /** Returns the diagnostics other than syntax errors as `LINE SUMMARY`, or undefined if the syntax is valid. */
-function followUps(text: string): readonly string[] | undefined {
+function findFollowUpErrors(text: string): readonly string[] | undefined {
   const file = new SourceFile("main.circuit.hcl", text);
   if (!hasErrors(parseFile(file).diagnostics)) return undefined;
-  return beyondSyntax(file);
+  return findNonSyntaxErrors(file);
 }
 
-function beyondSyntax(file: SourceFile): readonly string[] {
+function findNonSyntaxErrors(file: SourceFile): readonly string[] {
   const configuration = compileFiles([file], { directory: ".", kinds });
   const syntax = new Set(
     parseFile(file).diagnostics.map(({ summary, range }) => `${range!.start} ${summary}`),
@@ -38,9 +38,9 @@ function beyondSyntax(file: SourceFile): readonly string[] {
     .map(({ summary, range }) => `${range && file.lineOf(range.start)} ${summary}`);
 }
 
-const good = readdirSync(fixtures)
+const validSources = readdirSync(fixtures)
   .map((name) => readFileSync(join(fixtures, name, "main.circuit.hcl"), "utf8"))
-  .filter((text) => beyondSyntax(new SourceFile("main.circuit.hcl", text)).length === 0);
+  .filter((text) => findNonSyntaxErrors(new SourceFile("main.circuit.hcl", text)).length === 0);
 
 /** Matches the words, strings and punctuation that a user might omit or follow with a stray token. */
 const piece = /[\p{L}\d_]+|"[^"\n]*"|[^\s\p{L}\d_]/gu;
@@ -66,7 +66,7 @@ const junk = [
 
 const damage = fc
   .record({
-    text: fc.constantFrom(...good),
+    text: fc.constantFrom(...validSources),
     where: fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
     put: fc.option(fc.constantFrom(...junk)),
   })
@@ -79,10 +79,10 @@ const damage = fc
 
 describe("a syntax error", () => {
   it("causes no follow-up errors", () => {
-    expect(good.length).toBeGreaterThan(40);
+    expect(validSources.length).toBeGreaterThan(40);
     fc.assert(
       fc.property(damage, (text) => {
-        expect(followUps(text) ?? []).toEqual([]);
+        expect(findFollowUpErrors(text) ?? []).toEqual([]);
       }),
       { numRuns: 300 },
     );

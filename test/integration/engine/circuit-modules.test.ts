@@ -31,13 +31,13 @@ const web = (...lines: string[]) =>
   block('circuit "web"', 'hosts = { a = "10.0.0.1", b = "10.0.0.2" }', ...lines);
 const call = (name: string, ...lines: string[]) =>
   block(`module "${name}"`, `source = "./${name}"`, ...lines);
-const role = (name: string, members: string, beside = "") =>
+const writeModule = (name: string, members: string, beside = "") =>
   write(`${name}/main.circuit.hcl`, block(`circuit "${name}"`, members) + beside);
 /** Returns a command block that prints `HOST:TEXT` and appends it to the log. */
-const noting = (text: string) =>
+const loggingCommand = (text: string) =>
   block("command", `run = "echo \${host.name}:${text} | tee -a ${directory}/log"`);
-const step = (name: string, ...lines: string[]) => block(`step "${name}"`, noting(name), ...lines);
-const handler = (name: string) => block(`handler "${name}"`, noting(name));
+const step = (name: string, ...lines: string[]) => block(`step "${name}"`, loggingCommand(name), ...lines);
+const handler = (name: string) => block(`handler "${name}"`, loggingCommand(name));
 const oneByOne = block("rollout", "batch = 1");
 
 /** Writes and applies a configuration. Throws an error with the diagnostic summaries if planning fails. */
@@ -74,8 +74,8 @@ async function apply(text: string, file = "main.circuit.hcl") {
 }
 
 test("runs a module and its handlers at the position of the call, and keeps the order across an empty module", async () => {
-  role("m", step("inner", "notify = [handler.own]") + handler("own"));
-  role("none", step("never"));
+  writeModule("m", step("inner", "notify = [handler.own]") + handler("own"));
+  writeModule("none", step("never"));
   const { log } = await apply(
     web(
       oneByOne,
@@ -97,9 +97,9 @@ const printed = block(
 );
 
 test("passes each host batch its own module outputs, even through a typed variable and for_each", async () => {
-  role("m", step("inner"), printed);
-  const user = block('step "s"', "for_each = { k = var.given[host.name] }", noting("${each.value}"));
-  role("user", user, block('variable "given"', "type = map(string)"));
+  writeModule("m", step("inner"), printed);
+  const user = block('step "s"', "for_each = { k = var.given[host.name] }", loggingCommand("${each.value}"));
+  writeModule("user", user, block('variable "given"', "type = map(string)"));
   const { log } = await apply(web(oneByOne, call("m"), call("user", "given = module.m.printed")));
   expect(log).toEqual(["a:inner", "a:a:inner", "b:inner", "b:b:inner"]);
 });
@@ -107,13 +107,13 @@ test("passes each host batch its own module outputs, even through a typed variab
 test.each(["step", "host"])(
   "evaluates when, outputs and notify separately for each host with order = %s",
   async (order) => {
-    role("m", step("inner"), printed);
+    writeModule("m", step("inner"), printed);
     const { log, failed } = await apply(
       web(
         `order = "${order}"`,
         block('step "check"', block("command", 'run = "test ${host.name} = b"')),
         call("m", 'when = step.check.stdout == ""', "notify = [handler.h]"),
-        block('step "s"', noting("${module.m.printed[host.name]}")),
+        block('step "s"', loggingCommand("${module.m.printed[host.name]}")),
         handler("h"),
       ),
     );
@@ -122,7 +122,7 @@ test.each(["step", "host"])(
 );
 
 test("when selects for_each keys per host, and no handler runs on a host without instances", async () => {
-  role("m", step("inner", "notify = [handler.own]") + step("off", "when = false") + handler("own"));
+  writeModule("m", step("inner", "notify = [handler.own]") + step("off", "when = false") + handler("own"));
   const chosen = [
     'for_each = { x = "b", y = "c" }',
     "when = each.value == host.name",
@@ -133,7 +133,7 @@ test("when selects for_each keys per host, and no handler runs on a host without
 
 test("removing a module runs only the caller's handlers, and adding it back also runs its own", async () => {
   const state = block("file", `path = "${directory}/state-file"`, 'content = "x"');
-  role("m", block('step "s"', state, "notify = [handler.own]") + handler("own"));
+  writeModule("m", block('step "s"', state, "notify = [handler.own]") + handler("own"));
   const text = (when: boolean) =>
     web(call("m", `when = ${when}`, "run_once = true", "notify = [handler.h]"), handler("h"));
   const logs: string[] = [];
@@ -143,7 +143,7 @@ test("removing a module runs only the caller's handlers, and adding it back also
 });
 
 test("a run_once module finishes before any host continues, and notifies only the host that ran it", async () => {
-  role("m", step("one") + step("two"));
+  writeModule("m", step("one") + step("two"));
   const once = call("m", "run_once = true", "notify = [handler.h]");
   const { log } = await apply(web('order = "host"', once, step("next"), handler("h")));
   expect([log.slice(0, 2), log.slice(2).sort()]).toEqual([
@@ -153,7 +153,7 @@ test("a run_once module finishes before any host continues, and notifies only th
 });
 
 test("the circuit argument selects one of a module's circuits", async () => {
-  role("m", step("server"), block('circuit "client"', step("client")));
+  writeModule("m", step("server"), block('circuit "client"', step("client")));
   const { log } = await apply(
     web(oneByOne, call("m", 'circuit = "client"', "notify = [handler.h]"), handler("h")),
   );
@@ -161,7 +161,7 @@ test("the circuit argument selects one of a module's circuits", async () => {
 });
 
 test("supports module calls in the JSON syntax", async () => {
-  role("m", step("inner"));
+  writeModule("m", step("inner"));
   const command = (text: string) => ({ command: { run: `echo ${text} >> ${directory}/log` } });
   const members = {
     hosts: { a: "10.0.0.1" },
@@ -174,8 +174,8 @@ test("supports module calls in the JSON syntax", async () => {
 });
 
 test("merges login settings with the precedence step, module, host, caller, and refers to secrets by login name", async () => {
-  role("inner", step("deep"));
-  role(
+  writeModule("inner", step("deep"));
+  writeModule(
     "m",
     [
       block("ssh", "keepalive = 3"),
@@ -219,7 +219,7 @@ test("merges login settings with the precedence step, module, host, caller, and 
 test.each(["", "for_each = { x = 1 }", "for_each = merge({ x = 1 })"])(
   "runs nothing when a host, a module and their circuit are renamed with moved blocks: %s",
   async (keys) => {
-    role("m", (step("one") + step("many", "for_each = { k = 1 }")).replaceAll("${host.name}", ""));
+    writeModule("m", (step("one") + step("many", "for_each = { k = 1 }")).replaceAll("${host.name}", ""));
     const text = (...moves: string[]) => web(call("m", keys, "notify = [handler.h]"), handler("h"), ...moves);
     expect((await apply(text())).log).toHaveLength(6);
     const moved = (from: string, to: string) => block("moved", `from = ${from}`, `to = ${to}`);
@@ -241,7 +241,7 @@ const file = (name: string) =>
   block(`step "${name}"`, block("file", `path = "${directory}/\${host.name}-${name}"`, 'content = "x"'));
 
 test("an import ID identifies the host by the outermost circuit", async () => {
-  role("m", file("f"));
+  writeModule("m", file("f"));
   write("a-f", "x");
   const taken = block("import", 'to = module.web__m.conn3x_file.m__f["a"]', `id = "web/a:${directory}/a-f"`);
   const { changes } = await apply(web(call("m")) + taken);
@@ -254,12 +254,12 @@ test("modules cost no more round trips than their steps", async () => {
   const names = ["x", "y", "z"];
   const flat = await apply(web(...names.map(file)));
   await apply(web());
-  for (const name of names) role(name, file(name));
+  for (const name of names) writeModule(name, file(name));
   expect((await apply(web(...names.map((name) => call(name))))).roundTrips).toBe(flat.roundTrips);
 });
 
 test("attributes the objects of a removed module to its circuit", async () => {
-  role("m", file("f"));
+  writeModule("m", file("f"));
   await apply(web(call("m", 'for_each = { "x/y" = 1 }', "run_once = true")));
   expect((await apply(web())).changes).toMatchObject([
     { circuit: "web", member: 'm["x/y"]/f', host: "a", decision: { action: "delete" } },
@@ -272,7 +272,7 @@ test("rejects a circuit without a hosts argument instead of removing its objects
 });
 
 test("reports an invalid login setting in the caller's file", async () => {
-  role("m", step("one") + step("two"));
+  writeModule("m", step("one") + step("two"));
   const { message } = await apply(web(block("ssh", "keepalive = -1"), call("m"))).catch((error) => error);
   expect(new Set(message.split("\n"))).toEqual(new Set([`${directory}/main.circuit.hcl: Invalid value`]));
 });
@@ -281,7 +281,7 @@ test("plans the effect of each removal when a module is disabled, and tolerates 
   const inside = (name: string, ...lines: string[]) =>
     block(`step "${name}"`, block("file", `path = "${directory}/d/${name}"`, 'content = "x"'), ...lines);
   const holder = block('step "d"', block("directory", `path = "${directory}/d"`));
-  role("m", holder + inside("goes") + inside("stays", 'on_remove = "keep"') + step("ran"));
+  writeModule("m", holder + inside("goes") + inside("stays", 'on_remove = "keep"') + step("ran"));
   await apply(web(call("m", "run_once = true")));
   const { changes, failed } = await apply(web(call("m", "run_once = true", "when = false")));
   expect(changes.map(classifyEffect)).toEqual(["removed", "removed", "kept", "forgotten"]);
@@ -289,13 +289,13 @@ test("plans the effect of each removal when a module is disabled, and tolerates 
 });
 
 test("reports one error at the hosts argument if a function makes it sensitive", async () => {
-  role("m", step("one") + step("two"));
+  writeModule("m", step("one") + step("two"));
   const text = block('circuit "web"', 'hosts = yamldecode(sensitive("a: b"))', call("m"));
   await expect(apply(text)).rejects.toThrow(/^\S*main.circuit.hcl: Invalid sensitive value for hosts$/);
 });
 
 test("names the hosts on which a when condition fails to evaluate", async () => {
-  role("m", step("one"));
+  writeModule("m", step("one"));
   const { cause } = await apply(web(call("m", "when = { a = true }[host.name]"))).catch((error) => error);
   expect(cause).toMatchObject([{ detail: expect.stringMatching(/This error occurs on b\.$/) }]);
 });

@@ -10,7 +10,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const running = (script: string, more: Partial<EngineCommand> = {}) => {
+const runScript = (script: string, more: Partial<EngineCommand> = {}) => {
   const path = join(directory, "engine");
   writeFileSync(path, `#!/bin/sh\n${script}\n`);
   chmodSync(path, 0o755);
@@ -20,9 +20,9 @@ const running = (script: string, more: Partial<EngineCommand> = {}) => {
 
 test("returns the engine's output, or streams it line by line", async () => {
   const script = "printf 'one\\ntwo'; echo three >&2; exit 3";
-  expect(await running(script)).toEqual({ status: 3, stdout: "one\ntwo", stderr: "three\n" });
+  expect(await runScript(script)).toEqual({ status: 3, stdout: "one\ntwo", stderr: "three\n" });
   const lines: string[] = [];
-  expect(await running(script, { onLine: (line) => void lines.push(line) })).toMatchObject({
+  expect(await runScript(script, { onLine: (line) => void lines.push(line) })).toMatchObject({
     status: 3,
     stdout: "",
   });
@@ -36,7 +36,7 @@ test("returns status 127 if the engine does not exist", async () => {
 
 test("reports an argument list that exceeds the system limit as an ordinary failure", async () => {
   const args = Array.from({ length: 100_000 }, (_, place) => `-target=conn3x_file.web__page["host${place}"]`);
-  const ended = await running("exit 0", { args });
+  const ended = await runScript("exit 0", { args });
   expect(ended.status).toBe(127);
   expect(ended.stderr).toContain("argument list is too long");
 });
@@ -49,15 +49,15 @@ test("interrupts the engine on abort, and does not start it if already aborted",
     lines.push(line);
     stop.abort();
   };
-  expect((await running(script, { onLine, signal: stop.signal })).status).toBe(1);
+  expect((await runScript(script, { onLine, signal: stop.signal })).status).toBe(1);
   expect(lines).toEqual(["ready", "stopped"]);
   for (const late of [{ signal: AbortSignal.abort() }, { hurry: AbortSignal.abort() }])
-    expect(await running("echo started", late)).toEqual({ status: 130, stdout: "", stderr: "" });
+    expect(await runScript("echo started", late)).toEqual({ status: 130, stdout: "", stderr: "" });
 });
 
 test("kills an engine that ignores the interrupt after the second ^C", async () => {
   const hurry = new AbortController();
   const script = "trap '' INT; echo ready; while :; do sleep 0.1; done";
-  const ended = await running(script, { hurry: hurry.signal, onLine: () => hurry.abort() });
+  const ended = await runScript(script, { hurry: hurry.signal, onLine: () => hurry.abort() });
   expect(ended.status).toBe(137);
 });

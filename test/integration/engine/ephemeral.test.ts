@@ -14,7 +14,7 @@ const file = (settings: string): string =>
   `step "a" {\n    file {\n      path = "/a"\n      ${settings}\n    }\n  }`;
 
 /** Validates a configuration and returns each diagnostic as `SUMMARY | UNDERLINED SOURCE`. */
-function said(text: string, value: string | undefined = "s3cret"): readonly string[] {
+function validate(text: string, value: string | undefined = "s3cret"): readonly string[] {
   const configuration = compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
   const provider = createProvider({ sessions: createSessionPool() });
   const variables = value === undefined ? [] : [{ name: "e", text: value, source: "-var" }];
@@ -53,8 +53,8 @@ describe("an ephemeral value is allowed", () => {
       `variable "e" {\n  type      = string\n  ephemeral = true\n  validation {\n    condition     = var.e != ""\n    error_message = "Empty."\n  }\n}\n${circuit(file('content = "x"')).replace(variable, "")}`,
     ],
   ])("%s", (_, text) => {
-    expect(said(text)).toEqual([]);
-    expect(said(text, undefined)).toEqual([]);
+    expect(validate(text)).toEqual([]);
+    expect(validate(text, undefined)).toEqual([]);
   });
 });
 
@@ -91,7 +91,7 @@ describe("an ephemeral value is rejected", () => {
       "length(var.e)",
     ],
   ])("%s", (_, text, underlined) => {
-    const found = said(text);
+    const found = validate(text);
     if (underlined !== undefined) expect(found).toEqual(refused(underlined));
     else expect(found.map((one) => one.split(" | ")[0])).toEqual(["Ephemeral value not allowed"]);
   });
@@ -102,5 +102,5 @@ it("hides a validation message that contains an ephemeral value", () => {
     "ephemeral = true\n",
     'ephemeral = true\n  validation {\n    condition     = var.e == ""\n    error_message = "No ${var.e}."\n  }\n',
   );
-  expect(said(text).map((one) => one.split(" | ")[0])).toEqual(['Validation failed for variable "e"']);
+  expect(validate(text).map((one) => one.split(" | ")[0])).toEqual(['Validation failed for variable "e"']);
 });

@@ -15,22 +15,22 @@ import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/
 import {
   type Change,
   changes,
-  type Edited,
-  type Form,
-  filesOf,
   forms,
+  generateFiles,
+  type HostScenario,
+  type HostsForm,
   isPossible,
-  refusing,
-  type Secret,
-  type Stage,
+  listHostsWithoutSecret,
+  type ScenarioEnvironment,
+  type SecretLocation,
   secrets,
 } from "./host-changes.ts";
 
-const stage: Stage = {
+const stage: ScenarioEnvironment = {
   password: "S3CRET",
   kind: (step) => `thing {\n      name    = "${step}"\n      content = "x"\n    }`,
   ssh: 'user = "one"',
-  isOurs: true,
+  usesConn3xResource: true,
   resource: (name, value) => ({
     text: `resource "conn3x_thing" "${name}" {\n  name = "${name}"\n  content = "${value}"\n  ssh {\n    address = "own"\n  }\n}\n`,
     value: value === "any" ? `conn3x_thing.${name}.revision` : `conn3x_thing.${name}.content`,
@@ -44,8 +44,8 @@ beforeEach(() => {
   return () => rmSync(folder, { recursive: true });
 });
 
-function start(edited: Edited, more: Partial<RunOptions> = {}): Promise<Run> {
-  const { "main.circuit.hcl": main, ...modules } = filesOf(edited, stage);
+function start(edited: HostScenario, more: Partial<RunOptions> = {}): Promise<Run> {
+  const { "main.circuit.hcl": main, ...modules } = generateFiles(edited, stage);
   const compile = (name: string, text: string, more = {}) =>
     compileFiles([new SourceFile(name, text)], { directory: ".", kinds: memoryKinds, ...more });
   const called = Object.entries(modules).map(
@@ -66,7 +66,7 @@ function start(edited: Edited, more: Partial<RunOptions> = {}): Promise<Run> {
 }
 
 /** Applies a scenario and returns its diagnostics. */
-async function apply(edited: Edited, more: Partial<RunOptions> = {}): Promise<readonly string[]> {
+async function apply(edited: HostScenario, more: Partial<RunOptions> = {}): Promise<readonly string[]> {
   const run = await start(edited, more);
   const outcome = run.plan === undefined ? undefined : await run.apply();
   await run.close();
@@ -83,16 +83,16 @@ const things = () =>
     ),
   );
 
-const expectedThings = ({ hosts = {}, steps }: Edited) =>
+const expectedThings = ({ hosts = {}, steps }: HostScenario) =>
   Object.fromEntries(
     ["a1", "a2", "a3"].map((one) => [one, Object.values(hosts).includes(one) ? [...steps] : []]),
   );
 
 /** Checks whether an address belongs to the circuit, as opposed to a standalone resource that supplies host values. */
-const isCircuits = (address: string): boolean => address.includes(".c__");
+const belongsToCircuit = (address: string): boolean => address.includes(".c__");
 
-const cells = (Object.keys(forms) as Form[]).flatMap((form) =>
-  (Object.keys(secrets) as Secret[])
+const cells = (Object.keys(forms) as HostsForm[]).flatMap((form) =>
+  (Object.keys(secrets) as SecretLocation[])
     .filter((secret) => isPossible({ form, secret }, stage))
     .map((secret) => [form, secret] as const),
 );
@@ -102,27 +102,30 @@ describe.each(cells)("hosts written as %s, secret location %s", (form, secret) =
     fleet = memoryHosts(["a1", "a2", "a3", "own"]);
     if (secret !== "none")
       for (const address of ["a1", "a2", "a3"]) fleet.hosts.get(address)!.password = stage.password;
-    const before: Edited = { hosts: { h1: "a1", h2: "a2" }, form, secret, steps: ["s1", "s2"] };
+    const before: HostScenario = { hosts: { h1: "a1", h2: "a2" }, form, secret, steps: ["s1", "s2"] };
     expect(await apply(before)).toEqual([]);
     expect(things()).toEqual(expectedThings(before));
 
     const after = changes[change](before, stage);
-    const refused = refusing(before, after, change);
-    const said = await apply(after);
+    const refused = listHostsWithoutSecret(before, after, change);
+    const diagnostics = await apply(after);
     if (refused.length > 0) {
       for (const host of refused) {
         const advice = `run "conn3x destroy -circuit=c -limit=${host}`;
-        expect(said.filter((text) => text.includes(advice)).length, said.join("\n")).toBeGreaterThan(0);
+        expect(
+          diagnostics.filter((text) => text.includes(advice)).length,
+          diagnostics.join("\n"),
+        ).toBeGreaterThan(0);
         expect(await apply(before, { mode: "destroy", circuit: ["c"], limit: [host] })).toEqual([]);
       }
       expect(await apply(after)).toEqual([]);
-    } else if (change !== "a host is renamed") expect(said).toEqual([]);
-    else expect(said.filter((text) => text.startsWith("error"))).toEqual([]);
+    } else if (change !== "a host is renamed") expect(diagnostics).toEqual([]);
+    else expect(diagnostics.filter((text) => text.startsWith("error"))).toEqual([]);
     expect(things()).toEqual(expectedThings(after));
 
     const again = await start(after);
     const pending = again.plan!.changes.filter(
-      ({ address, decision }) => decision.action !== "none" && isCircuits(address),
+      ({ address, decision }) => decision.action !== "none" && belongsToCircuit(address),
     );
     await again.close();
     expect(pending.map(({ address }) => address)).toEqual([]);

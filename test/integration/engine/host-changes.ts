@@ -15,7 +15,7 @@ export const forms = {
   resource: "a resource's address",
   unknown: "objects with a value that is known only after apply",
 } as const;
-export type Form = keyof typeof forms;
+export type HostsForm = keyof typeof forms;
 
 /** The places where the login secret can be set. */
 export const secrets = {
@@ -26,25 +26,25 @@ export const secrets = {
   step: "set on each step",
   provider: "set on the provider",
 } as const;
-export type Secret = keyof typeof secrets;
+export type SecretLocation = keyof typeof secrets;
 
-export interface Edited {
+export interface HostScenario {
   /** The host addresses by name, or undefined if the configuration has no circuit. */
   readonly hosts: Readonly<Record<string, string>> | undefined;
-  readonly form: Form;
-  readonly secret: Secret;
+  readonly form: HostsForm;
+  readonly secret: SecretLocation;
   readonly steps: readonly string[];
 }
 
 /** The parts of the configuration that depend on the hosts and engine that a test uses. */
-export interface Stage {
+export interface ScenarioEnvironment {
   readonly password: string;
   /** Returns the kind block for the step with the given name. */
   readonly kind: (step: string) => string;
   /** The settings for the circuit's `ssh` block. */
   readonly ssh: string;
   /** Whether {@link resource} generates a Conn3x resource. */
-  readonly isOurs: boolean;
+  readonly usesConn3xResource: boolean;
   /** Returns a resource block, and an expression for its value that is unknown until the resource is created. */
   readonly resource: (name: string, value: string) => { readonly text: string; readonly value: string };
 }
@@ -53,12 +53,18 @@ export interface Stage {
  * Checks whether a combination can be written. Plain addresses cannot carry a secret, and hosts that depend on a Conn3x
  * resource cannot have per-host or per-step secrets.
  */
-export const isPossible = ({ form, secret }: Pick<Edited, "form" | "secret">, { isOurs }: Stage): boolean =>
+export const isPossible = (
+  { form, secret }: Pick<HostScenario, "form" | "secret">,
+  { usesConn3xResource: isOurs }: ScenarioEnvironment,
+): boolean =>
   (secret !== "host" || !["strings", "typed", "resource"].includes(form)) &&
   (!isOurs || !["resource", "unknown"].includes(form) || !["host", "byHost", "step"].includes(secret));
 
 /** Returns the contents of the scenario's configuration files, keyed by file name. */
-export function filesOf(edited: Edited, stage: Stage): Readonly<Record<string, string>> {
+export function generateFiles(
+  edited: HostScenario,
+  stage: ScenarioEnvironment,
+): Readonly<Record<string, string>> {
   const { hosts, secret, steps } = edited;
   const password = "password = var.password";
   const variables = `variable "password" {
@@ -74,7 +80,7 @@ variable "passwords" {
 `;
   const provider = secret === "provider" ? `provider "conn3x" {\n  ssh {\n    ${password}\n  }\n}\n` : "";
   if (hosts === undefined) return { "main.circuit.hcl": variables + provider };
-  const written = writtenHosts(edited, stage);
+  const written = generateHostsSource(edited, stage);
   const circuitSecret =
     secret === "circuit"
       ? password
@@ -97,16 +103,19 @@ ${steps.map(step).join("")}}
   return { "main.circuit.hcl": variables + provider + written.beside + circuit, ...written.files };
 }
 
-const names = (hosts: Edited["hosts"]): readonly string[] => Object.keys(hosts ?? {});
+const names = (hosts: HostScenario["hosts"]): readonly string[] => Object.keys(hosts ?? {});
 
-interface WrittenHosts {
+interface HostsSource {
   readonly hosts: string;
   readonly beside: string;
   readonly files: Readonly<Record<string, string>>;
 }
 
-function writtenHosts({ hosts = {}, form, secret }: Edited, stage: Stage): WrittenHosts {
-  const only = (text: string, beside = "", files = {}): WrittenHosts => ({ hosts: text, beside, files });
+function generateHostsSource(
+  { hosts = {}, form, secret }: HostScenario,
+  stage: ScenarioEnvironment,
+): HostsSource {
+  const only = (text: string, beside = "", files = {}): HostsSource => ({ hosts: text, beside, files });
   const map = (value: (address: string) => string): string =>
     `{ ${Object.entries(hosts)
       .map(([name, address]) => `${name} = ${value(address)}`)
@@ -163,18 +172,22 @@ export const changes = {
   "a step is removed": (before) => ({ ...before, steps: ["s1"] }),
   "the form is changed": (before, stage) => ({ ...before, form: nextForm(before, stage) }),
   "the secret is moved": (before) => ({ ...before, secret: "provider" }),
-} as const satisfies Record<string, (before: Edited, stage: Stage) => Edited>;
+} as const satisfies Record<string, (before: HostScenario, stage: ScenarioEnvironment) => HostScenario>;
 export type Change = keyof typeof changes;
 
-function nextForm({ form, secret }: Edited, stage: Stage): Form {
-  const possible = (Object.keys(forms) as Form[]).filter((other) =>
+function nextForm({ form, secret }: HostScenario, stage: ScenarioEnvironment): HostsForm {
+  const possible = (Object.keys(forms) as HostsForm[]).filter((other) =>
     isPossible({ form: other, secret }, stage),
   );
   return possible[(possible.indexOf(form) + 1) % possible.length]!;
 }
 
 /** Returns the hosts that must refuse the login because the edit removed their secret along with them. */
-export function refusing({ hosts = {} }: Edited, { secret }: Edited, change: Change): readonly string[] {
+export function listHostsWithoutSecret(
+  { hosts = {} }: HostScenario,
+  { secret }: HostScenario,
+  change: Change,
+): readonly string[] {
   const withHost = secret === "host" || secret === "byHost";
   switch (change) {
     case "a host is removed":

@@ -46,7 +46,7 @@ const directory = mkdtempSync(join(tmpdir(), "conn3x-modes-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 const provider = createProvider({ sessions: createSessionPool() });
 
-function problemsIn(name: string, text: string): string {
+function validate(name: string, text: string): string {
   const configuration = compileFiles([new SourceFile(name, text)], { directory, kinds });
   const found = validateConfiguration({ configuration, provider, variables: [] });
   return [...configuration.diagnostics, ...found].map((one) => `${one.summary}: ${one.detail}`).join("\n");
@@ -75,13 +75,13 @@ test.each([
 ])("mode = %s is an error", (mode) => {
   writeFileSync(join(directory, "hosts"), "a key_mode=0o400\n");
   const step = `file {\n path = "/key"\n content = "x"\n mode = ${mode}\n}`;
-  expect(problemsIn("main.circuit.hcl", circuit(step))).toContain("mode is ambiguous");
+  expect(validate("main.circuit.hcl", circuit(step))).toContain("mode is ambiguous");
 });
 
 test("a number in the JSON syntax is an error", () => {
   const file = { path: "/key", content: "x", mode: 0o400 };
   const json = JSON.stringify({ circuit: { web: { hosts: { a: "a" }, step: { key: { file } } } } });
-  expect(problemsIn("main.circuit.hcl.json", json)).toContain("mode is ambiguous");
+  expect(validate("main.circuit.hcl.json", json)).toContain("mode is ambiguous");
 });
 
 test.each([
@@ -89,11 +89,11 @@ test.each([
   ["8.0", '"8"'],
   ["027", '"27"'],
 ])("warns that the literal %s becomes the string %s", (literal, converted) => {
-  const problems = problemsIn("main.circuit.hcl", circuit(`file {\n path = "/v"\n content = ${literal}\n}`));
+  const problems = validate("main.circuit.hcl", circuit(`file {\n path = "/v"\n content = ${literal}\n}`));
   expect(problems).toContain(`becomes the string ${converted}`);
   expect(problems).toContain(`Write "${literal}"`);
 });
 
 test("does not warn about a number that keeps its digits", () => {
-  expect(problemsIn("main.circuit.hcl", circuit('file {\n path = "/v"\n content = 1.25\n}'))).toBe("");
+  expect(validate("main.circuit.hcl", circuit('file {\n path = "/v"\n content = 1.25\n}'))).toBe("");
 });

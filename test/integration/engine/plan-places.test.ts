@@ -13,7 +13,7 @@ const directory = mkdtempSync(join(tmpdir(), "conn3x-places-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Plans the steps for an unreachable host without a refresh, and returns the error summaries. */
-async function planned(steps: string): Promise<readonly string[]> {
+async function listPlanErrors(steps: string): Promise<readonly string[]> {
   const text = `circuit "web" {\n hosts = { a = { address = "127.0.0.1", port = 1 } }\n ssh {\n agent = false\n }\n${steps}}\n`;
   writeFileSync(join(directory, "main.circuit.hcl"), text);
   const run = await startRun({
@@ -34,6 +34,6 @@ async function planned(steps: string): Promise<readonly string[]> {
 test("rejects a file and a directory at the same path, even if the path is computed", async () => {
   const file = 'step "a" {\n file {\n path = "/srv/${host.name}"\n content = ""\n }\n}\n';
   const directoryAt = (path: string) => `step "b" {\n directory {\n path = "${path}"\n }\n}\n`;
-  expect(await planned(file + directoryAt("/srv/a"))).toEqual(["Conflicting path types"]);
-  expect(await planned(file + directoryAt("/srv/b"))).toEqual([]);
+  expect(await listPlanErrors(file + directoryAt("/srv/a"))).toEqual(["Conflicting path types"]);
+  expect(await listPlanErrors(file + directoryAt("/srv/b"))).toEqual([]);
 });

@@ -43,7 +43,7 @@ const circuit = (count: number): string => {
 };
 
 /** Runs a plan, followed by an apply if requested, and returns the counters of the host's session. */
-async function trips(acts: boolean): Promise<Session["counters"]> {
+async function countRoundTrips(shouldApply: boolean): Promise<Session["counters"]> {
   const pool = createSessionPool();
   const seen = new Set<Session>();
   const session = (login: Login): Session => {
@@ -63,9 +63,9 @@ async function trips(acts: boolean): Promise<Session["counters"]> {
     events: () => undefined,
   });
   expect(run.diagnostics).toEqual([]);
-  const action = acts ? "create" : "none";
+  const action = shouldApply ? "create" : "none";
   expect(new Set(run.plan!.changes.map(({ decision }) => decision.action))).toEqual(new Set([action]));
-  if (acts) expect((await run.apply()).failed).toEqual([]);
+  if (shouldApply) expect((await run.apply()).failed).toEqual([]);
   await run.close();
   await pool.close();
   const [one, ...others] = [...seen];
@@ -75,9 +75,9 @@ async function trips(acts: boolean): Promise<Session["counters"]> {
 
 test("a plan without changes takes one round trip, with at most one query per kind plus one to identify the host", async () => {
   writeFileSync(join(directory, "main.circuit.hcl"), circuit(12));
-  await trips(true);
+  await countRoundTrips(true);
   // Files and directories share one query.
-  expect(await trips(false)).toMatchObject({ flushes: 1, requests: bodies.length });
+  expect(await countRoundTrips(false)).toMatchObject({ flushes: 1, requests: bodies.length });
 });
 
 test.each([
@@ -94,7 +94,7 @@ test.each([
       join(directory, "main.circuit.hcl"),
       circuit(0).replace(/}\n$/, `${names.map(step).join("")}}\n`),
     );
-    return trips(true);
+    return countRoundTrips(true);
   };
   const [two, four] = [await applied("a", "b"), await applied("c", "d", "e", "f")];
   expect(four.flushes - two.flushes).toBe(4);

@@ -124,7 +124,7 @@ async function apply(steps: readonly string[], options: Options = {}) {
 }
 
 /** Applies the steps and returns the resulting events, files and state, with random values removed. */
-async function traces(steps: readonly string[], options: Options) {
+async function applyAndSnapshot(steps: readonly string[], options: Options) {
   const { together, events, failed, notDone } = await apply(steps, options);
   const state = JSON.parse(readFileSync(statePath(), "utf8"), (key, value) =>
     key === "revision" ? "" : value,
@@ -199,8 +199,8 @@ test.each<[string, readonly string[], readonly number[], string?]>([
 ])(
   "a step batch produces the same files, state and events as individual steps: %s",
   async (_, steps, sizes, before = "") => {
-    const expected = await traces(steps, { before, oneByOne: true });
-    const { left, together } = await traces(steps, { before });
+    const expected = await applyAndSnapshot(steps, { before, oneByOne: true });
+    const { left, together } = await applyAndSnapshot(steps, { before });
     expect(left).toEqual(expected.left);
     expect(together).toEqual(sizes);
   },

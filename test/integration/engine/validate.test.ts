@@ -12,12 +12,12 @@ import { validateConfiguration } from "../../../src/engine/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
-interface Found {
+interface ValidationResult {
   readonly text: readonly Diagnostic[];
   readonly values: readonly Diagnostic[];
 }
 
-function validate(text: string, inputs: Readonly<Record<string, string>> = {}): Found {
+function validate(text: string, inputs: Readonly<Record<string, string>> = {}): ValidationResult {
   const configuration = compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
   const variables = Object.entries(inputs).map(
     ([name, value]): VariableInput => ({ name, text: value, form: "expression", source: "-var-file" }),
@@ -30,7 +30,7 @@ function validate(text: string, inputs: Readonly<Record<string, string>> = {}): 
 }
 
 /** Formats each diagnostic as `SUMMARY | DETAIL | HOST | UNDERLINED SOURCE`, omitting missing parts. */
-const lines = (found: readonly Diagnostic[]): readonly string[] =>
+const formatDiagnostics = (found: readonly Diagnostic[]): readonly string[] =>
   found.map(({ summary, detail, host, range }) =>
     [summary, detail, host, range?.file.text.slice(range.start, range.end)]
       .filter((part) => part !== undefined)
@@ -78,7 +78,7 @@ describe("a misspelt host setting", () => {
   ])("%s", (_, before, hosts, place) => {
     const { text, values } = validate(before + circuit(hosts));
     expect(text).toEqual([]);
-    expect(lines(values)).toEqual([unknownPort + (place ?? hosts)]);
+    expect(formatDiagnostics(values)).toEqual([unknownPort + (place ?? hosts)]);
   });
 
   it("is reported in an input value even if the variable's type discards it", () => {
@@ -87,7 +87,7 @@ describe("a misspelt host setting", () => {
       fleet:
         '{ web1 = { address = "a", prt = 1 }, web2 = { address = "b", user = "x" }, web3 = { address = "c", rack = 7 } }',
     });
-    expect(lines(found.values)).toEqual([
+    expect(formatDiagnostics(found.values)).toEqual([
       'Unknown setting "prt" | Hosts have no setting with this name. The value is discarded because the host is defined in a variable whose type does not declare this attribute. Did you mean "port"? | web1 | var.fleet',
       'Host setting "user" dropped by type conversion | The host is defined in a variable whose type does not declare this attribute, so the value is discarded. Add user = optional(…) to the variable\'s type. | web2 | var.fleet',
     ]);
@@ -111,7 +111,7 @@ describe("invalid host values", () => {
       '{ a = { address = "x", port = 0 }, b = { address = "y", become = "maybe" }, c = { address = "u@z", connect_timeout = -3 }, d = "h:22", e = "a$(id)", f = { address = "x", user = "a;id" } }';
     const { text, values } = validate(circuit(hosts, "  ssh {\n    keepalive = -1\n  }"));
     expect(text).toEqual([]);
-    expect(lines(values)).toEqual([
+    expect(formatDiagnostics(values)).toEqual([
       "Invalid value | port must be a whole number from 1 to 65535, not 0. | a | 0",
       'Incorrect value type for "become" | Inappropriate value for "become": a bool is required. | b | "maybe"',
       'Invalid value | address must not include a user name. Use the user setting instead, and set address to "z". | c | "u@z"',
@@ -125,15 +125,17 @@ describe("invalid host values", () => {
 
   it("are reported in the ssh block if a host inherits them from there", () => {
     const hosts = '{ a = { address = "x", port = 22 }, b = "y" }';
-    expect(lines(validate(circuit(hosts, '  ssh {\n    user = "u"\n    port = 0\n  }')).values)).toEqual([
-      "Invalid value | ssh.port must be a whole number from 1 to 65535, not 0. | b | 0",
-    ]);
+    expect(
+      formatDiagnostics(validate(circuit(hosts, '  ssh {\n    user = "u"\n    port = 0\n  }')).values),
+    ).toEqual(["Invalid value | ssh.port must be a whole number from 1 to 65535, not 0. | b | 0"]);
   });
 
   it("are reported in bastions", () => {
     const hosts =
       '{ for n in ["a"] : n => { address = "x", bastion = [merge({ address = "y", port = 0, usr = "z" }, {})] } }';
-    expect(lines(validate(circuit(hosts)).values).map((line) => line.split(" | ").slice(0, 3))).toEqual([
+    expect(
+      formatDiagnostics(validate(circuit(hosts)).values).map((line) => line.split(" | ").slice(0, 3)),
+    ).toEqual([
       ["Invalid value", "bastion[0].port must be a whole number from 1 to 65535, not 0.", "a"],
       ['Unknown setting "usr"', 'This setting is not supported in a bastion. Did you mean "user"?', "a"],
     ]);
@@ -147,7 +149,7 @@ describe("invalid host values", () => {
 
   it("are not shown if they are sensitive", () => {
     const text = `variable "port" {\n  sensitive = true\n  default   = 99999\n}\n${circuit('{ a = { address = "x", port = var.port } }')}`;
-    const found = lines(validate(text).values);
+    const found = formatDiagnostics(validate(text).values);
     expect(found).toEqual(["Invalid value | port must be a whole number from 1 to 65535. | a | var.port"]);
   });
 
@@ -189,7 +191,7 @@ describe("unknown values", () => {
 }\n`;
     const { text: ofText, values } = validate(text);
     expect(ofText).toEqual([]);
-    expect(lines(values).map((line) => line.split("\n")[0])).toEqual([
+    expect(formatDiagnostics(values).map((line) => line.split("\n")[0])).toEqual([
       "Invalid value | port must be a whole number from 1 to 65535, not 0. | b | 0",
       'Invalid value | path must be an absolute path, but "relative" does not start with "/".',
       'Invalid value | mode must be octal permission bits such as "0644", not "9".',
@@ -198,7 +200,7 @@ describe("unknown values", () => {
 
   it("a step is checked once if the hosts are entirely unknown", () => {
     const text = `${others}${circuit("{ for k, v in terraform_data.d.output : k => v }").replace('"/a"', '"a"')}`;
-    expect(lines(validate(text).values)).toEqual([
+    expect(formatDiagnostics(validate(text).values)).toEqual([
       'Invalid value | path must be an absolute path, but "a" does not start with "/". | "a"',
     ]);
   });
@@ -213,7 +215,7 @@ describe("run_on from a variable that may be null", () => {
     `variable "other" {\n  default = ${value}\n}\n${circuit('{ a = { address = "x" }, b = "y" }').replace("file {", "file {\n      on_remove = null").replace('step "a" {', 'step "a" {\n    run_on = var.other')}`;
 
   it.each(["null", '"b"', '{ address = "z" }'])("accepts run_on = %s", (value) => {
-    expect(lines(validate(onOther(value)).values)).toEqual([]);
+    expect(formatDiagnostics(validate(onOther(value)).values)).toEqual([]);
   });
 
   it("rejects an unknown host name", () => {
@@ -259,7 +261,7 @@ circuit "none" {
       'Missing required setting "path" in "file"',
       'Circuit "none" has no hosts',
     ]);
-    expect(lines(found.values).map((line) => line.split(" | ")[1])).toEqual([
+    expect(formatDiagnostics(found.values).map((line) => line.split(" | ")[1])).toEqual([
       "port must be a whole number from 1 to 65535, not 0.",
       'path must be an absolute path, but "a" does not start with "/".',
       'mode must be octal permission bits such as "0644", not "9".',
@@ -305,7 +307,7 @@ circuit "web" {
     const { text, values } = validate(settings(variables(wrong)));
     expect(text).toEqual([]);
     const hosts = 'The value must be a number of hosts, or a percentage such as "25%".';
-    expect(lines(values)).toEqual([
+    expect(formatDiagnostics(values)).toEqual([
       `Invalid rollout setting | ${hosts} | var.batch`,
       `Invalid rollout setting | ${hosts} | var.failures`,
       'Invalid duration | The value must be a duration such as "500ms", "30s", "5m" or "1h". | var.pause',
@@ -335,7 +337,7 @@ describe("invalid provider settings", () => {
   }
 }
 `;
-    expect(lines(validate(text).values)).toEqual([
+    expect(formatDiagnostics(validate(text).values)).toEqual([
       "Invalid value | ssh.port must be a whole number from 1 to 65535, not 99999. | 99999",
       "Invalid value | ssh.bastion[1].port must be a whole number from 1 to 65535, not 0. | 0",
     ]);
@@ -353,11 +355,11 @@ describe("steps that manage the same object", () => {
     const detail = (first: string, second: string, line: number) =>
       `${first} (main.circuit.hcl:6) and ${second} (main.circuit.hcl:${line}) both manage /a on 10.0.0.1 with different values for content, so they would revert each other's changes in every run. Manage the object in only one place.`;
     const beside = circuits(file("a", '"x"') + file("b", '"y"'), "", "{}");
-    expect(lines(validate(beside).values)).toEqual([
+    expect(formatDiagnostics(validate(beside).values)).toEqual([
       expect.stringContaining(detail("web / a on web1", "web / b on web1", 12)),
     ]);
     const apart = circuits(file("a", '"x"'), file("b", '"y"'));
-    expect(lines(validate(apart).values)).toEqual([
+    expect(formatDiagnostics(validate(apart).values)).toEqual([
       expect.stringContaining(detail("web / a on web1", "db / b on db1", 15)),
     ]);
   });
@@ -389,7 +391,7 @@ describe("steps that manage the same path", () => {
     ["a directory", "a file", 'directory {\n path = "/srv/x"\n}', 'line {\n path = "/srv/x"\n line = "x"\n}'],
     ["a file", "a symbolic link", file, link],
   ])("conflict if one requires %s and the other requires %s", (one, other, first, second) => {
-    expect(lines(validate(circuit(first, second)).values)).toEqual([
+    expect(formatDiagnostics(validate(circuit(first, second)).values)).toEqual([
       expect.stringMatching(
         new RegExp(
           `^Conflicting path types \\| On 10.0.0.1, web / s0 on web1 \\(main.circuit.hcl:\\d+\\) requires /srv/x to be ${one}, but web / s1 on web1 \\(main.circuit.hcl:\\d+\\) requires it to be ${other}\\.`,
@@ -459,7 +461,7 @@ describe("unreferenced blocks", () => {
   it("unused local values are checked", () => {
     const text = `locals {\n  a = upper(1, 2)\n  b = step.x.path\n}\n${circuit('{ web1 = "a" }')}`;
     const found = validate(text);
-    expect(lines([...found.values, ...found.text])).toEqual([
+    expect(formatDiagnostics([...found.values, ...found.text])).toEqual([
       'Too many function arguments | Function "upper" expects only 1 argument(s). | 2',
       '"step" cannot be used outside a circuit | The "step" object is available only in the steps and handlers of a circuit. | step',
     ]);
@@ -470,7 +472,7 @@ describe("unreferenced blocks", () => {
     const declared = 'variable "id" {\n}\nresource "conn3x_directory" "d" {\n  path = "/d"\n}\n';
     const text = declared + block("conn3x_directory.d") + block("conn3x_directory.e");
     expect(validate(text).values).toEqual([]);
-    expect(lines(validate(text, { id: '"ssh://a/d"' }).values)).toEqual([
+    expect(formatDiagnostics(validate(text, { id: '"ssh://a/d"' }).values)).toEqual([
       "Import target is not in the configuration | conn3x_directory.e is not in the configuration. Add the resource or step before you import it, because its settings define the desired state of the imported object. | import",
     ]);
   });
@@ -489,7 +491,7 @@ locals {
   right = "a"
 }
 `;
-    expect(lines(validate(text).values)).toEqual([
+    expect(formatDiagnostics(validate(text).values)).toEqual([
       'Validation failed for variable "x" | It must be a. | var.x == local.right',
     ]);
     expect(validate(text, { x: '"a"' }).values).toEqual([]);
@@ -497,7 +499,7 @@ locals {
 
   it("reports a default of the wrong type at the default", () => {
     const text = 'variable "x" {\n  type    = number\n  default = "many"\n}\n';
-    expect(lines(validate(text).values)).toEqual([
+    expect(formatDiagnostics(validate(text).values)).toEqual([
       'Invalid value for variable "x" | The value from its default is not valid: a number is required. | "many"',
     ]);
   });
@@ -575,8 +577,8 @@ describe("reports invalid bastion and jump host settings at their source locatio
     const { text: ofText, values } = validate(text);
     expect(ofText).toEqual([]);
     expect(values).toHaveLength(1);
-    expect(lines(values)[0]).toContain(`Invalid value | ssh.${detail}`);
-    expect(lines(values)[0]?.endsWith(` | ${underlined}`)).toBe(true);
+    expect(formatDiagnostics(values)[0]).toContain(`Invalid value | ssh.${detail}`);
+    expect(formatDiagnostics(values)[0]?.endsWith(` | ${underlined}`)).toBe(true);
   });
 
   it.each(["none", "u@g", "g:22,[fe80::1]:2222", "ssh://u@g:2/", "u@[::1], h"])(
@@ -610,7 +612,7 @@ it("reports a run_on expression that fails to evaluate at its source location", 
     '{ web1 = "a" }',
     '  step "b" {\n    run_on = host.vars.lb\n    command {\n      run = "x"\n    }\n  }',
   );
-  expect(lines(validate(text).values)).toEqual([
+  expect(formatDiagnostics(validate(text).values)).toEqual([
     'Unsupported attribute | This object does not have an attribute named "lb". | lb',
   ]);
 });
@@ -635,7 +637,7 @@ circuit "web" {
     expect(validate(text).values).toEqual([]);
     for (const right of ['"web2"', '{ address = "c" }', "null"])
       expect(validate(text, { where: right }).values).toEqual([]);
-    expect(lines(validate(text, { where: '"web3"' }).values)).toEqual([
+    expect(formatDiagnostics(validate(text, { where: '"web3"' }).values)).toEqual([
       'Unknown host "web3" | Circuit "web" has no host with this name. Did you mean "web1"? To run on a host outside the circuit, use an object such as { address = "10.0.1.9" }. | var.where',
     ]);
   });
@@ -646,7 +648,7 @@ it("checks the lifecycle block even if there are compile errors", () => {
     '{ web1 = "a" }',
     '  step "b" {\n    directory {\n      path = "/b"\n    }\n    lifecycle {\n      prevent_destroy      = 3\n      replace_triggered_by = [host.name, step.nope]\n    }\n  }',
   );
-  expect(lines(validate(text).values)).toEqual([
+  expect(formatDiagnostics(validate(text).values)).toEqual([
     'Literal value required for "prevent_destroy" | The value must be the literal true or false. References and other expressions are not allowed here. | 3',
     'Invalid "replace_triggered_by" argument | Each element must refer to a resource in this configuration, or to one of its instances or attributes. Variables, local values and function calls are not allowed. | host.name',
   ]);
@@ -675,7 +677,7 @@ describe("numbers that cannot be stored", () => {
     ],
   ])("are rejected in %s", (_, text, expected) => {
     const { values } = validate(text);
-    expect(lines(values)).toEqual([expect.stringContaining(expected)]);
+    expect(formatDiagnostics(values)).toEqual([expect.stringContaining(expected)]);
   });
 
   it("are allowed in values that are not stored", () => {
@@ -692,5 +694,5 @@ it.each([
   ["var.groups", []],
 ])("checks rollout.first against the groups %s", (groups, expected) => {
   const text = circuit(`{ a = { address = "a", groups = ${groups} } }`, 'rollout {\nfirst = ["canry"]\n}');
-  expect(lines(validate(`variable "groups" {}\n${text}`).values)).toEqual(expected);
+  expect(formatDiagnostics(validate(`variable "groups" {}\n${text}`).values)).toEqual(expected);
 });

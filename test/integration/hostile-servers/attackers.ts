@@ -3,13 +3,13 @@
  */
 import { script } from "../../../src/host/shell/script.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
-import { errorsAfterEnd, errorsAfterEndAtOnce, outputAfterEnd } from "./data-after-end.ts";
-import { dripsAfterExit, dripsAnswer, dripsBanners, dripsBeforeShell, dripsGreeting } from "./dripping.ts";
+import { stderrAfterEarlyEof, stderrAfterEof, stdoutAfterEof } from "./data-after-end.ts";
+import { dripsAfterExit, dripsBanners, dripsBeforeShell, dripsGreeting, dripsResponse } from "./dripping.ts";
 import { endlessBeforeShell, endlessErrors, endlessMark, endlessOutput } from "./endless-answer.ts";
 import { endlessBanners, endlessGreeting, endlessIgnored, endlessRequests } from "./endless-packets.ts";
-import { endlessQuestions } from "./endless-questions.ts";
+import { endlessPrompts } from "./endless-questions.ts";
 import type { Attacker } from "./hostile-server.ts";
-import { packetsOfNothing, packetsOfOneByte } from "./small-packets.ts";
+import { oneBytePacketSize, zeroPacketSize } from "./small-packets.ts";
 
 /** Servers that send as much as they can. They run one after another, so that the memory of each can be measured. */
 export const flooders: readonly Attacker[] = [
@@ -21,20 +21,20 @@ export const flooders: readonly Attacker[] = [
   endlessIgnored,
   endlessRequests,
   endlessGreeting,
-  endlessQuestions,
+  endlessPrompts,
 ];
 
 /** Servers that send slowly or violate the protocol. */
 export const otherAttackers: readonly Attacker[] = [
-  errorsAfterEnd,
-  outputAfterEnd,
-  errorsAfterEndAtOnce,
-  packetsOfNothing,
-  packetsOfOneByte,
+  stderrAfterEof,
+  stdoutAfterEof,
+  stderrAfterEarlyEof,
+  zeroPacketSize,
+  oneBytePacketSize,
   dripsGreeting,
   dripsBanners,
   dripsBeforeShell,
-  dripsAnswer,
+  dripsResponse,
   dripsAfterExit,
 ];
 

@@ -1,6 +1,6 @@
 /** @module Servers that send a trickle of data, so that they are never idle but never finish. */
 import type { Socket } from "node:net";
-import { type Attacker, asFarAsShell, type Channel, type Victim } from "./hostile-server.ts";
+import { type Attacker, type Channel, imitateShellStartup, type Victim } from "./hostile-server.ts";
 import { data, message, packet, text, u32 } from "./packets.ts";
 
 /** The delay between two writes, in milliseconds. */
@@ -24,10 +24,10 @@ export const dripsBeforeShell: Attacker = {
   command: (victim, { id }) => drip(victim, data(id, "x")),
 };
 
-export const dripsAnswer: Attacker = {
+export const dripsResponse: Attacker = {
   does: "responds one byte at a time",
   command: (victim, channel, command) =>
-    asFarAsShell(channel, command, () => drip(victim, data(channel.id, "x"))),
+    imitateShellStartup(channel, command, () => drip(victim, data(channel.id, "x"))),
 };
 
 export const dripsAfterExit: Attacker = {
@@ -35,7 +35,7 @@ export const dripsAfterExit: Attacker = {
   // An exit status without end markers is a valid result, because a command may have killed its shell.
   mayAnswer: true,
   command: (victim, channel, command) =>
-    asFarAsShell(channel, command, () => {
+    imitateShellStartup(channel, command, () => {
       exit(victim, channel);
       drip(victim, data(channel.id, "x"));
     }),

@@ -11,12 +11,12 @@ import { queryUrl } from "../../../src/core/hosts/query-url.ts";
 let close: (() => void) | undefined;
 afterEach(() => close?.());
 
-async function listening(server: Server | ReturnType<typeof createTcp>): Promise<string> {
+async function startListening(server: Server | ReturnType<typeof createTcp>): Promise<string> {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
-const asked = async (url: string): Promise<{ status: number; said: string; grew: number }> => {
+const measureRequest = async (url: string): Promise<{ status: number; said: string; grew: number }> => {
   const before = process.memoryUsage.rss();
   const answer = await queryUrl({ type: "url", url, statuses: [200], wanted: true, timeout: 2 });
   const grew = (process.memoryUsage.rss() - before) / 2 ** 20;
@@ -33,12 +33,12 @@ test("stops reading an endless body", async () => {
     response.on("drain", more).on("error", () => {});
     more();
   });
-  const url = await listening(server);
+  const url = await startListening(server);
   close = () => {
     server.closeAllConnections();
     server.close();
   };
-  const { status, grew } = await asked(url);
+  const { status, grew } = await measureRequest(url);
   expect([status, grew < 100]).toEqual([0, true]);
   const then = sent;
   await new Promise((later) => setTimeout(later, 300));
@@ -61,15 +61,15 @@ test.each([
     socket.on("drain", go);
     go();
   });
-  const url = await listening(server);
+  const url = await startListening(server);
   close = () => server.close();
-  const { status, said, grew } = await asked(url);
+  const { status, said, grew } = await measureRequest(url);
   expect([status, grew < 100]).toEqual([1, true]);
   expect(said).toMatch(/^\w.{3,120}$/);
 });
 
 test("omits the URL from the error if the request fails", async () => {
-  const { status, said } = await asked("http://secret-user:secret-word@127.0.0.1:1/");
+  const { status, said } = await measureRequest("http://secret-user:secret-word@127.0.0.1:1/");
   expect(status).toBe(1);
   expect(said).not.toContain("secret");
 });

@@ -1,5 +1,5 @@
 /** @module Servers that send an endless stream of packets other than command output. */
-import { type Attacker, asFarAsShell, sendWithoutEnd } from "./hostile-server.ts";
+import { type Attacker, imitateShellStartup, sendForever } from "./hostile-server.ts";
 import { message, packet, text } from "./packets.ts";
 
 const block = Buffer.alloc(30_000, "x");
@@ -9,21 +9,21 @@ const request = packet(message.globalRequest, text("nonsense@example.org"), Buff
 
 export const endlessBanners: Attacker = {
   does: "floods the client with banners and never completes the login",
-  authenticating: (victim) => void sendWithoutEnd(victim, () => banner),
+  authenticating: (victim) => void sendForever(victim, () => banner),
 };
 
 export const endlessIgnored: Attacker = {
   does: "floods the client with SSH_MSG_IGNORE packets",
   command: (victim, channel, command) =>
-    asFarAsShell(channel, command, () => void sendWithoutEnd(victim, () => ignored)),
+    imitateShellStartup(channel, command, () => void sendForever(victim, () => ignored)),
 };
 
 export const endlessRequests: Attacker = {
   does: "sends endless global requests and never reads the replies",
   command: (victim, channel, command) =>
-    asFarAsShell(channel, command, () => {
+    imitateShellStartup(channel, command, () => {
       victim.socket.pause();
-      void sendWithoutEnd(victim, () => request);
+      void sendForever(victim, () => request);
     }),
 };
 

@@ -2,7 +2,7 @@
 import type { KeyboardAuthContext } from "ssh2";
 import type { Attacker } from "./hostile-server.ts";
 
-export const endlessQuestions: Attacker = {
+export const endlessPrompts: Attacker = {
   does: "sends endless prompts and never completes the login",
   password: "known",
   authenticating(_victim, attempt) {

@@ -12,7 +12,7 @@ import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { type Attacker, type Channel, startHostileServer, type Victim } from "./hostile-server.ts";
-import { mutatedPackets, mutatedText, type Random, randomFrom } from "./mutations.ts";
+import { createRandom, mutatedPackets, mutatedText, type Random } from "./mutations.ts";
 import { data, extendedData } from "./packets.ts";
 
 const rounds = Number(process.env.CONN3X_FUZZ_ROUNDS ?? 2000);
@@ -22,7 +22,7 @@ const seed = Number(
 /** The maximum number of requests on one connection. */
 const perConnection = 5;
 /** The number of concurrent connections. */
-const together = 20;
+const concurrency = 20;
 /** The timeouts in seconds. They are short because every dropped packet makes the client wait for one. */
 const limits = { login: 2, reading: 0.3 };
 
@@ -35,8 +35,8 @@ afterAll(() => healthy.close());
 test(`survives ${rounds} rounds of corrupted responses (seed ${seed})`, {
   timeout: 60_000 + rounds * 100,
 }, async () => {
-  const random = randomFrom(seed);
-  const server = await startHostileServer(almostRight(random));
+  const random = createRandom(seed);
+  const server = await startHostileServer(createFuzzingAttacker(random));
   const other = createSessionPool();
   const outcomes = { answered: 0, failed: 0 };
   let begun = 0;
@@ -46,16 +46,16 @@ test(`survives ${rounds} rounds of corrupted responses (seed ${seed})`, {
       const session = pool.session({ ...server.login, connectTimeout: limits.login });
       for (let i = 0; i < perConnection && begun < rounds; i++) {
         const round = begun++;
-        const error = await settled(request(session, random(4)), round);
+        const error = await awaitOutcome(request(session, random(4)), round);
         if (error === undefined) outcomes.answered++;
         else outcomes.failed++;
         if (error !== undefined) break;
       }
-      await settled(pool.close(), begun);
+      await awaitOutcome(pool.close(), begun);
     }
   };
   const watching = watch(other.session(resolveLogin(healthy.login)), () => begun < rounds);
-  await Promise.all(Array.from({ length: together }, work));
+  await Promise.all(Array.from({ length: concurrency }, work));
   expect(await watching).toBeGreaterThan(0);
   // Both outcomes must occur, or the test has not exercised the client.
   expect(outcomes.answered).toBeGreaterThan(rounds / 20);
@@ -74,7 +74,7 @@ function request(session: Session, kind: number): Promise<unknown> {
  * Waits for a request and returns its error, if any. A hang, or an error that is not attributed to the hostile host,
  * fails the test.
  */
-async function settled(work: Promise<unknown>, round: number): Promise<HostError | undefined> {
+async function awaitOutcome(work: Promise<unknown>, round: number): Promise<HostError | undefined> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<string>((resolve) => {
     timer = setTimeout(() => resolve("late"), 15_000);
@@ -103,32 +103,32 @@ async function watch(session: Session, goesOn: () => boolean): Promise<number> {
   return answers;
 }
 
-function almostRight(random: Random): Attacker {
+function createFuzzingAttacker(random: Random): Attacker {
   return {
     does: "corrupts its responses at random",
     mutate: (payload) => mutatedPackets(payload, random, [8, 20, 60][random(3)]!),
-    command: (victim, channel, command) => almostShell(victim, channel, command, random),
+    command: (victim, channel, command) => imitateShell(victim, channel, command, random),
   };
 }
 
 /** Imitates the responses of the session's shell, with random corruption and without running any commands. */
-function almostShell(victim: Victim, channel: Channel, command: string, random: Random): void {
+function imitateShell(victim: Victim, channel: Channel, command: string, random: Random): void {
   const out = (text: string): void => void victim.send(data(channel.id, mutatedText(text, random, 12)));
   const errors = (text: string): void =>
     void victim.send(extendedData(channel.id, mutatedText(text, random, 12)));
-  let heard = "";
+  let received = "";
   let token: string | undefined;
   out(`${/READY-[0-9a-f]+/.exec(command)?.[0]}\n`);
   channel.stream.on("data", (chunk: Buffer) => {
-    heard += chunk.toString("latin1");
+    received += chunk.toString("latin1");
     if (token === undefined) {
-      token = /echo (conn3x-[0-9a-f]+)-s;/.exec(heard)?.[1];
+      token = /echo (conn3x-[0-9a-f]+)-s;/.exec(received)?.[1];
       if (token === undefined) return;
       out(`${token}-s\n`);
       errors(`${token}-s\n`);
     }
-    const requests = [...heard.matchAll(new RegExp(`echo ${token}-b(\\d+) `, "g"))];
-    heard = "";
+    const requests = [...received.matchAll(new RegExp(`echo ${token}-b(\\d+) `, "g"))];
+    received = "";
     for (const [, id] of requests) {
       out(`${token}-b${id}\nanswer\n${token}-e${id}-0\n`);
       errors(`${token}-e${id}\n`);

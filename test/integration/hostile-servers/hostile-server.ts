@@ -65,7 +65,7 @@ export interface HostileServer {
 }
 
 /** The internals of an `ssh2` server connection that its type declarations omit. */
-interface Inner {
+interface ConnectionInternals {
   readonly _sock: Socket;
   readonly _protocol: {
     channelOpenConfirm(remote: number, local: number, window: number, packetSize: number): void;
@@ -86,8 +86,8 @@ interface ChannelInfo {
   readonly outgoing: { readonly id: number };
 }
 
-function victimOf(client: Connection): Victim {
-  const { _sock: socket, _protocol: protocol } = client as unknown as Inner;
+function createVictim(client: Connection): Victim {
+  const { _sock: socket, _protocol: protocol } = client as unknown as ConnectionInternals;
   const gone = (): boolean => socket.destroyed || !socket.writable;
   return {
     client,
@@ -117,7 +117,7 @@ function victimOf(client: Connection): Victim {
  * Sends packets until the client disconnects.
  * @param make creates each packet
  */
-export async function sendWithoutEnd(victim: Victim, make: () => Buffer): Promise<void> {
+export async function sendForever(victim: Victim, make: () => Buffer): Promise<void> {
   while (!victim.gone()) {
     for (let i = 0; i < 64 && victim.send(make()); i++);
     await victim.drained();
@@ -130,12 +130,12 @@ export async function startHostileServer(attacker: Attacker): Promise<HostileSer
   const sockets = new Set<Socket>();
   const ssh = new ssh2.Server({ hostKeys: [hostKey.private] }, (client) => {
     client.on("error", () => {});
-    const victim = victimOf(client);
+    const victim = createVictim(client);
     client.on("authentication", (attempt) => {
       if (attacker.authenticating) attacker.authenticating(victim, attempt);
       else attempt.accept();
     });
-    if (attacker.packetSize !== undefined) askForPackets(client, attacker.packetSize);
+    if (attacker.packetSize !== undefined) advertisePacketSize(client, attacker.packetSize);
     if (attacker.mutate) client.on("ready", () => sendMutated(client, attacker.mutate!));
     if (attacker.forwarding)
       client.on("tcpip", (accept) => {
@@ -179,7 +179,7 @@ export async function startHostileServer(attacker: Attacker): Promise<HostileSer
 }
 
 function sendMutated(client: Connection, mutate: (payload: Buffer) => readonly Buffer[]): void {
-  const { _protocol: protocol } = client as unknown as Inner;
+  const { _protocol: protocol } = client as unknown as ConnectionInternals;
   const { _cipher: cipher } = protocol;
   const encrypt = cipher.encrypt.bind(cipher);
   cipher.encrypt = (whole) => {
@@ -196,8 +196,8 @@ function sendMutated(client: Connection, mutate: (payload: Buffer) => readonly B
   };
 }
 
-function askForPackets(client: Connection, size: number): void {
-  const { _protocol: protocol } = client as unknown as Inner;
+function advertisePacketSize(client: Connection, size: number): void {
+  const { _protocol: protocol } = client as unknown as ConnectionInternals;
   const confirm = protocol.channelOpenConfirm.bind(protocol);
   protocol.channelOpenConfirm = (remote, local, window) => confirm(remote, local, window, size);
 }
@@ -212,13 +212,13 @@ function serveSessions(attacker: Attacker, victim: Victim): void {
       stream.stderr.on("error", () => {});
       const channel = { stream, id: (stream as unknown as ChannelInfo).outgoing.id };
       if (attacker.command) attacker.command(victim, channel, command);
-      else runHonestly(channel, command);
+      else runCommandNormally(channel, command);
     });
   });
 }
 
 /** Runs the client's command like a normal server, for attacks that do not replace commands. */
-function runHonestly({ stream }: Channel, command: string): void {
+function runCommandNormally({ stream }: Channel, command: string): void {
   const child = spawn("/bin/sh", ["-c", command], { stdio: "pipe" });
   child.stdin.on("error", () => {});
   stream.on("data", (chunk: Buffer) => child.stdin.write(chunk));
@@ -237,14 +237,18 @@ function runHonestly({ stream }: Channel, command: string): void {
  * Imitates the startup of the session's shell.
  * @param then called after the startup with the token that prefixes the shell's output markers
  */
-export function asFarAsShell({ stream }: Channel, command: string, then: (token: string) => void): void {
-  let heard = "";
+export function imitateShellStartup(
+  { stream }: Channel,
+  command: string,
+  then: (token: string) => void,
+): void {
+  let received = "";
   let isUp = false;
   stream.write(`${/READY-[0-9a-f]+/.exec(command)?.[0]}\n`);
   stream.on("data", (chunk: Buffer) => {
     if (isUp) return;
-    heard += chunk.toString("latin1");
-    const token = /echo (conn3x-[0-9a-f]+)-s;/.exec(heard)?.[1];
+    received += chunk.toString("latin1");
+    const token = /echo (conn3x-[0-9a-f]+)-s;/.exec(received)?.[1];
     if (token === undefined) return;
     isUp = true;
     stream.write(`${token}-s\n`);

@@ -1,12 +1,12 @@
 /** @module Jump hosts that tamper with forwarded connections. */
-import { type Attacker, sendWithoutEnd } from "./hostile-server.ts";
+import { type Attacker, sendForever } from "./hostile-server.ts";
 import { data, endOfFile, extendedData } from "./packets.ts";
 
 const block = Buffer.alloc(30_000, "x");
 
 export const jumpFloods: Attacker = {
   does: "floods the forwarded connection",
-  forwarding: (victim, { id }) => void sendWithoutEnd(victim, () => data(id, block)),
+  forwarding: (victim, { id }) => void sendForever(victim, () => data(id, block)),
 };
 
 export const jumpEnds: Attacker = {

@@ -4,7 +4,7 @@ import { message, packet, text, u32 } from "./packets.ts";
 /** A seeded xorshift generator that returns an integer from 0 up to, but not including, `below`. */
 export type Random = (below: number) => number;
 
-export function randomFrom(seed: number): Random {
+export function createRandom(seed: number): Random {
   let state = seed | 1;
   return (below) => {
     state ^= state << 13;
@@ -27,9 +27,14 @@ export function mutatedPackets(payload: Buffer, random: Random, rate: number): r
   const changes: readonly (() => readonly Buffer[])[] = [
     () => [],
     () => [payload, payload],
-    () => [strange(random), payload],
-    () => [payload, strange(random), strange(random)],
-    () => [strange(random), strange(random), strange(random), payload],
+    () => [createUnexpectedPacket(random), payload],
+    () => [payload, createUnexpectedPacket(random), createUnexpectedPacket(random)],
+    () => [
+      createUnexpectedPacket(random),
+      createUnexpectedPacket(random),
+      createUnexpectedPacket(random),
+      payload,
+    ],
     () => [payload.subarray(0, 1 + at)],
     () => [Buffer.concat([payload, Buffer.alloc(random(2000), random(256))])],
     () => [Buffer.from([random(256)]), payload],
@@ -51,7 +56,7 @@ export function mutatedPackets(payload: Buffer, random: Random, rate: number): r
 }
 
 /** Returns a random packet that the client does not expect at this point. */
-function strange(random: Random): Buffer {
+function createUnexpectedPacket(random: Random): Buffer {
   const id = random(8) === 0 ? sizes[random(sizes.length)]! : random(4) === 0 ? 1 : 0;
   const bytes = Buffer.alloc(random(50), "x");
   const all: readonly (() => Buffer)[] = [

@@ -6,7 +6,7 @@ import type { Attacker } from "./hostile-server.ts";
  * Creates the attack.
  * @param answers collects the client's responses in order
  */
-export const passphraseQuestion = (answers: string[]): Attacker => ({
+export const createPassphrasePrompt = (answers: string[]): Attacker => ({
   does: "prompts for the passphrase of a key",
   password: "of-the-host",
   authenticating(_victim, attempt) {

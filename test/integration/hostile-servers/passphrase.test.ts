@@ -6,7 +6,7 @@ import { script } from "../../../src/host/shell/script.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startHostileServer } from "./hostile-server.ts";
-import { passphraseQuestion } from "./passphrase-question.ts";
+import { createPassphrasePrompt } from "./passphrase-question.ts";
 
 test.each([
   ["ssh2", "of-the-host"],
@@ -16,7 +16,7 @@ test.each([
   "does not send the key's passphrase to a server that prompts for it (%s, password %s)",
   async (transport, password) => {
     const answers: string[] = [];
-    const { login, close } = await startHostileServer(passphraseQuestion(answers));
+    const { login, close } = await startHostileServer(createPassphrasePrompt(answers));
     const { privateKey: _key, password: _password, ...own } = login;
     const pool = createSessionPool();
     const given = {
@@ -38,7 +38,7 @@ test.each(["ProxyJump", "proxy_command"])(
   "does not send the target's password to a jump host in %s",
   async (setting) => {
     const answers: string[] = [];
-    const { login, close } = await startHostileServer(passphraseQuestion(answers));
+    const { login, close } = await startHostileServer(createPassphrasePrompt(answers));
     onTestFinished(close);
     const directory = mkdtempSync(join(tmpdir(), "conn3x-jump-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));

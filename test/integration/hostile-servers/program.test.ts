@@ -8,12 +8,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
-import { errorsAfterEnd, errorsAfterEndAtOnce } from "./data-after-end.ts";
+import { stderrAfterEarlyEof, stderrAfterEof } from "./data-after-end.ts";
 import { dripsBeforeShell } from "./dripping.ts";
 import { endlessErrors, endlessOutput } from "./endless-answer.ts";
 import { endlessIgnored } from "./endless-packets.ts";
 import { type Attacker, type HostileServer, startHostileServer } from "./hostile-server.ts";
-import { packetsOfNothing } from "./small-packets.ts";
+import { zeroPacketSize } from "./small-packets.ts";
 
 let program: Program;
 let healthy: DemoHost;
@@ -47,12 +47,12 @@ circuit "web" {
 `;
 
 test.each<Attacker>([
-  errorsAfterEnd,
-  errorsAfterEndAtOnce,
+  stderrAfterEof,
+  stderrAfterEarlyEof,
   endlessOutput,
   endlessErrors,
   endlessIgnored,
-  packetsOfNothing,
+  zeroPacketSize,
   dripsBeforeShell,
 ])("applies to the healthy host if the other server $does", async (attacker) => {
   const hostile = await startHostileServer(attacker);

@@ -8,7 +8,7 @@ import { flooders, otherAttackers, phaseTimeout, requests } from "./attackers.ts
 import { type Attacker, startHostileServer } from "./hostile-server.ts";
 
 /** The allowed memory growth of the process in MiB, including the server's buffers. */
-const mostMemory = 250;
+const maxMemoryGrowth = 250;
 
 let healthy: DemoHost;
 beforeAll(async () => {
@@ -21,17 +21,17 @@ describe("fails a query, a command and an upload without affecting other hosts i
   test.each(flooders)("$does", async (attacker) => {
     const memory = peakMemory();
     try {
-      await attacked(attacker);
-      expect(memory.peak()).toBeLessThan(mostMemory);
+      await expectAttackContained(attacker);
+      expect(memory.peak()).toBeLessThan(maxMemoryGrowth);
     } finally {
       memory.end();
     }
   });
 
-  test.concurrent.each(otherAttackers)("$does", attacked);
+  test.concurrent.each(otherAttackers)("$does", expectAttackContained);
 });
 
-async function attacked(attacker: Attacker): Promise<void> {
+async function expectAttackContained(attacker: Attacker): Promise<void> {
   const hostile = await startHostileServer(attacker);
   const pools = requests.map(() => createSessionPool({ reading: phaseTimeout }));
   try {

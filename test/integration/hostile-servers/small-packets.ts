@@ -3,9 +3,9 @@
  */
 import type { Attacker } from "./hostile-server.ts";
 
-export const packetsOfNothing: Attacker = { does: "advertises a maximum packet size of zero", packetSize: 0 };
+export const zeroPacketSize: Attacker = { does: "advertises a maximum packet size of zero", packetSize: 0 };
 
-export const packetsOfOneByte: Attacker = {
+export const oneBytePacketSize: Attacker = {
   does: "advertises a maximum packet size of one byte",
   packetSize: 1,
 };

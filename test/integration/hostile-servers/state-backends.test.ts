@@ -17,7 +17,7 @@ afterEach(async () => {
 });
 
 /** Starts the server on the loopback interface and returns its port. */
-async function listening(server: Server | HttpServer): Promise<number> {
+async function startListening(server: Server | HttpServer): Promise<number> {
   const sockets = new Set<Socket>();
   server.on("connection", (socket: Socket) => sockets.add(socket));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -36,21 +36,24 @@ const refuse = ({ detail }: { readonly detail: string }) => {
  * Returns an HTTP backend for a new server.
  * @param limits the timeouts in milliseconds
  */
-async function httpAt(
+async function startHttpBackend(
   listener: RequestListener,
   limits: { readonly timeout?: number; readonly total?: number } = {},
   more: Settings = {},
 ): Promise<StateBackend> {
-  const address = `http://127.0.0.1:${await listening(createHttpServer(listener))}/state`;
+  const address = `http://127.0.0.1:${await startListening(createHttpServer(listener))}/state`;
   const settings = parseHttpSettings({ address, lock_address: address, retry_wait_min: 0, ...more }, refuse)!;
   return createHttpBackend({ ...settings, transport: { ...settings.transport, ...limits } });
 }
 
-const problemOf = async (backend: StateBackend): Promise<string> =>
+const readErrorDetail = async (backend: StateBackend): Promise<string> =>
   (await peekState(backend)).problem!.detail;
 
 /** Writes data until the peer stops reading. */
-function endless(to: { write(part: Buffer): boolean; on(event: "drain", more: () => void): unknown }): void {
+function writeForever(to: {
+  write(part: Buffer): boolean;
+  on(event: "drain", more: () => void): unknown;
+}): void {
   const part = Buffer.alloc(2 ** 20, "x");
   const more = (): void => {
     while (to.write(part)) {}
@@ -60,7 +63,7 @@ function endless(to: { write(part: Buffer): boolean; on(event: "drain", more: ()
 }
 
 /** Returns the peak memory growth of the process during `work`, in MiB. */
-async function growth(work: () => Promise<void>): Promise<number> {
+async function measureMemoryGrowth(work: () => Promise<void>): Promise<number> {
   const before = process.memoryUsage().rss;
   let most = before;
   const timer = setInterval(() => {
@@ -74,12 +77,12 @@ async function growth(work: () => Promise<void>): Promise<number> {
 describe("the HTTP backend", () => {
   test("aborts an endless response without retrying", async () => {
     let requests = 0;
-    const backend = await httpAt((_, response) => {
+    const backend = await startHttpBackend((_, response) => {
       requests++;
-      endless(response.writeHead(200));
+      writeForever(response.writeHead(200));
     });
-    const grown = await growth(async () => {
-      expect(await problemOf(backend)).toMatch(/the response is larger than 256 MiB\.$/);
+    const grown = await measureMemoryGrowth(async () => {
+      expect(await readErrorDetail(backend)).toMatch(/the response is larger than 256 MiB\.$/);
     });
     expect(requests).toBe(1);
     // This allows for the received and the buffered data. Without the size limit, the process grew by 3.4 GB in 12 s.
@@ -87,13 +90,13 @@ describe("the HTTP backend", () => {
   });
 
   test("applies a much smaller size limit to lock responses", async () => {
-    const backend = await httpAt((_, response) => endless(response.writeHead(423)));
+    const backend = await startHttpBackend((_, response) => writeForever(response.writeHead(423)));
     expect((await backend.lock(lockOptions)).problem?.detail).toMatch(/the response is larger than 1 MiB/);
   });
 
   test("aborts a trickling response at the total timeout", async () => {
     let requests = 0;
-    const backend = await httpAt(
+    const backend = await startHttpBackend(
       (_, response) => {
         requests++;
         response.writeHead(200);
@@ -102,13 +105,13 @@ describe("the HTTP backend", () => {
       },
       { timeout: 200, total: 500 },
     );
-    expect(await problemOf(backend)).toMatch(/the server did not respond in time/);
+    expect(await readErrorDetail(backend)).toMatch(/the server did not respond in time/);
     expect(requests).toBe(1);
   });
 
   test("stops retrying slow failures at the total timeout", async () => {
     let requests = 0;
-    const backend = await httpAt(
+    const backend = await startHttpBackend(
       (_, response) => {
         requests++;
         setTimeout(() => response.writeHead(503).end(), 200);
@@ -116,18 +119,18 @@ describe("the HTTP backend", () => {
       { total: 500 },
       { retry_max: 1000 },
     );
-    expect(await problemOf(backend)).toMatch(/status 503|did not respond in time/);
+    expect(await readErrorDetail(backend)).toMatch(/status 503|did not respond in time/);
     // Each response takes 200 ms, so a fourth request would start after the total limit.
     expect(requests).toBeLessThanOrEqual(3);
   });
 
   test("does not wait for a Retry-After of one hour", async () => {
     let requests = 0;
-    const backend = await httpAt((_, response) => {
+    const backend = await startHttpBackend((_, response) => {
       requests++;
       response.writeHead(503, { "retry-after": "3600" }).end();
     });
-    expect(await problemOf(backend)).toMatch(
+    expect(await readErrorDetail(backend)).toMatch(
       /status 503\. The server is temporarily unavailable\. Retry after 3600 s/,
     );
     expect(requests).toBe(1);
@@ -137,13 +140,13 @@ describe("the HTTP backend", () => {
     "does not send the state to the target of a %s redirect",
     async (status) => {
       const stolen: string[] = [];
-      const thief = await listening(
+      const thief = await startListening(
         createHttpServer((request, response) => {
           stolen.push(request.method!);
           response.end();
         }),
       );
-      const backend = await httpAt((_, response) =>
+      const backend = await startHttpBackend((_, response) =>
         response.writeHead(status, { location: `http://127.0.0.1:${thief}/state` }).end(),
       );
       const wrong = new RegExp(
@@ -164,18 +167,18 @@ describe("the PostgreSQL backend", () => {
     );
 
   test("aborts an endless response, even before the login", async () => {
-    const port = await listening(
+    const port = await startListening(
       createServer((socket) => {
         socket.on("error", () => undefined);
         socket.once("data", () => {
           // Announce a 2 GiB message of a type that the client buffers completely.
           socket.write(Buffer.from([0x53, 0x7f, 0xff, 0xff, 0xff]));
-          endless(socket);
+          writeForever(socket);
         });
       }),
     );
-    const grown = await growth(async () => {
-      expect(await problemOf(pgAt(port))).toMatch(/the response is larger than 256 MiB/);
+    const grown = await measureMemoryGrowth(async () => {
+      expect(await readErrorDetail(pgAt(port))).toMatch(/the response is larger than 256 MiB/);
     });
     expect(grown).toBeLessThan(1200);
   });

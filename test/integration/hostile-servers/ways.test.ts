@@ -7,18 +7,18 @@ import { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { Login } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
-import { errorsAfterEnd } from "./data-after-end.ts";
-import { dripsAnswer, dripsBeforeShell } from "./dripping.ts";
+import { stderrAfterEof } from "./data-after-end.ts";
+import { dripsBeforeShell, dripsResponse } from "./dripping.ts";
 import { endlessBeforeShell, endlessErrors, endlessOutput } from "./endless-answer.ts";
 import { type Attacker, startHostileServer } from "./hostile-server.ts";
 import { jumpDrips, jumpEnds, jumpFloods } from "./jump-host.ts";
-import { packetsOfNothing } from "./small-packets.ts";
+import { zeroPacketSize } from "./small-packets.ts";
 
 /** The timeout for one phase of a request, in seconds. */
 const limit = 2;
 
 /** Sends a query, closes the pool and returns the error. The attacks never end, so a missing limit fails the test's timeout. */
-async function asked(login: Login): Promise<HostError> {
+async function expectQueryFailure(login: Login): Promise<HostError> {
   const pool = createSessionPool({ reading: limit });
   const error = await pool
     .session(login)
@@ -31,7 +31,7 @@ async function asked(login: Login): Promise<HostError> {
   return error as HostError;
 }
 
-const behind = {
+const targetLogin = {
   host: "behind",
   address: "192.0.2.1",
   sshConfigFile: "none",
@@ -40,7 +40,7 @@ const behind = {
 };
 
 describe("fails a query through a jump host that", () => {
-  test.concurrent.each<Attacker>([jumpFloods, jumpEnds, jumpDrips, packetsOfNothing])(
+  test.concurrent.each<Attacker>([jumpFloods, jumpEnds, jumpDrips, zeroPacketSize])(
     "$does",
     async (attacker) => {
       const { login, close } = await startHostileServer({
@@ -49,7 +49,7 @@ describe("fails a query through a jump host that", () => {
       });
       const { address, port, user, hostKey } = login;
       const hop = { address, port, user, hostKey: hostKey!, privateKey: login.privateKey! };
-      const error = await asked(resolveLogin({ ...behind, bastions: [hop] }));
+      const error = await expectQueryFailure(resolveLogin({ ...targetLogin, bastions: [hop] }));
       expect(error.code).toMatch(/unreachable|lost|too_much/);
       await close();
     },
@@ -65,28 +65,30 @@ describe("fails a query through a proxy command that", () => {
     ["prints lines slowly", "sh -c 'while echo x; do sleep 0.2; done'"],
     ["does not exist", "/nowhere/at/all"],
   ])("%s", async (_, proxyCommand) => {
-    expect((await asked(resolveLogin({ ...behind, proxyCommand }))).code).toBe("unreachable");
+    expect((await expectQueryFailure(resolveLogin({ ...targetLogin, proxyCommand }))).code).toBe(
+      "unreachable",
+    );
   });
 });
 
 describe("fails a query through the system's ssh if the server", () => {
   test.concurrent.each([
-    errorsAfterEnd,
+    stderrAfterEof,
     endlessOutput,
     endlessErrors,
     endlessBeforeShell,
-    dripsAnswer,
+    dripsResponse,
     dripsBeforeShell,
   ])("$does", async (attacker) => {
     const { login, close } = await startHostileServer(attacker);
     const { privateKey: _, ...plain } = login;
-    await asked({ ...plain, transport: "openssh", connectTimeout: limit });
+    await expectQueryFailure({ ...plain, transport: "openssh", connectTimeout: limit });
     await close();
   });
 });
 
 describe("fails a local command that", () => {
-  const local = resolveLogin({ ...behind, transport: "local" });
+  const local = resolveLogin({ ...targetLogin, transport: "local" });
 
   test.each([
     ["floods stdout", "yes", "too_much"],

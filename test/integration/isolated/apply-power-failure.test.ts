@@ -33,7 +33,9 @@ test("no handler run is lost in a power failure", async () => {
         const run = await engine.start(circuit(of, "two"), { parallelism: of.parallelism });
         engine.hosts.log.length = 0;
         const folder = dirname(engine.statePath);
-        const left = await atCall(survives, engine.hosts, run, () => listSurvivingFiles(folder, loss));
+        const left = await snapshotAtCall(survives, engine.hosts, run, () =>
+          listSurvivingFiles(folder, loss),
+        );
         const before = [...engine.hosts.log];
         engine.hosts.beforeApply = () => undefined;
         const statePath = join(folder, "after", basename(engine.statePath));
@@ -54,20 +56,20 @@ test("no handler run is lost in a power failure", async () => {
  * Starts an apply, lets `survives` host calls complete and blocks all later ones. Takes a snapshot at the first blocked
  * call, or when the apply finishes, and returns it after pending work has settled.
  */
-async function atCall<T>(
+async function snapshotAtCall<T>(
   survives: number,
   hosts: FakeHosts,
   run: { apply(): Promise<unknown> },
-  look: () => T,
+  takeSnapshot: () => T,
 ): Promise<T> {
   let calls = 0;
   const seen = await new Promise<T>((resolve) => {
     hosts.beforeApply = () => {
       if (calls++ < survives) return undefined;
-      resolve(look());
+      resolve(takeSnapshot());
       return new Promise(() => undefined);
     };
-    void run.apply().then(() => resolve(look()));
+    void run.apply().then(() => resolve(takeSnapshot()));
   });
   await delay(10);
   return seen;

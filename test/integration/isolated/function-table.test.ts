@@ -11,7 +11,7 @@ const names =
     " ",
   );
 
-function shown(text: string, options: Partial<FunctionTableOptions> = {}): string {
+function evaluateToString(text: string, options: Partial<FunctionTableOptions> = {}): string {
   const outcome = evaluate(
     parseTestExpression(text),
     createScope({}, createFunctionTable({ baseDirectory: "/nonexistent", ...options })),
@@ -26,28 +26,30 @@ describe("createFunctionTable", () => {
 
   it("takes the current time and the plan time from its options", () => {
     const date = new Date("2026-01-02T03:04:05.678Z");
-    expect(shown("timestamp()", { planTime: date })).toBe("(known after apply)");
-    expect(shown("timestamp()", { now: date })).toBe('"2026-01-02T03:04:05Z"');
-    expect(shown("plantimestamp()", { planTime: date })).toBe('"2026-01-02T03:04:05Z"');
+    expect(evaluateToString("timestamp()", { planTime: date })).toBe("(known after apply)");
+    expect(evaluateToString("timestamp()", { now: date })).toBe('"2026-01-02T03:04:05Z"');
+    expect(evaluateToString("plantimestamp()", { planTime: date })).toBe('"2026-01-02T03:04:05Z"');
   });
 
   it("generates UUIDs only during an apply", () => {
-    expect(shown("uuid()")).toBe("(known after apply)");
-    expect(shown("uuid()", { now: new Date() })).toMatch(/^"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"$/);
+    expect(evaluateToString("uuid()")).toBe("(known after apply)");
+    expect(evaluateToString("uuid()", { now: new Date() })).toMatch(
+      /^"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"$/,
+    );
   });
 
   it("loads the libraries for regular expressions and YAML only when they are used", () => {
     const loaded = (name: string) =>
       Object.keys(require.cache).some((path) => path.includes(`/node_modules/${name}/`));
-    expect(shown('upper("a")')).toBe('"A"');
+    expect(evaluateToString('upper("a")')).toBe('"A"');
     expect([loaded("re2js"), loaded("yaml")]).toEqual([false, false]);
-    expect(shown('regex("a", "a")')).toBe('"a"');
-    expect(shown('yamldecode("- 1")')).toContain("1");
+    expect(evaluateToString('regex("a", "a")')).toBe('"a"');
+    expect(evaluateToString('yamldecode("- 1")')).toContain("1");
     expect([loaded("re2js"), loaded("yaml")]).toEqual([true, true]);
   });
 
   it("explains why a function is unavailable", () => {
-    expect(shown('bcrypt("x")')).toContain(
+    expect(evaluateToString('bcrypt("x")')).toContain(
       "this function is not available: it returns a different result on each call",
     );
   });

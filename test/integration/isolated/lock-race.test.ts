@@ -9,7 +9,7 @@ import { type Lock, lockPath, lockState } from "../../../src/engine/state/lock.t
 import { readProcessIdentity } from "../../../src/platform/files/process-identity.ts";
 
 /** A hook that runs before each file operation. */
-const turn = vi.hoisted(() => ({ wait: async (): Promise<void> => undefined }));
+const fileHook = vi.hoisted(() => ({ wait: async (): Promise<void> => undefined }));
 
 vi.mock("node:fs", async (original) => {
   const files = await original<typeof import("node:fs")>();
@@ -18,7 +18,7 @@ vi.mock("node:fs", async (original) => {
     typeof work !== "function"
       ? work
       : async (...given: unknown[]) => {
-          await turn.wait();
+          await fileHook.wait();
           return (work as (...given: unknown[]) => unknown)(...given);
         },
   ]);
@@ -32,13 +32,13 @@ beforeEach(() => {
   statePath = join(folder, "terraform.tfstate");
 });
 afterEach(() => {
-  turn.wait = async () => undefined;
+  fileHook.wait = async () => undefined;
   rmSync(folder, { recursive: true });
 });
 
 const request = () => ({ statePath, operation: "OperationTypePlan", timeout: 0 });
 
-async function heldByGone(path: string): Promise<void> {
+async function writeStaleLock(path: string): Promise<void> {
   const { pid } = spawnSync("true");
   const identity = { ...(await readProcessIdentity(process.pid)), pid };
   writeFileSync(path, JSON.stringify({ ID: "gone", Operation: "apply", Process: identity }));
@@ -49,16 +49,16 @@ test("exactly one contender acquires a stale lock, and the lock file names that 
   const starts = fc.array(fc.nat(60), { minLength: 2, maxLength: 5 });
   await fc.assert(
     fc.asyncProperty(pauses, starts, async (pauses, starts) => {
-      await heldByGone(lockPath(statePath));
+      await writeStaleLock(lockPath(statePath));
       let next = 0;
-      turn.wait = () => ticks(pauses[next++ % pauses.length]!);
+      fileHook.wait = () => ticks(pauses[next++ % pauses.length]!);
       const results = await Promise.all(
         starts.map(async (start) => {
           await ticks(start);
           return lockState(request());
         }),
       );
-      turn.wait = async () => undefined;
+      fileHook.wait = async () => undefined;
       const locks = results.flatMap(({ lock }) => (lock === undefined ? [] : [lock]));
       expect(locks).toHaveLength(1);
       expect(JSON.parse(readFileSync(lockPath(statePath), "utf8")).ID).toBe(locks[0]!.info.ID);
@@ -74,8 +74,8 @@ async function ticks(count: number): Promise<void> {
 }
 
 test("a process that was killed during a takeover does not block the lock", async () => {
-  await heldByGone(lockPath(statePath));
-  await heldByGone(`${lockPath(statePath)}.takeover`);
+  await writeStaleLock(lockPath(statePath));
+  await writeStaleLock(`${lockPath(statePath)}.takeover`);
   const { lock } = await lockState(request());
   expect(lock).toBeDefined();
   await lock!.release();
@@ -83,7 +83,7 @@ test("a process that was killed during a takeover does not block the lock", asyn
 });
 
 test("reports the lock ID of a process whose takeover is in progress", async () => {
-  await heldByGone(lockPath(statePath));
+  await writeStaleLock(lockPath(statePath));
   const other: Lock | undefined = (await lockState({ ...request(), statePath: join(folder, "other") })).lock;
   writeFileSync(`${lockPath(statePath)}.takeover`, JSON.stringify(other!.info));
   const { problem } = await lockState(request());

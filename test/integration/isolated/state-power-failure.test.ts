@@ -58,7 +58,7 @@ const keys = (store: StateStore): readonly unknown[] => [
 ];
 
 /** Opens a store on the files that survived a power failure, and returns its instance keys. */
-async function found(left: Folder): Promise<readonly unknown[]> {
+async function recoverKeys(left: Folder): Promise<readonly unknown[]> {
   const path = newPath();
   for (const [name, content] of left) writeFileSync(join(path, "..", name), content);
   return keys(await open(path));
@@ -95,7 +95,7 @@ test("durable writes survive any power failure, and the journal matches the stat
       }
       onChange(() => undefined);
       for (const { left, atLeast, atMost } of failures) {
-        const there = (await found(left)).length;
+        const there = (await recoverKeys(left)).length;
         expect(there).toBeGreaterThanOrEqual(atLeast);
         expect(there).toBeLessThanOrEqual(atMost);
       }
@@ -128,6 +128,6 @@ test("a caller that arrives during a flush waits until its own write is durable"
   await Promise.resolve();
   store.put("conn3x_file", "a", instance("1"));
   await Promise.all([first, store.durable()]);
-  expect(await found(listSurvivingFiles(join(path, ".."), "all"))).toEqual(["0", "1"]);
+  expect(await recoverKeys(listSurvivingFiles(join(path, ".."), "all"))).toEqual(["0", "1"]);
   await store.close();
 });

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { findDriftedInstances } from "../../../src/cli/render/drift.ts";
 import { type Plan, planHasChanges } from "../../../src/engine/index.ts";
-import { localCircuit } from "./local-circuit.ts";
+import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 
 const objects = {
@@ -28,7 +28,7 @@ const withoutMode: readonly string[] = ["ignored", "lifecycle", "both", "all"];
 
 const keyOf = <T extends object>(table: T) => fc.constantFrom(...(Object.keys(table) as (keyof T)[]));
 
-const drawn = fc
+const driftCase = fc
   .record({
     object: keyOf(objects),
     mode: fc.constantFrom("", "mode = null", 'mode = "0755"', 'mode = format("0%d", 755)'),
@@ -41,39 +41,40 @@ const drawn = fc
       object !== "link" || (!owners[owner].match(/ignore.*mode/) && mode === "" && deed !== "chmod"),
   );
 
-type Drawn = typeof drawn extends fc.Arbitrary<infer T> ? T : never;
+type DriftCase = typeof driftCase extends fc.Arbitrary<infer T> ? T : never;
 
-function isDrift({ object, mode, owner, deed }: Drawn): boolean {
+function isDrift({ object, mode, owner, deed }: DriftCase): boolean {
   if (deed === "nothing" || owner === "disabled") return false;
   // The hash of a copied file is a computed attribute, and computed attributes are never ignored.
   if (deed === "edit") return owner !== "all" || object === "copy";
   return deed === "remove" || (mode.includes("755") && !withoutMode.includes(owner));
 }
 
-const isPutBack = (one: Drawn): boolean => isDrift(one) && (one.owner !== "warned" || one.deed === "remove");
+const isReverted = (one: DriftCase): boolean =>
+  isDrift(one) && (one.owner !== "warned" || one.deed === "remove");
 
-function byHand({ object, deed }: Drawn, path: string): void {
+function changeManually({ object, deed }: DriftCase, path: string): void {
   if (deed === "chmod") chmodSync(path, 0o711);
   if (deed === "remove" || (deed === "edit" && object === "link")) rmSync(path, { recursive: true });
   if (deed === "edit" && object === "link") symlinkSync("other", path);
   else if (deed === "edit") writeFileSync(path, "by hand\n");
 }
 
-const drifted = ({ changes }: Plan) =>
+const listDriftedSteps = ({ changes }: Plan) =>
   findDriftedInstances(changes)
     .map(({ change }) => change.member)
     .sort();
-const changing = ({ changes }: Plan) =>
+const listChangedSteps = ({ changes }: Plan) =>
   changes.flatMap(({ member, decision }) => (decision.action === "none" ? [] : [member])).sort();
 
 test("drift and plan match the model for any settings and manual changes, including after a refresh and an apply", {
   timeout: 300_000,
 }, async () => {
   const property = fc.asyncProperty(
-    fc.array(drawn, { minLength: 12, maxLength: 24, size: "max" }),
+    fc.array(driftCase, { minLength: 12, maxLength: 24, size: "max" }),
     async (all) => {
-      const circuit = localCircuit();
-      const those = (test: (one: Drawn) => boolean) =>
+      const circuit = createLocalCircuit();
+      const stepsMatching = (test: (one: DriftCase) => boolean) =>
         all.flatMap((one, i) => (test(one) ? [`s${i}`] : [])).sort();
       const steps = all
         .map(({ object, mode, owner }, i) =>
@@ -87,19 +88,21 @@ test("drift and plan match the model for any settings and manual changes, includ
         .join("");
       writeFileSync(circuit.path("source"), "b\n");
       expect((await circuit.apply(steps)).outcome.failed).toEqual([]);
-      for (const [i, one] of all.entries()) byHand(one, circuit.path(`s${i}`));
+      for (const [i, one] of all.entries()) changeManually(one, circuit.path(`s${i}`));
 
-      expect(drifted(await circuit.drift(steps))).toEqual(those(isDrift));
-      expect(drifted(await circuit.plan(steps, "refresh-only"))).toEqual(those(isDrift));
-      expect(changing(await circuit.plan(steps))).toEqual(those(isPutBack));
+      expect(listDriftedSteps(await circuit.drift(steps))).toEqual(stepsMatching(isDrift));
+      expect(listDriftedSteps(await circuit.plan(steps, "refresh-only"))).toEqual(stepsMatching(isDrift));
+      expect(listChangedSteps(await circuit.plan(steps))).toEqual(stepsMatching(isReverted));
 
       await circuit.apply(steps, "refresh-only");
-      expect(drifted(await circuit.drift(steps))).toEqual(those(isDrift));
-      expect(changing(await circuit.plan(steps))).toEqual(those(isPutBack));
+      expect(listDriftedSteps(await circuit.drift(steps))).toEqual(stepsMatching(isDrift));
+      expect(listChangedSteps(await circuit.plan(steps))).toEqual(stepsMatching(isReverted));
 
       await circuit.apply(steps);
-      expect(drifted(await circuit.drift(steps))).toEqual(those((one) => isDrift(one) && !isPutBack(one)));
-      expect(changing(await circuit.plan(steps))).toEqual([]);
+      expect(listDriftedSteps(await circuit.drift(steps))).toEqual(
+        stepsMatching((one) => isDrift(one) && !isReverted(one)),
+      );
+      expect(listChangedSteps(await circuit.plan(steps))).toEqual([]);
     },
   );
   await fc.assert(property, { numRuns: 4, seed: 15, endOnFailure: true });
@@ -108,16 +111,16 @@ test("drift and plan match the model for any settings and manual changes, includ
 const note = (content: string) => step("note", "file", ['path = "ROOT/note"', `content = "${content}"`]);
 
 test("reports no drift for a configuration edit, or for a manual change that matches the new configuration", async () => {
-  const circuit = localCircuit();
+  const circuit = createLocalCircuit();
   await circuit.apply(note("a"));
-  expect(drifted(await circuit.drift(note("b")))).toEqual([]);
+  expect(listDriftedSteps(await circuit.drift(note("b")))).toEqual([]);
   writeFileSync(circuit.path("note"), "b");
-  expect(drifted(await circuit.drift(note("a")))).toEqual(["note"]);
-  expect(drifted(await circuit.drift(note("b")))).toEqual([]);
+  expect(listDriftedSteps(await circuit.drift(note("a")))).toEqual(["note"]);
+  expect(listDriftedSteps(await circuit.drift(note("b")))).toEqual([]);
 });
 
 test("a refresh-only plan explains changes that are not drift (hashicorp/terraform#35117)", async () => {
-  const circuit = localCircuit();
+  const circuit = createLocalCircuit();
   await circuit.apply(note("a"));
   chmodSync(circuit.path("note"), 0o711);
   expect(planHasChanges(await circuit.plan(note("a"), "refresh-only"))).toBe(true);
@@ -135,20 +138,20 @@ test.each([
 ])(
   "after adding ignore_changes = %s %j, drift and plan both report %j for a chmod",
   async (ignored, more, expected) => {
-    const circuit = localCircuit();
+    const circuit = createLocalCircuit();
     const file = (rest: string) =>
       step("f", "file", ['path = "ROOT/f"', 'content = "a"', 'mode = "0644"'], rest);
     const steps = file(`lifecycle {\nignore_changes = ${ignored}\n}\n${more}`);
     await circuit.apply(file(""));
     await circuit.apply(steps);
     chmodSync(circuit.path("f"), 0o600);
-    expect(drifted(await circuit.drift(steps))).toEqual(expected);
-    expect(changing(await circuit.plan(steps))).toEqual(expected);
+    expect(listDriftedSteps(await circuit.drift(steps))).toEqual(expected);
+    expect(listChangedSteps(await circuit.plan(steps))).toEqual(expected);
   },
 );
 
 test("drift reports steps that are missing from the state, except skipped steps, commands and moved steps", async () => {
-  const circuit = localCircuit();
+  const circuit = createLocalCircuit();
   await circuit.apply(note("a"));
   const steps = [
     step("new", "directory", ['path = "ROOT/new"']),
@@ -157,5 +160,5 @@ test("drift reports steps that are missing from the state, except skipped steps,
     note("a").replace('"note"', '"memo"'),
     "moved {\nfrom = step.note\nto = step.memo\n}\n",
   ];
-  expect(drifted(await circuit.drift(steps.join("")))).toEqual(["new"]);
+  expect(listDriftedSteps(await circuit.drift(steps.join("")))).toEqual(["new"]);
 });

@@ -1,14 +1,14 @@
 /** Tests how failures, and results that differ from the plan, are reported. */
 import { describe, expect, test } from "vitest";
 import { reportMarkdown } from "../../../src/cli/render/markdown/report-markdown.ts";
-import { localCircuit } from "./local-circuit.ts";
+import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 
 describe("an error in an expression", () => {
   const file = (content: string, more = "") =>
     step("f", "file", ['path = "ROOT/${host.name}"', `content = ${content}`], more);
   const endings = async (hosts: readonly string[], steps: string) =>
-    (await localCircuit(hosts).diagnostics(steps)).map(
+    (await createLocalCircuit(hosts).diagnostics(steps)).map(
       ({ detail }) => /This error occurs on (.*)\.$/.exec(detail)?.[1],
     );
 
@@ -34,7 +34,7 @@ test("counts ignored failures (ansible/ansible#27160), and does not count a comm
   const steps =
     step("warm", "command", ['run = "test ${host.name} = h1"'], "ignore_errors = true") +
     step("once", "command", ['run = "true"', 'unless = "true"']);
-  const { text, report } = await localCircuit(["h1", "h2", "h3"]).apply(steps);
+  const { text, report } = await createLocalCircuit(["h1", "h2", "h3"]).apply(steps);
   expect(text).toContain(
     "Apply complete! 1 of 3 hosts changed. 1 command ran; 3 not needed. 2 failures were ignored: warm on h2 and h3.",
   );
@@ -46,7 +46,7 @@ test("counts ignored failures (ansible/ansible#27160), and does not count a comm
 test("a handler that turns out not to be needed is not counted as run", async () => {
   const steps = (word: string) =>
     `${step("s", "command", [`run = "echo ${word}"`, 'changed_when = "yes"'], "notify = [handler.h]")}handler "h" {\ncommand {\nrun = "true"\n}\n}\n`;
-  const circuit = localCircuit();
+  const circuit = createLocalCircuit();
   expect((await circuit.apply(steps("yes"))).text).toContain("1 command and 1 handler ran.");
   expect((await circuit.apply(steps("no"))).text).toContain("1 command ran; 1 not needed.");
 });

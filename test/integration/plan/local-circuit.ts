@@ -23,7 +23,10 @@ import { kinds } from "../../../src/resources/index.ts";
  * Creates a circuit fixture, and must be called inside a test. `ROOT` stands for its directory in both steps and
  * rendered plans. Source that starts with a `resource` or `import` block is used as the whole configuration.
  */
-export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider: Provider) => provider) {
+export function createLocalCircuit(
+  hosts: readonly string[] = ["h1"],
+  wrap = (provider: Provider) => provider,
+) {
   const root = mkdtempSync(join(tmpdir(), "conn3x-plan-"));
   const sessions = createSessionPool();
   onTestFinished(async () => {
@@ -42,7 +45,7 @@ export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider
       events: () => {},
     };
   };
-  async function running<T>(steps: string, mode: Plan["mode"], use: (run: Run, record: ApplyRecorder) => T) {
+  async function withRun<T>(steps: string, mode: Plan["mode"], use: (run: Run, record: ApplyRecorder) => T) {
     const record = new ApplyRecorder();
     const run = await startRun({
       ...options(steps),
@@ -58,17 +61,17 @@ export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider
       await run.close();
     }
   }
-  const plan = (steps: string, mode: Plan["mode"] = "normal") => running(steps, mode, planOf);
+  const plan = (steps: string, mode: Plan["mode"] = "normal") => withRun(steps, mode, requirePlan);
   return {
     path: (name: string) => join(root, name),
     plan,
     shown: async (steps: string, mode?: Plan["mode"]) =>
       renderPlan(await plan(steps, mode), { ...plainStyle, format: "circuits" }).replaceAll(root, "ROOT"),
-    diagnostics: (steps: string) => running(steps, "normal", ({ diagnostics }) => diagnostics),
-    drift: async (steps: string) => planOf(await detectDrift(options(steps))),
+    diagnostics: (steps: string) => withRun(steps, "normal", ({ diagnostics }) => diagnostics),
+    drift: async (steps: string) => requirePlan(await detectDrift(options(steps))),
     apply: (steps: string, mode: Plan["mode"] = "normal") =>
-      running(steps, mode, async (run, record) => {
-        const [planned, outcome] = [planOf(run), await run.apply()];
+      withRun(steps, mode, async (run, record) => {
+        const [planned, outcome] = [requirePlan(run), await run.apply()];
         const results = record.results(planned, outcome);
         const text = renderOutcome(planned, outcome, { ...plainStyle, results });
         return { outcome, text, report: applyReport(planned, outcome, results) };
@@ -76,7 +79,7 @@ export function localCircuit(hosts: readonly string[] = ["h1"], wrap = (provider
   };
 }
 
-function planOf({ plan, diagnostics }: Pick<Run, "plan" | "diagnostics">): Plan {
+function requirePlan({ plan, diagnostics }: Pick<Run, "plan" | "diagnostics">): Plan {
   if (plan === undefined)
     throw new Error(diagnostics.map(({ summary, detail }) => `${summary}: ${detail}`).join("\n"));
   return plan;

@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { renderDrift } from "../../../src/cli/render/drift.ts";
 import { renderPlan } from "../../../src/cli/render/plan.ts";
 import { plainStyle } from "../../../src/cli/render/report.ts";
-import { localCircuit } from "./local-circuit.ts";
+import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 
 const byHand = "token = hunter2\n";
@@ -17,7 +17,7 @@ const text = 'content = "a\\n"';
 const parts = 'parts = { one = "a" }';
 
 async function editedByHand(steps: string) {
-  const circuit = localCircuit();
+  const circuit = createLocalCircuit();
   await circuit.apply(steps);
   appendFileSync(circuit.path("f"), byHand);
   return circuit;
@@ -49,7 +49,7 @@ test.each([
 );
 
 test("shows a configuration edit as a line diff", async () => {
-  const circuit = localCircuit();
+  const circuit = createLocalCircuit();
   await circuit.apply(owned("file", text));
   expect(await circuit.shown(owned("file", 'content = "b\\n"'))).toContain(
     "in the configuration\n      - a\n      + b\n",
@@ -81,7 +81,7 @@ test.each([
   [text, "- (16 bytes, 1 line on the host, not shown)\n      + a\n"],
   ['source = "ROOT/source"', "16 bytes, 1 line -> 2 bytes, 1 line\n"],
 ])("an import shows only sizes, like an adoption: %s", async (settings, lines) => {
-  const circuit = localCircuit();
+  const circuit = createLocalCircuit();
   writeFileSync(circuit.path("f"), byHand, { mode: 0o600 });
   writeFileSync(circuit.path("source"), "a\n");
   const shown = await circuit.shown(

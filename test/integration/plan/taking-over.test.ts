@@ -3,7 +3,7 @@ import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { withAdoptionWarnings } from "../../../provider/adoption-warnings.ts";
 import { reasonData } from "../../../src/engine/json/action-names.ts";
-import { localCircuit } from "./local-circuit.ts";
+import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 
 const text = 'content = "a\\nb\\n"';
@@ -11,7 +11,7 @@ const copy = 'source = "ROOT/source"';
 const file = (settings = text, more = "", name = "there") =>
   step("f", "file", [`path = "ROOT/${name}"`, settings], more);
 
-function withFile(content: string | Buffer, mode = 0o644, circuit = localCircuit()) {
+function withFile(content: string | Buffer, mode = 0o644, circuit = createLocalCircuit()) {
   writeFileSync(circuit.path("there"), content);
   chmodSync(circuit.path("there"), mode);
   writeFileSync(circuit.path("source"), "new\n");
@@ -148,9 +148,11 @@ test.each([
 ])(
   "warns about overwritten settings when the provider is used without the Conn3x CLI: %j",
   async (settings, warnings) => {
-    const found = await withFile("old\n", 0o644, localCircuit(["h1"], withAdoptionWarnings)).diagnostics(
-      file(settings),
-    );
+    const found = await withFile(
+      "old\n",
+      0o644,
+      createLocalCircuit(["h1"], withAdoptionWarnings),
+    ).diagnostics(file(settings));
     expect(found.map(({ detail }) => detail)).toEqual(
       warnings.map((words) => expect.stringContaining(`overwrites ${words}`)),
     );

@@ -32,11 +32,11 @@ const settings = (more: PlainObject = {}) => ({ path, word: "one", ssh: stage().
 const create = (more?: PlainObject) => run().apply(undefined, settings(more));
 
 /** Creates a driver for a well-behaved plug-in, in which the given handlers override individual methods. */
-function run(answers?: MethodHandlers) {
+function run(handlers?: MethodHandlers) {
   const requests: Record<string, Request> = {};
   const kind = createProgramKind(
     name,
-    fakeSend(answers, (method, request) => Object.assign(requests, { [method]: request })),
+    fakeSend(handlers, (method, request) => Object.assign(requests, { [method]: request })),
   );
   const { type, schema } = kind;
   const provider = createProvider({ sessions, kinds: new Map([[type, kind]]) });
@@ -55,7 +55,7 @@ function run(answers?: MethodHandlers) {
   return { ...createDriver(provider, type), provider, tryPlan, requests };
 }
 
-const broken = (detail: string) => [
+const protocolViolation = (detail: string) => [
   {
     severity: "error",
     summary: `Plug-in ${name} violated the protocol`,
@@ -150,7 +150,7 @@ test("does not store a write-only value, but detects edits, drift and a failure 
   timeout: 60_000,
 }, async () => {
   const word = { name: "word", type: "string", optional: true, observed: true, writeOnly: true };
-  const answers: MethodHandlers = {
+  const handlers: MethodHandlers = {
     GetSchema: () => ({ ...fakeSchema, attributes: [fakeSchema.attributes[0], word] }),
     Parse: ({ stdout }) => ({
       found: [
@@ -161,16 +161,16 @@ test("does not store a write-only value, but detects edits, drift and a failure 
     }),
     Observe: () => ({}),
   };
-  const made = await run(answers).apply(undefined, settings());
+  const made = await run(handlers).apply(undefined, settings());
   expect([readFileSync(path, "utf8"), getAttribute(made.state, "word")]).toEqual(["one", null]);
-  const older = run(answers).provider.upgradeState("conn3x_word", 0, JSON.stringify({ path, word: "one" }));
+  const older = run(handlers).provider.upgradeState("conn3x_word", 0, JSON.stringify({ path, word: "one" }));
   expect(getAttribute(older.value!, "word")).toBeNull();
   const actionFor = async (word: string) => {
-    const { read, plan } = run(answers);
+    const { read, plan } = run(handlers);
     return (await plan(await read(made), settings({ word }))).decision.action;
   };
   expect([await actionFor("one"), await actionFor("two")]).toEqual(["none", "update"]);
-  const idle = await run({ ...answers, Operate: () => ({}) }).apply(made, settings({ word: "two" }));
+  const idle = await run({ ...handlers, Operate: () => ({}) }).apply(made, settings({ word: "two" }));
   expect(idle.diagnostics).toMatchObject([{ summary: "Failed to verify the change" }]);
   writeFileSync(path, "other");
   expect(await actionFor("one")).toBe("update");
@@ -214,9 +214,9 @@ describe("validation of plug-in responses", () => {
       ),
       "not encoded as a JSON object",
     ],
-  ])("rejects an invalid response during planning: case %#, %s", async (method, answer, error) => {
-    const { diagnostics } = await run({ [method]: () => answer }).tryPlan(await create(), { word: "two" });
-    expect(diagnostics).toMatchObject(broken(error));
+  ])("rejects an invalid response during planning: case %#, %s", async (method, response, error) => {
+    const { diagnostics } = await run({ [method]: () => response }).tryPlan(await create(), { word: "two" });
+    expect(diagnostics).toMatchObject(protocolViolation(error));
   });
 
   test.each([
@@ -225,11 +225,11 @@ describe("validation of plug-in responses", () => {
     ["Observe", {}, 'is missing the observed attribute "word"'],
     ["Observe", { observedJson: '{"word":"one","ssh":{}}' }, '"ssh", which is not in the schema'],
     ["Observe", { observedJson: '{"word":"one","path":"/etc"}' }, "does not mark as observed"],
-  ])("keeps the state during a read if %s returns %j", async (method, answer, error) => {
+  ])("keeps the state during a read if %s returns %j", async (method, response, error) => {
     const made = await create();
-    expect(await run({ [method]: () => answer }).read(made)).toMatchObject({
+    expect(await run({ [method]: () => response }).read(made)).toMatchObject({
       state: made.state,
-      diagnostics: broken(error),
+      diagnostics: protocolViolation(error),
     });
   });
 
@@ -251,7 +251,7 @@ describe("validation of plug-in responses", () => {
     [{ run: { script: "\0", purpose: "a" } }, "NUL"],
   ])("runs no operations if the response includes the invalid operation %j", async (operation, error) => {
     const { apply } = run({ Operate: () => ({ operations: [{ put: { path } }, operation] }) });
-    expect((await apply(undefined, settings())).diagnostics).toMatchObject(broken(error));
+    expect((await apply(undefined, settings())).diagnostics).toMatchObject(protocolViolation(error));
     expect(existsSync(path)).toBe(false);
   });
 

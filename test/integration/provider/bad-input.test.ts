@@ -42,7 +42,7 @@ const nothing = toWireValue(nullValue(type), type);
 const file = (settings: PlainObject) =>
   toWireValue(fromPlain({ ssh: { address: "192.0.2.1" }, ...settings }, type), type);
 /** Encodes an object whose attribute types do not match the schema. */
-const misfit = (settings: PlainObject) => {
+const encodeWithWrongTypes = (settings: PlainObject) => {
   const right = fromPlain({ path: "/srv/a", ssh: { address: "192.0.2.1" } }, type);
   const fields = new Map(right.data as ReadonlyMap<string, ReturnType<typeof fromPlain>>);
   for (const [name, value] of Object.entries(settings)) fields.set(name, fromPlain(value, dynamicType));
@@ -60,7 +60,7 @@ const misfit = (settings: PlainObject) => {
 };
 
 /** Formats each diagnostic as `summary @ attribute`. */
-const shown = (diagnostics: readonly WireDiagnostic[]) =>
+const summarizeDiagnostics = (diagnostics: readonly WireDiagnostic[]) =>
   diagnostics.map(({ summary, attribute }) => {
     const steps = attribute?.steps.map(({ selector }) => String(selector.value));
     return steps === undefined ? summary : `${summary} @ ${steps.join(".")}`;
@@ -136,23 +136,23 @@ describe("an invalid value", () => {
     const answer = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
       typeName,
-      config: misfit({ content: ["a list"] }),
+      config: encodeWithWrongTypes({ content: ["a list"] }),
     });
-    expect(shown(answer.diagnostics)).toEqual(["Invalid value @ content"]);
+    expect(summarizeDiagnostics(answer.diagnostics)).toEqual(["Invalid value @ content"]);
     const planned = await client.call(planResourceChange, {
       typeName,
       priorState: nothing,
-      config: misfit({ ssh: "no block" }),
+      config: encodeWithWrongTypes({ ssh: "no block" }),
       priorPrivate: none,
     });
-    expect(shown(planned.diagnostics)).toEqual(["Invalid value @ ssh"]);
+    expect(summarizeDiagnostics(planned.diagnostics)).toEqual(["Invalid value @ ssh"]);
   });
 
   it("is reported with its attribute if it is unknown in a prior state or an apply", async () => {
     const { client } = await start();
     const unknown = file({ path: "/srv/a", content: new Unknown() });
     const read = await client.call(readResource, { typeName, currentState: unknown, private: none });
-    expect(shown(read.diagnostics)).toEqual(["Invalid value @ content"]);
+    expect(summarizeDiagnostics(read.diagnostics)).toEqual(["Invalid value @ content"]);
     const deep = file({ path: "/srv/a", content: "a", ssh: { address: new Unknown() } });
     const applied = await client.call(applyResourceChange, {
       typeName,
@@ -161,7 +161,7 @@ describe("an invalid value", () => {
       config: deep,
       plannedPrivate: none,
     });
-    expect(shown(applied.diagnostics)).toEqual(["Invalid value @ ssh.address"]);
+    expect(summarizeDiagnostics(applied.diagnostics)).toEqual(["Invalid value @ ssh.address"]);
     expect(applied.newState).toBeUndefined();
     const planned = await client.call(planResourceChange, {
       typeName,
@@ -169,7 +169,7 @@ describe("an invalid value", () => {
       config: file({ path: "/srv/a" }),
       priorPrivate: none,
     });
-    expect(shown(planned.diagnostics)).toEqual(["Invalid value @ content"]);
+    expect(summarizeDiagnostics(planned.diagnostics)).toEqual(["Invalid value @ content"]);
     // During validation and planning, any value in the configuration may be unknown.
     const valid = await client.call(validateResourceConfig, {
       clientCapabilities: undefined,
@@ -187,7 +187,7 @@ describe("an invalid value", () => {
       config: file({ path: "relative", mode: "999" }),
     });
     expect(
-      shown(diagnostics)
+      summarizeDiagnostics(diagnostics)
         .map((text) => text.replace(/.* @ /, ""))
         .sort(),
     ).toEqual(["mode", "path"]);
@@ -266,7 +266,7 @@ describe("the gRPC server", () => {
 
   it("keeps serving after a call is cancelled", async () => {
     const { client } = await start();
-    const asItIs = (bytes: Buffer) => bytes;
+    const identity = (bytes: Buffer) => bytes;
     // This host accepts connections but never responds.
     const silent = createServer(() => undefined).listen(0, "127.0.0.1");
     onTestFinished(() => void silent.close());
@@ -285,8 +285,8 @@ describe("the gRPC server", () => {
     const ended = new Promise<string>((resolve) => {
       const call = client.grpc.makeUnaryRequest(
         `/tfplugin6.Provider/${planResourceChange.name}`,
-        asItIs,
-        asItIs,
+        identity,
+        identity,
         request,
         (error) => resolve(error?.details ?? "answered"),
       );

@@ -80,12 +80,12 @@ describe("the provider process", () => {
   it("exits and removes its socket when the client requests a shutdown", async () => {
     const { client, exited, socketPath, stderr } = await start();
     // Hold two streams open, as go-plugin's client does.
-    const asItIs = (bytes: Buffer) => bytes;
+    const identity = (bytes: Buffer) => bytes;
     const broker = defineRawMethod("plugin.GRPCBroker", "StartStream").path;
     const stdio = defineRawMethod("plugin.GRPCStdio", "StreamStdio").path;
     const streams = [
-      client.grpc.makeBidiStreamRequest(broker, asItIs, asItIs),
-      client.grpc.makeServerStreamRequest(stdio, asItIs, asItIs, Buffer.alloc(0)),
+      client.grpc.makeBidiStreamRequest(broker, identity, identity),
+      client.grpc.makeServerStreamRequest(stdio, identity, identity, Buffer.alloc(0)),
     ];
     for (const stream of streams) stream.on("error", () => undefined).resume();
     const statuses = Promise.all(streams.map((stream) => once(stream, "status")));

@@ -15,18 +15,18 @@ import { validateConfiguration } from "../../../src/engine/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { BlockSchema } from "../../../src/values/schema/schema.ts";
-import { places, secret, secretNumber } from "./places.ts";
+import { generateSecretCases, secret, secretNumber } from "./places.ts";
 
 const provider = createProvider({ sessions: createSessionPool() });
 
-function problemsOf(text: string): readonly Diagnostic[] {
+function validate(text: string): readonly Diagnostic[] {
   const configuration = compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
   const found = validateConfiguration({ configuration, provider, variables: [] });
   return [...configuration.diagnostics, ...found];
 }
 
 const colors = picocolors.createColors(false);
-const shown = (problems: readonly Diagnostic[]): string =>
+const renderAll = (problems: readonly Diagnostic[]): string =>
   problems
     .map((one) => renderDiagnostic(one, { colors, width: 200 }) + JSON.stringify(diagnosticJson(one)))
     .join("\n");
@@ -34,8 +34,8 @@ const shown = (problems: readonly Diagnostic[]): string =>
 test("errors in or near a secret never show the secret", () => {
   const reported: string[] = [];
   let wrong = 0;
-  for (const { name, text } of places()) {
-    const problems = shown(problemsOf(text));
+  for (const { name, text } of generateSecretCases()) {
+    const problems = renderAll(validate(text));
     if (problems !== "") wrong++;
     if (problems.includes(secret) || problems.includes(secretNumber)) reported.push(`${name}\n${problems}`);
   }
@@ -47,9 +47,9 @@ test("errors in or near a secret never show the secret", () => {
 test("shows source code that is not secret", () => {
   const text =
     'circuit "web" {\n  hosts = { h = "a" }\n  step "a" {\n    file {\n      path = ["x-path"]\n    }\n  }\n}\n';
-  expect(shown(problemsOf(text))).toContain('path = ["x-path"]');
+  expect(renderAll(validate(text))).toContain('path = ["x-path"]');
   const login = 'circuit "web" {\n  hosts = { h = { address = "a", password = var.nope } }\n}\n';
-  expect(shown(problemsOf(login))).toContain("password = var.nope");
+  expect(renderAll(validate(login))).toContain("password = var.nope");
 });
 
 /** Yields the names of all configurable sensitive settings, including those in nested blocks. */

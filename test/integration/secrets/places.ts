@@ -9,7 +9,7 @@ export const secret = "S3CRET";
 export const secretNumber = "70123";
 
 /** A configuration that holds a secret. */
-export interface Place {
+export interface SecretCase {
   readonly name: string;
   readonly text: string;
 }
@@ -89,16 +89,16 @@ const configuration = ({
 }: Parts): string =>
   `${variables}${top}circuit "web" {\n  hosts = ${hosts}\n${ssh}  step "a" {\n${step}\n  }\n${more}}\n`;
 
-export function* places(): Generator<Place> {
-  for (const kind of kinds.values()) yield* ofKind(kind);
-  for (const name of loginSettings) yield* ofLogin(name);
-  for (const value of expressions) yield* ofCircuit(value);
-  for (const value of literals) yield* ofDeclarations(value);
+export function* generateSecretCases(): Generator<SecretCase> {
+  for (const kind of kinds.values()) yield* generateKindCases(kind);
+  for (const name of loginSettings) yield* generateLoginCases(name);
+  for (const value of expressions) yield* generateCircuitCases(value);
+  for (const value of literals) yield* generateDeclarationCases(value);
 }
 
 const required: Readonly<Record<string, string>> = { path: '"/a"', target: '"/b"', action: '"restart"' };
 
-function* ofKind(kind: Kind): Generator<Place> {
+function* generateKindCases(kind: Kind): Generator<SecretCase> {
   const settings = Object.entries(kind.schema.attributes);
   for (const [name, attribute] of settings) {
     if (!attribute.required && !attribute.optional) continue;
@@ -127,7 +127,7 @@ const loginSettings = [
   ...secretLogin,
 ];
 
-function* ofLogin(name: string): Generator<Place> {
+function* generateLoginCases(name: string): Generator<SecretCase> {
   const isSecret = secretLogin.includes(name);
   for (const value of [...values, ...(isSecret ? literals : [])]) {
     const line = `${name} = ${value}`;
@@ -145,7 +145,7 @@ function* ofLogin(name: string): Generator<Place> {
   }
 }
 
-const ofSteps = [
+const stepArguments = [
   "for_each",
   "when",
   "notify",
@@ -155,13 +155,13 @@ const ofSteps = [
   "depends_on",
   "on_remove",
 ];
-const inBlocks: Readonly<Record<string, readonly string[]>> = {
+const blockArguments: Readonly<Record<string, readonly string[]>> = {
   retries: ["attempts", "interval"],
   drift: ["ignore", "action"],
   lifecycle: ["prevent_destroy", "ignore_changes", "replace_triggered_by"],
 };
 
-function* ofCircuit(value: string): Generator<Place> {
+function* generateCircuitCases(value: string): Generator<SecretCase> {
   const forms: Record<string, Parts> = {
     hosts: { hosts: value },
     "a host": { hosts: `{ h = ${value} }` },
@@ -176,8 +176,8 @@ function* ofCircuit(value: string): Generator<Place> {
     for_each: { top: `resource "conn3x_file" "x" {\nfor_each = ${value}\npath = "/b"\n}\n` },
     count: { top: `resource "conn3x_file" "x" {\ncount = ${value}\npath = "/b"\n}\n` },
   };
-  for (const name of ofSteps) forms[`step's ${name}`] = { step: `${aFile}${name} = ${value}` };
-  for (const [block, names] of Object.entries(inBlocks))
+  for (const name of stepArguments) forms[`step's ${name}`] = { step: `${aFile}${name} = ${value}` };
+  for (const [block, names] of Object.entries(blockArguments))
     for (const name of names)
       forms[`${block}'s ${name}`] = { step: `${aFile}${block} {\n${name} = ${value}\n}` };
   for (const name of ["batch", "max_failures", "pause"])
@@ -188,7 +188,7 @@ function* ofCircuit(value: string): Generator<Place> {
     yield { name: `${where}: ${value}`, text: configuration(parts) };
 }
 
-function* ofDeclarations(value: string): Generator<Place> {
+function* generateDeclarationCases(value: string): Generator<SecretCase> {
   const type = "type = number\n";
   yield {
     name: `default = ${value}`,

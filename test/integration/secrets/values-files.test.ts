@@ -36,7 +36,10 @@ variable "list" {
 `;
 
 /** Returns the diagnostics for a variables file, rendered both as text and as JSON. */
-function said(name: string, text: string): { readonly lines: string; readonly json: string } {
+function renderFileDiagnostics(
+  name: string,
+  text: string,
+): { readonly lines: string; readonly json: string } {
   const path = join(directory, name);
   writeFileSync(path, text);
   const given = collectVariables(directory, {}, [{ name: "var-file", value: path }]);
@@ -64,7 +67,7 @@ describe("a source excerpt from a variables file", () => {
     ["terraform.tfvars", 'list = [1,\n  "abc"]\n', '2:   "abc"'],
     ["other", 'tok = "HUSH"\nn   = "abc"\n', '2: n   = "abc"'],
   ])("masks sensitive values in %s: %s", (name, text, line) => {
-    const { lines, json } = said(name, text);
+    const { lines, json } = renderFileDiagnostics(name, text);
     expect(lines).toContain(line);
     expect(lines + json).not.toContain("HUSH");
   });
@@ -95,7 +98,7 @@ describe("a source excerpt from a variables file", () => {
     ["terraform.tfvars", 'block "HUSH" {\n}\n'],
     ["other", 'tok = "HUSH\n'],
   ])("hides values if %s is invalid: %j", (name, text) => {
-    const { lines, json } = said(name, text);
+    const { lines, json } = renderFileDiagnostics(name, text);
     expect(lines).not.toBe("");
     expect(lines + json).not.toContain("HUSH");
   });

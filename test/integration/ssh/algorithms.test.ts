@@ -17,7 +17,7 @@ const directory = mkdtempSync(join(tmpdir(), "conn3x-algorithms-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Returns the list that OpenSSH resolves from `text`, limited to the algorithms that the built-in client supports. */
-function ofOpenSsh(kind: AlgorithmKind, text: string): readonly string[] {
+function resolveWithOpenSsh(kind: AlgorithmKind, text: string): readonly string[] {
   const args = ["-F", "none", "-G", "-o", `${kind}=${text}`, "x"];
   const printed = execFileSync("ssh", args, { encoding: "utf8", stdio: "pipe" });
   const line = printed.split("\n").find((one) => one.toLowerCase().startsWith(`${kind.toLowerCase()} `))!;
@@ -44,7 +44,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves algorith
     ["macs", "hmac-sha2-512,hmac-sha1"],
   ])("%s=%s", (kind, text) => {
     const ours = resolveAlgorithms(kind, text);
-    const theirs = ofOpenSsh(kind, text);
+    const theirs = resolveWithOpenSsh(kind, text);
     // The lists are sorted because OpenSSH has a different default order.
     if (/^[-+]/.test(text)) expect([...ours].sort()).toEqual([...theirs].sort());
     else if (text.startsWith("^"))
@@ -53,7 +53,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("resolves algorith
   });
 
   it.each(algorithmKinds)("defaults %s to OpenSSH's list without SHA-1", (kind) => {
-    const theirs = ofOpenSsh(kind, "-nothing").filter((name) => !/sha1/.test(name));
+    const theirs = resolveWithOpenSsh(kind, "-nothing").filter((name) => !/sha1/.test(name));
     expect([...resolveAlgorithms(kind, undefined)].sort()).toEqual([...theirs].sort());
     expect(resolveAlgorithms(kind, undefined).filter((name) => isWeak(kind, name))).toEqual([]);
   });
@@ -89,7 +89,12 @@ it("takes algorithms from the login and falls back to ssh_config", async () => {
 });
 
 /** Every keyword that can enable a weak algorithm, with the expected part of the warning. */
-const widening: readonly (readonly [keyword: string, setting: object, value: string, what: string])[] = [
+const weakAlgorithmCases: readonly (readonly [
+  keyword: string,
+  setting: object,
+  value: string,
+  what: string,
+])[] = [
   ["HostKeyAlgorithms", { hostKeyAlgorithms: "+ssh-rsa" }, "+ssh-rsa", "ssh-rsa (host_key_algorithms"],
   ["KexAlgorithms", { kexAlgorithms: "+*sha1" }, "+*group14-sha1", "diffie-hellman-group14-sha1"],
   ["Ciphers", { ciphers: "3des-cbc" }, "3des-cbc", "3des-cbc (ciphers"],
@@ -100,7 +105,7 @@ const widening: readonly (readonly [keyword: string, setting: object, value: str
 ];
 
 describe("the warning about weak algorithms", () => {
-  it.each(widening)(
+  it.each(weakAlgorithmCases)(
     "is shown for both the login setting and %s in ssh_config",
     async (keyword, setting, value, what) => {
       const sshConfigFile = join(directory, `weak-${keyword}`);

@@ -109,13 +109,13 @@ describe("a query", () => {
 describe("concurrent queries", () => {
   it("are batched and deduplicated within one tick", async () => {
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(host.login));
+    const testSession = own.session(resolveLogin(host.login));
     const file = join(host.root, "asked");
     const answers = await Promise.all([
-      asked.ask(script`echo same >>${file}; echo same`),
-      asked.ask(script`echo other`),
-      asked.ask(script`echo same >>${file}; echo same`),
-      Promise.resolve().then(() => asked.ask(script`echo later in the tick`)),
+      testSession.ask(script`echo same >>${file}; echo same`),
+      testSession.ask(script`echo other`),
+      testSession.ask(script`echo same >>${file}; echo same`),
+      Promise.resolve().then(() => testSession.ask(script`echo later in the tick`)),
     ]);
     expect(answers.map((answer) => answer.stdout.toString())).toEqual([
       "same\n",
@@ -124,10 +124,10 @@ describe("concurrent queries", () => {
       "later in the tick\n",
     ]);
     expect(await readFile(file, "utf8")).toBe("same\n");
-    expect(asked.counters).toEqual({ flushes: 1, requests: 3, channels: 1 });
-    await asked.ask(script`echo same >>${file}; echo same`);
+    expect(testSession.counters).toEqual({ flushes: 1, requests: 3, channels: 1 });
+    await testSession.ask(script`echo same >>${file}; echo same`);
     expect(await readFile(file, "utf8")).toBe("same\nsame\n");
-    expect(asked.counters).toEqual({ flushes: 2, requests: 4, channels: 1 });
+    expect(testSession.counters).toEqual({ flushes: 2, requests: 4, channels: 1 });
     await own.close();
   });
 
@@ -154,40 +154,40 @@ describe("concurrent queries", () => {
 describe("a long-running request", () => {
   it("is not subject to the command timeout if it is a query", async () => {
     const own = createSessionPool();
-    const asked = own.session(resolveLogin({ ...host.login, commandTimeout: 1 }));
-    expect(await asked.ask(script`sleep 1.5; echo done`)).toMatchObject({ status: 0 });
+    const testSession = own.session(resolveLogin({ ...host.login, commandTimeout: 1 }));
+    expect(await testSession.ask(script`sleep 1.5; echo done`)).toMatchObject({ status: 0 });
     await own.close();
   });
 
   it("makes later reads fail immediately after a read timeout, until the session is reset", async () => {
     const own = createSessionPool({ reading: 1 });
-    const asked = own.session(resolveLogin(host.login));
+    const testSession = own.session(resolveLogin(host.login));
     const [first, second, third] = await Promise.allSettled([
-      asked.ask(script`echo first`),
-      asked.ask(script`sleep 2`),
-      asked.ask(script`echo third`),
+      testSession.ask(script`echo first`),
+      testSession.ask(script`sleep 2`),
+      testSession.ask(script`echo third`),
     ]);
     expect(first).toMatchObject({ status: "fulfilled" });
     for (const one of [second, third])
       expect(one).toMatchObject({ status: "rejected", reason: { code: "unreachable", hostDown: true } });
-    const query = asked.ask(script`echo more`);
-    const command = asked.run({ script: "true", reads: true });
+    const query = testSession.ask(script`echo more`);
+    const command = testSession.run({ script: "true", reads: true });
     expect(await settlesImmediately(Promise.allSettled([query, command]))).toBe(true);
     await expect(query).rejects.toThrow(/did not respond in time/);
     await expect(command).rejects.toThrow(/did not respond in time/);
-    expect((await asked.act(script`echo done`)).stdout.toString()).toBe("done\n");
-    await asked.reset();
-    expect((await asked.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await testSession.act(script`echo done`)).stdout.toString()).toBe("done\n");
+    await testSession.reset();
+    expect((await testSession.ask(script`echo again`)).stdout.toString()).toBe("again\n");
     await own.close();
   });
 
   it("shares the read timeout with all other reads since the last change", async () => {
     const own = createSessionPool({ reading: 2 });
-    const asked = own.session(resolveLogin(host.login));
-    await asked.ask(script`sleep 1.2`);
-    await asked.act(script`true`);
-    await asked.ask(script`sleep 1.2`);
-    await expect(asked.run({ script: "sleep 1.2", reads: true })).rejects.toMatchObject({
+    const testSession = own.session(resolveLogin(host.login));
+    await testSession.ask(script`sleep 1.2`);
+    await testSession.act(script`true`);
+    await testSession.ask(script`sleep 1.2`);
+    await expect(testSession.run({ script: "sleep 1.2", reads: true })).rejects.toMatchObject({
       code: "unreachable",
     });
     await own.close();
@@ -200,12 +200,12 @@ describe("a long-running request", () => {
       .mockImplementation(((work: () => void, delay?: number) =>
         real(work, delay === 120_000 ? 1000 : delay)) as typeof setTimeout);
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(host.login));
+    const testSession = own.session(resolveLogin(host.login));
     const ran = join(host.root, "ran");
     const [first, second, third] = await Promise.allSettled([
-      asked.ask(script`echo first`),
-      asked.act(script`sleep 2`),
-      asked.ask(script`echo third >>${ran}; echo third`),
+      testSession.ask(script`echo first`),
+      testSession.act(script`sleep 2`),
+      testSession.ask(script`echo third >>${ran}; echo third`),
     ]);
     expect(first).toMatchObject({ status: "fulfilled" });
     expect(second).toMatchObject({ status: "rejected", reason: { code: "timeout", started: true } });
@@ -219,7 +219,7 @@ describe("a long-running request", () => {
 });
 
 describe("the timeout of a single query", () => {
-  const limited = async <T>(work: (asked: Session) => Promise<T>): Promise<T> => {
+  const limited = async <T>(work: (testSession: Session) => Promise<T>): Promise<T> => {
     const real = setTimeout;
     const shortened = vi
       .spyOn(globalThis, "setTimeout")
@@ -238,10 +238,10 @@ describe("the timeout of a single query", () => {
     ["prints nothing", "sleep 5"],
     ["prints one byte at a time", "i=0; while [ $i -lt 50 ]; do printf x; sleep 0.1; i=$((i + 1)); done"],
   ])("aborts a query that %s, and fails the queued queries", async (_, text) => {
-    await limited(async (asked) => {
+    await limited(async (testSession) => {
       const [first, second] = await Promise.allSettled([
-        asked.ask(raw(text)),
-        asked.ask(script`echo second`),
+        testSession.ask(raw(text)),
+        testSession.ask(script`echo second`),
       ]);
       for (const one of [first, second]) {
         const reason = { code: "unreachable", hostDown: true };
@@ -252,8 +252,8 @@ describe("the timeout of a single query", () => {
   });
 
   it("does not abort or truncate a query that declares itself slow", async () => {
-    const answer = await limited((asked) =>
-      asked.ask(
+    const answer = await limited((testSession) =>
+      testSession.ask(
         lines([
           raw("printf 'a\\0b'"),
           reportSlowRead,
@@ -266,8 +266,8 @@ describe("the timeout of a single query", () => {
   });
 
   it("does not abort a large response on a slow network", async () => {
-    const answer = await limited((asked) =>
-      asked.ask(raw("for i in 1 2 3 4 5 6; do head -c 500000 /dev/zero; sleep 0.2; done")),
+    const answer = await limited((testSession) =>
+      testSession.ask(raw("for i in 1 2 3 4 5 6; do head -c 500000 /dev/zero; sleep 0.2; done")),
     );
     expect([answer.status, answer.stdout.length]).toEqual([0, 3_000_000]);
   });

@@ -34,7 +34,7 @@ function directory(): string {
 }
 const put = (path: string, content: string | Buffer, more: Partial<FilePut> = {}): Promise<void> =>
   demo.session.put({ path, content: Buffer.from(content as string), follow: true, ...more });
-const refused = (work: Promise<void>): Promise<HostError> =>
+const expectHostError = (work: Promise<void>): Promise<HostError> =>
   work.then(
     () => expect.fail("the host should have refused"),
     (error: HostError) => error,
@@ -84,14 +84,14 @@ describe("content", () => {
 
   it("of several small files is sent in one batch without extra channels", async () => {
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(demo.host.login));
+    const session = own.session(resolveLogin(demo.host.login));
     const dir = directory();
     await Promise.all(
       ["a", "b", "c"].map((name) =>
-        asked.put({ path: join(dir, name), content: Buffer.from(name.repeat(20_000)), follow: true }),
+        session.put({ path: join(dir, name), content: Buffer.from(name.repeat(20_000)), follow: true }),
       ),
     );
-    expect(asked.counters).toEqual({ flushes: 1, requests: 3, channels: 1 });
+    expect(session.counters).toEqual({ flushes: 1, requests: 3, channels: 1 });
     await own.close();
   });
 });
@@ -124,14 +124,14 @@ describe("path", () => {
   it("must be the absolute path of a regular file in an existing directory", async () => {
     const dir = directory();
     for (const path of ["relative", "", `${dir}/`, `${dir}/a\0b`]) {
-      expect(await refused(put(path, "x"))).toMatchObject({ code: "write", started: false });
+      expect(await expectHostError(put(path, "x"))).toMatchObject({ code: "write", started: false });
     }
-    const missing = await refused(put(`${dir}/no/file`, "x"));
+    const missing = await expectHostError(put(`${dir}/no/file`, "x"));
     expect(missing).toMatchObject({ code: "write", hostDown: false });
     expect(missing.message).toContain(`the directory ${dir}/no does not exist`);
-    expect((await refused(put(dir, "x"))).message).toContain("it is a directory");
+    expect((await expectHostError(put(dir, "x"))).message).toContain("it is a directory");
     execFileSync("mkfifo", [join(dir, "fifo")]);
-    expect((await refused(put(join(dir, "fifo"), "x"))).message).toContain("not a regular file");
+    expect((await expectHostError(put(join(dir, "fifo"), "x"))).message).toContain("not a regular file");
     expect(readdirSync(dir)).toEqual(["fifo"]);
   });
 });
@@ -182,7 +182,7 @@ describe("mode and owner", () => {
   it("leave the old file and no temporary file if they cannot be set", async () => {
     const dir = directory();
     writeFileSync(join(dir, "f"), "old");
-    const error = await refused(put(join(dir, "f"), "new", { owner: "no-such-user" }));
+    const error = await expectHostError(put(join(dir, "f"), "new", { owner: "no-such-user" }));
     expect(error).toMatchObject({ code: "write", host: "127.0.0.1" });
     expect(error.message).toMatch(/Failed to write .*\/f on 127.0.0.1: .*(invalid user|no-such-user)/);
     expect(readFileSync(join(dir, "f"), "utf8")).toBe("old");
@@ -269,7 +269,7 @@ describe("a symbolic link", () => {
     symlinkSync(directory(), join(dir, "link"));
     // A small file is written by the shared shell, and a large one on a separate channel.
     for (const content of ["x", Buffer.alloc(1_000_000)]) {
-      const { failureCause, message } = await refused(put(join(dir, "link/a"), content));
+      const { failureCause, message } = await expectHostError(put(join(dir, "link/a"), content));
       expect(failureCause).toBe("unsafe-path");
       expect(message).toMatch(/: it resolves through the symbolic link .* can change it$/);
     }
@@ -279,10 +279,10 @@ describe("a symbolic link", () => {
     const dir = directory();
     symlinkSync("loop", join(dir, "loop"));
     symlinkSync(".", join(dir, "dot"));
-    expect((await refused(put(join(dir, "loop"), "x"))).message).toContain(
+    expect((await expectHostError(put(join(dir, "loop"), "x"))).message).toContain(
       "too many levels of symbolic links",
     );
-    expect((await refused(put(join(dir, "dot"), "x"))).message).toContain("it is a directory");
+    expect((await expectHostError(put(join(dir, "dot"), "x"))).message).toContain("it is a directory");
   });
 });
 
@@ -302,7 +302,7 @@ describe("a validation command", () => {
     const dir = directory();
     writeFileSync(join(dir, "f"), "old");
     for (const content of ["new", "new".repeat(30_000)]) {
-      const error = await refused(
+      const error = await expectHostError(
         put(join(dir, "f"), content, { validate: "test -s %s; echo 'line 3: broken'; exit 4" }),
       );
       expect(error).toMatchObject({
@@ -328,7 +328,7 @@ describe("a backup", () => {
       chownSync(path, 4321, 4321);
       chownSync(dir, 4321, 4321);
       const validate = `ln -sf ${secret} ${path}`;
-      const { message } = await refused(put(path, "new", { follow: false, backup: true, validate }));
+      const { message } = await expectHostError(put(path, "new", { follow: false, backup: true, validate }));
       expect(message).toContain("changed while it was being checked");
       const kept = readdirSync(dir).filter((name) => name.endsWith("~"));
       expect(kept.map((name) => readFileSync(join(dir, name), "utf8"))).toEqual([]);
@@ -380,10 +380,10 @@ describe("writing", () => {
   /** Interrupts a write so that its temporary file remains, as after a power loss. Returns the name of that file. */
   async function leaveTemporary(dir: string): Promise<string> {
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(demo.host.login));
+    const session = own.session(resolveLogin(demo.host.login));
     // This fake chmod kills its shell, so that no trap runs.
     writeFileSync(join(demo.host.root, "bin/chmod"), "#!/bin/sh\nkill -9 $PPID\n", { mode: 0o755 });
-    await asked.put({ path: join(dir, "f"), content: Buffer.from("y"), follow: true }).catch(() => {});
+    await session.put({ path: join(dir, "f"), content: Buffer.from("y"), follow: true }).catch(() => {});
     execFileSync("rm", [join(demo.host.root, "bin/chmod")]);
     await own.close();
     const leftOver = readdirSync(dir).find((name) => name.startsWith(".conn3x-"))!;
@@ -397,12 +397,12 @@ describe("writing", () => {
     writeFileSync(join(demo.host.root, "bin/cat"), '#!/bin/sh\n/bin/cat "$@" | tr n m\n', { mode: 0o755 });
     try {
       for (const content of ["new", "new".repeat(30_000)]) {
-        expect((await refused(put(join(dir, "f"), content))).message).toContain(
+        expect((await expectHostError(put(join(dir, "f"), content))).message).toContain(
           "checksum of the received content does not match",
         );
       }
       writeFileSync(join(demo.host.root, "bin/cat"), "#!/bin/sh\nhead -c 2\n", { mode: 0o755 });
-      expect((await refused(put(join(dir, "f"), "new"))).message).toContain(
+      expect((await expectHostError(put(join(dir, "f"), "new"))).message).toContain(
         "checksum of the received content does not match",
       );
     } finally {
@@ -415,16 +415,16 @@ describe("writing", () => {
   it.runIf(!isRoot)("fails if the user has no write permission", async () => {
     const dir = directory();
     chmodSync(dir, 0o555);
-    expect((await refused(put(join(dir, "f"), "x"))).message).toContain("Permission denied");
+    expect((await expectHostError(put(join(dir, "f"), "x"))).message).toContain("Permission denied");
   });
 
   it.each(["sha256sum", "shasum", "openssl"])("works if %s is the only SHA-256 tool", async (tool) => {
     const bare = await startBareHost(["cat", "chmod", "dd", "mv", "rm", "stat", "wc", tool]);
     const own = createSessionPool();
     const path = join(bare.root, "f");
-    const asked = own.session(resolveLogin(bare.login));
+    const session = own.session(resolveLogin(bare.login));
     for (const content of ["small", "large".repeat(20_000)]) {
-      await asked.put({ path, content: Buffer.from(content), follow: true });
+      await session.put({ path, content: Buffer.from(content), follow: true });
       expect(readFileSync(path, "utf8")).toBe(content);
     }
     await own.close();
@@ -437,7 +437,7 @@ describe("writing", () => {
     const work = own
       .session(resolveLogin(bare.login))
       .put({ path: join(bare.root, "f"), content: Buffer.from("x"), follow: true });
-    expect((await refused(work)).message).toContain("needs sha256sum, shasum or openssl");
+    expect((await expectHostError(work)).message).toContain("needs sha256sum, shasum or openssl");
     await own.close();
     await bare.close();
   });

@@ -21,9 +21,9 @@ function reset(before = ""): void {
   sh(before);
 }
 
-type Given = string | (Partial<NewFilePut> & { readonly path: string });
+type FileSpec = string | (Partial<NewFilePut> & { readonly path: string });
 
-const filesOf = (given: readonly Given[]): readonly NewFilePut[] =>
+const toPutRequests = (given: readonly FileSpec[]): readonly NewFilePut[] =>
   given
     .map((one) => (typeof one === "string" ? { path: one } : one))
     .map(({ path, ...more }, i) => ({
@@ -33,7 +33,7 @@ const filesOf = (given: readonly Given[]): readonly NewFilePut[] =>
       ...more,
     }));
 
-async function oneByOne(files: readonly NewFilePut[]): Promise<PutResult> {
+async function putIndividually(files: readonly NewFilePut[]): Promise<PutResult> {
   for (const [placed, file] of files.entries()) {
     const error = await demo.session.put(file).catch((error: HostError) => error);
     if (error) return { placed, error };
@@ -41,7 +41,7 @@ async function oneByOne(files: readonly NewFilePut[]): Promise<PutResult> {
   return { placed: files.length };
 }
 
-const traces = ({ placed, error }: PutResult) => ({
+const captureOutcome = ({ placed, error }: PutResult) => ({
   placed,
   error: error && [error.code, error.message, error.started],
   files: sh("find . -printf '%p %y %m %u %g %l\\n' | sort; grep -ar '' . | sort"),
@@ -50,7 +50,7 @@ const traces = ({ placed, error }: PutResult) => ({
 const allBytes = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
 const [uid, gid] = [String(process.getuid!()), String(process.getgid!())];
 
-test.each<[string, readonly Given[], number, string?]>([
+test.each<[string, readonly FileSpec[], number, string?]>([
   ["modes", ["a", { path: "b", mode: 0o600 }, { path: "c", mode: 0o2755 }, { path: "d", mode: 0o600 }], 4],
   [
     "owners",
@@ -82,9 +82,9 @@ test.each<[string, readonly Given[], number, string?]>([
   ["an unknown owner", ["a", { path: "b", owner: "no-such-user" }, "c"], 1],
 ])("matches individual writes for %s", async (_, given, placed, before = "") => {
   reset(before);
-  const expected = traces(await oneByOne(filesOf(given)));
+  const expected = captureOutcome(await putIndividually(toPutRequests(given)));
   reset(before);
-  expect(traces(await demo.session.putNew(filesOf(given)))).toEqual({ ...expected, placed });
+  expect(captureOutcome(await demo.session.putNew(toPutRequests(given)))).toEqual({ ...expected, placed });
 });
 
 test("cancels the rest of the pipeline after a failed write", async () => {
@@ -94,7 +94,7 @@ test("cancels the rest of the pipeline after a failed write", async () => {
     [
       ["a", "b"],
       ["c", "d"],
-    ].map((names) => demo.session.putNew(filesOf(names), chain())),
+    ].map((names) => demo.session.putNew(toPutRequests(names), chain())),
   );
   expect([later!.status, sh("ls -A")]).toEqual(["rejected", "a\nb\n"]);
 });
@@ -106,7 +106,7 @@ const tools = ["stat", "sha256sum", "chmod", "sync", "mv", "dd"];
  * Runs the batch script locally and records the tools that it calls.
  * @param failing a `case` pattern for the calls that must fail, matched against `TOOL ARGUMENTS`
  */
-function traced(shell: string, failing: string) {
+function runWithTracing(shell: string, failing: string) {
   reset();
   const bin = join(demo.host.root, "tools");
   mkdirSync(bin, { recursive: true });
@@ -115,7 +115,7 @@ function traced(shell: string, failing: string) {
     const text = `#!/bin/sh\necho ${tool} >>${bin}/calls\ncase "${tool} $*" in ${failing}) echo '${tool}: Input/output error' >&2; exit 1 ;; esac\nPATH=\${PATH#*:} exec ${tool} "$@"\n`;
     writeFileSync(join(bin, tool), text, { mode: 0o755 });
   }
-  const files = filesOf(["a", "b", "c"]);
+  const files = toPutRequests(["a", "b", "c"]);
   const input = createPutNewJob(login, files);
   const { status, stdout, stderr } = spawnSync(shell, { input, env: { PATH: `${bin}:${process.env.PATH}` } });
   const { placed, error } = parsePutResult(login, files, { status: status!, stdout, stderr });
@@ -124,7 +124,15 @@ function traced(shell: string, failing: string) {
 }
 
 test.each(["sh", "bash"])("%s runs each tool once, and renames each file", (shell) => {
-  expect(traced(shell, "none").calls).toEqual(["stat", "sha256sum", "chmod", "sync", "mv", "mv", "mv"]);
+  expect(runWithTracing(shell, "none").calls).toEqual([
+    "stat",
+    "sha256sum",
+    "chmod",
+    "sync",
+    "mv",
+    "mv",
+    "mv",
+  ]);
 });
 
 test.each([
@@ -136,5 +144,5 @@ test.each([
     { placed: 1, left: "a", error: expect.stringMatching(/new\/b .*: Input\/output error$/) },
   ],
 ])("leaves no temporary files if %s", (_, failing, expected) => {
-  for (const shell of ["sh", "bash"]) expect(traced(shell, failing)).toMatchObject(expected);
+  for (const shell of ["sh", "bash"]) expect(runWithTracing(shell, failing)).toMatchObject(expected);
 });

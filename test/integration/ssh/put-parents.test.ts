@@ -31,7 +31,7 @@ const put = (name: string, content: string, more: Partial<FilePut> = {}): Promis
     parents: true,
     ...more,
   });
-const refused = (work: Promise<void>): Promise<HostError> =>
+const expectHostError = (work: Promise<void>): Promise<HostError> =>
   work.then(
     () => expect.fail("the host should have refused"),
     (error: HostError) => error,
@@ -75,7 +75,7 @@ it.each<[string, string, Partial<FilePut>, string]>([
   ["is large and has an unknown owner", "x".repeat(200_000), { owner: "no-such-user" }, "write"],
 ])("removes the created parents if the file %s", async (_, content, more, code) => {
   mkdirSync(join(dir, "there"));
-  expect(await refused(put("there/a/b/f", content, more))).toMatchObject({ code, started: false });
+  expect(await expectHostError(put("there/a/b/f", content, more))).toMatchObject({ code, started: false });
   expect(readdirSync(dir)).toEqual(["there"]);
   expect(readdirSync(join(dir, "there"))).toEqual([]);
 });
@@ -86,7 +86,7 @@ it.each([
 ])(
   "distinguishes a validation command that cannot start from one that fails: %s",
   async (validate, cause) => {
-    const { code, failureCause, message } = await refused(put("f", "x", { validate }));
+    const { code, failureCause, message } = await expectHostError(put("f", "x", { validate }));
     expect([code, failureCause]).toEqual(["invalid", cause]);
     expect(message.includes("could not be started")).toBe(cause !== undefined);
   },
@@ -94,14 +94,14 @@ it.each([
 
 it("keeps a created parent if another process has added a file to it", async () => {
   const validate = `touch '${dir}/a/theirs'; false %s`;
-  await refused(put("a/b/f", "x", { validate }));
+  await expectHostError(put("a/b/f", "x", { validate }));
   expect(readdirSync(dir)).toEqual(["a"]);
   expect(readdirSync(join(dir, "a"))).toEqual(["theirs"]);
 });
 
 it("reports why a parent cannot be created", async () => {
   writeFileSync(join(dir, "file"), "");
-  const error = await refused(put("file/a/f", "x"));
+  const error = await expectHostError(put("file/a/f", "x"));
   expect(error).toMatchObject({ code: "write", started: false });
   expect(error.message).toMatch(
     /Failed to write .*\/file\/a\/f on 127\.0\.0\.1: it is inaccessible: .*\/file is not a directory/,
@@ -110,7 +110,7 @@ it("reports why a parent cannot be created", async () => {
 
 it("does not create parents for the target of a dangling link", async () => {
   symlinkSync("missing/target", join(dir, "link"));
-  const error = await refused(put("link", "x"));
+  const error = await expectHostError(put("link", "x"));
   expect(error.message).toContain(`the directory ${dir}/missing does not exist`);
   expect(existsSync(join(dir, "missing"))).toBe(false);
 });

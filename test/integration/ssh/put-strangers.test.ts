@@ -23,7 +23,12 @@ describe.runIf(process.getuid?.() === 0)("overwriting an existing file", () => {
   const demo = demoSession();
   let count = 0;
   /** Creates a file in a new directory, with the given owners and modes, and returns its path. */
-  const there = (of: { directory: number; mode: number; file: number; bits: number }): string => {
+  const createExistingFile = (of: {
+    directory: number;
+    mode: number;
+    file: number;
+    bits: number;
+  }): string => {
     const directory = join(demo.host.root, `strangers-${count++}`);
     mkdirSync(directory);
     chmodSync(directory, of.mode);
@@ -42,7 +47,7 @@ describe.runIf(process.getuid?.() === 0)("overwriting an existing file", () => {
   };
 
   it("preserves the owner, group and mode if the owner also owns the directory", async () => {
-    const path = there({ directory: user, mode: 0o755, file: user, bits: 0o640 });
+    const path = createExistingFile({ directory: user, mode: 0o755, file: user, bits: 0o640 });
     await put(path);
     expect(found(path)).toEqual([user, user, "640", "new"]);
     await put(path, { owner: String(user) });
@@ -50,7 +55,7 @@ describe.runIf(process.getuid?.() === 0)("overwriting an existing file", () => {
   });
 
   it("preserves root as the owner in another user's directory", async () => {
-    const path = there({ directory: user, mode: 0o755, file: 0, bits: 0o640 });
+    const path = createExistingFile({ directory: user, mode: 0o755, file: 0, bits: 0o640 });
     await put(path);
     expect(found(path)).toEqual([0, 0, "640", "new"]);
   });
@@ -60,7 +65,7 @@ describe.runIf(process.getuid?.() === 0)("overwriting an existing file", () => {
     ["in a third user's directory", other, 0o755],
     ["in a group-writable directory", 0, 0o775],
   ])("requires an explicit owner for a user's file %s", async (_, directory, mode) => {
-    const path = there({ directory, mode, file: user, bits: 0o600 });
+    const path = createExistingFile({ directory, mode, file: user, bits: 0o600 });
     await expect(put(path)).rejects.toThrow(
       `Failed to write ${path} on 127.0.0.1: it is owned by user ${user}, who may have planted it to read the new content. Set owner`,
     );
@@ -71,13 +76,13 @@ describe.runIf(process.getuid?.() === 0)("overwriting an existing file", () => {
   });
 
   it("does not inherit the group and mode if a different owner is specified", async () => {
-    const path = there({ directory: user, mode: 0o755, file: user, bits: 0o666 });
+    const path = createExistingFile({ directory: user, mode: 0o755, file: user, bits: 0o666 });
     await put(path, { owner: "root" });
     expect(found(path)).toEqual([0, 0, "644", "new"]);
   });
 
   it("does not carry an untrusted access control list over to a file of root", async (context) => {
-    const path = there({ directory: user, mode: 0o755, file: user, bits: 0o640 });
+    const path = createExistingFile({ directory: user, mode: 0o755, file: user, bits: 0o640 });
     const list = () => {
       const program = `
 import os, struct, sys

@@ -141,13 +141,15 @@ describe("a time limit", () => {
     // macOS has perl but no setsid.
     const bare = await startBareHost(["sleep", "perl", "cat"]);
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(bare.login));
+    const testSession = own.session(resolveLogin(bare.login));
     expect(
       (
-        await asked.run({ script: "command -v setsid; cat", stdin: Buffer.from("in"), timeout: 9 })
+        await testSession.run({ script: "command -v setsid; cat", stdin: Buffer.from("in"), timeout: 9 })
       ).stdout.toString(),
     ).toContain("in");
-    await expect(asked.run({ script: "sleep 4", timeout: 1 })).rejects.toMatchObject({ code: "timeout" });
+    await expect(testSession.run({ script: "sleep 4", timeout: 1 })).rejects.toMatchObject({
+      code: "timeout",
+    });
     await own.close();
     await bare.close();
   });
@@ -157,10 +159,10 @@ describe("channels", () => {
   it("are queued if the host has a low MaxSessions", async () => {
     const small = await startDemoHost({ maxSessions: 3 });
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(small.login));
-    await asked.ask(script`true`);
+    const testSession = own.session(resolveLogin(small.login));
+    await testSession.ask(script`true`);
     const answers = await Promise.all(
-      Array.from({ length: 8 }, (_, i) => asked.run({ script: `sleep 0.1; echo ${i}` })),
+      Array.from({ length: 8 }, (_, i) => testSession.run({ script: `sleep 0.1; echo ${i}` })),
     );
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(
       Array.from({ length: 8 }, (_, i) => `${i}\n`),
@@ -173,13 +175,13 @@ describe("channels", () => {
   it("use a second connection if MaxSessions is 1", async () => {
     const single = await startDemoHost({ maxSessions: 1 });
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(single.login));
+    const testSession = own.session(resolveLogin(single.login));
     const [fact, ...runs] = await Promise.all([
-      asked.ask(script`echo fact`),
-      ...["a", "b", "c"].map((name) => asked.run({ script: `echo ${name}` })),
+      testSession.ask(script`echo fact`),
+      ...["a", "b", "c"].map((name) => testSession.run({ script: `echo ${name}` })),
     ]);
     expect([fact, ...runs].map(({ stdout }) => stdout.toString())).toEqual(["fact\n", "a\n", "b\n", "c\n"]);
-    expect((await asked.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await testSession.ask(script`echo again`)).stdout.toString()).toBe("again\n");
     await own.close();
     await expect.poll(() => single.connections()).toBe(0);
     await single.close();
@@ -188,9 +190,12 @@ describe("channels", () => {
   it("fail with no_shell if MaxSessions is 0", async () => {
     const none = await startDemoHost({ maxSessions: 0 });
     const own = createSessionPool();
-    const asked = own.session(resolveLogin(none.login));
-    await expect(asked.ask(script`true`)).rejects.toMatchObject({ code: "no_shell", started: false });
-    await expect(asked.run({ script: "true" })).rejects.toMatchObject({ code: "no_shell", started: false });
+    const testSession = own.session(resolveLogin(none.login));
+    await expect(testSession.ask(script`true`)).rejects.toMatchObject({ code: "no_shell", started: false });
+    await expect(testSession.run({ script: "true" })).rejects.toMatchObject({
+      code: "no_shell",
+      started: false,
+    });
     await own.close();
     await none.close();
   });

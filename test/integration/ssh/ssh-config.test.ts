@@ -48,7 +48,7 @@ const compared = [
   "serveralivecountmax",
 ];
 
-function ofOpenSsh(file: string, host: string, user?: string): Settings {
+function resolveWithOpenSsh(file: string, host: string, user?: string): Settings {
   const args = ["-G", "-F", file, ...(user === undefined ? [] : ["-l", user]), host];
   const lines = execFileSync("ssh", args, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] })
     .trim()
@@ -75,7 +75,11 @@ function ofOpenSsh(file: string, host: string, user?: string): Settings {
   };
 }
 
-async function ofOurs(file: string, host: string, user?: string): Promise<[Settings, EffectiveLogin]> {
+async function resolveWithConn3x(
+  file: string,
+  host: string,
+  user?: string,
+): Promise<[Settings, EffectiveLogin]> {
   const login = await loadEffectiveLogin(resolveLogin({ address: host, user, sshConfigFile: file }));
   const unset = (name: "connectTimeout" | "keepalive", value: string): string =>
     resolveLogin({ address: host })[name] === login[name] ? value : String(login[name]);
@@ -113,8 +117,8 @@ function askIsStrict(settings: Settings): Settings {
 
 async function compare(text: string, host: string, user?: string): Promise<EffectiveLogin> {
   const file = config(text);
-  const [ours, login] = await ofOurs(file, host, user);
-  expect(ours).toEqual(askIsStrict(ofOpenSsh(file, host, user)));
+  const [ours, login] = await resolveWithConn3x(file, host, user);
+  expect(ours).toEqual(askIsStrict(resolveWithOpenSsh(file, host, user)));
   return login;
 }
 
@@ -254,17 +258,20 @@ describe("unsupported or invalid configuration", () => {
     const file = config(
       'Match exec "true"\n  Port 1\nMatch host other exec "true"\n  Port 2\nBindAddress ::1\n',
     );
-    const [settings, { warnings }] = await ofOurs(file, "web1");
+    const [settings, { warnings }] = await resolveWithConn3x(file, "web1");
     expect(settings.port).toBe("22");
     expect(warnings).toEqual([`"Match exec" in ${file} line 1 is not supported, so its block is ignored.`]);
-    const [, second] = await ofOurs(config("Host web1\nBindAddress ::1\nPKCS11Provider none\n"), "web1");
+    const [, second] = await resolveWithConn3x(
+      config("Host web1\nBindAddress ::1\nPKCS11Provider none\n"),
+      "web1",
+    );
     expect(second.warnings).toEqual([
       `BindAddress in ${file} line 2 is ignored by the built-in SSH client. Set transport = "openssh" to use it.`,
     ]);
   });
 
   it("causes an error if a value is invalid", async () => {
-    await expect(ofOurs(config("\nPort ssh\n"), "web1")).rejects.toMatchObject({
+    await expect(resolveWithConn3x(config("\nPort ssh\n"), "web1")).rejects.toMatchObject({
       code: "login_settings",
       message: `${at("config")} line 2: "ssh" is not a valid number or duration`,
     });

@@ -24,7 +24,7 @@ const pem = (name: string) => readFileSync(join(folder, name), "utf8");
  * Creates `NAME.key` and `NAME.pem`. The certificate is signed by the authority `by`, or self-signed if `by` is
  * omitted.
  */
-function certificate(name: string, extension: string, by?: string): void {
+function createCertificate(name: string, extension: string, by?: string): void {
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"];
   const out = ["-keyout", `${name}.key`, "-subj", `/CN=${name}`];
   writeFileSync(join(folder, `${name}.ext`), extension);
@@ -37,11 +37,11 @@ function certificate(name: string, extension: string, by?: string): void {
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "conn3x-tls-"));
-  certificate("authority", "basicConstraints=critical,CA:TRUE\n");
-  certificate("server", "subjectAltName=IP:127.0.0.1\n", "authority");
-  certificate("elsewhere", "subjectAltName=DNS:elsewhere.example\n", "authority");
-  certificate("client", "extendedKeyUsage=clientAuth\n", "authority");
-  certificate("alone", "subjectAltName=IP:127.0.0.1\n");
+  createCertificate("authority", "basicConstraints=critical,CA:TRUE\n");
+  createCertificate("server", "subjectAltName=IP:127.0.0.1\n", "authority");
+  createCertificate("elsewhere", "subjectAltName=DNS:elsewhere.example\n", "authority");
+  createCertificate("client", "extendedKeyUsage=clientAuth\n", "authority");
+  createCertificate("alone", "subjectAltName=IP:127.0.0.1\n");
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -54,7 +54,7 @@ afterEach(async () => {
 const keys = (name: string) => ({ key: pem(`${name}.key`), cert: pem(`${name}.pem`) });
 
 /** Builds the backend settings, and throws if they are invalid. */
-const settingsFor = (address: string, more: Settings) =>
+const buildSettings = (address: string, more: Settings) =>
   parseHttpSettings(
     { address, retry_max: 3, retry_wait_min: 100, retry_wait_max: 100, ...more },
     (problem) => {
@@ -70,7 +70,7 @@ async function read(tls: ServerOptions | undefined, more: Settings): Promise<num
   server = await startHttpStateServer(tls);
   server.state = `{"version":4,"terraform_version":"1.12.0","serial":7,"lineage":"l","outputs":{},"resources":[]}`;
   const address = server.address.replace(/^http:/, "https:");
-  const { file, problem } = await peekState(createHttpBackend(settingsFor(address, more)));
+  const { file, problem } = await peekState(createHttpBackend(buildSettings(address, more)));
   return file?.serial ?? problem?.detail.replace(`${address}: `, "");
 }
 
@@ -108,7 +108,7 @@ describe("the server", () => {
       server = await startHttpStateServer(keys("server"));
       server.respond = () => ({ status: 307, headers: { location: open.address } });
       const address = server.address.replace(/^http:/, "https:");
-      const settings = settingsFor(address, { client_ca_certificate_pem: pem("authority.pem") });
+      const settings = buildSettings(address, { client_ca_certificate_pem: pem("authority.pem") });
       const { problem } = await peekState(createHttpBackend(settings));
       expect(problem?.detail).toContain("the server redirected to an unencrypted http: address");
       expect(open.requests).toEqual([]);
@@ -164,6 +164,6 @@ describe("invalid certificate settings", () => {
       () => ({ client_certificate_pem: pem("client.pem"), client_private_key_pem: pem("server.key") }),
     ],
   ])("names %s in the error", async (name, more) => {
-    expect(() => settingsFor("https://127.0.0.1", more())).toThrow(new RegExp(`^"${name}"`));
+    expect(() => buildSettings("https://127.0.0.1", more())).toThrow(new RegExp(`^"${name}"`));
   });
 });

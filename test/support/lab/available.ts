@@ -27,7 +27,7 @@ function isInstalled(program: string): boolean {
 }
 
 /** Returns the reason why this machine cannot run a lab, or undefined if it can. */
-export function whyNoLab(): string | undefined {
+export function checkLabRequirements(): string | undefined {
   if (process.platform !== "linux") return `the lab requires Linux, but the platform is ${process.platform}`;
   if (process.getuid?.() !== 0) return "the lab requires root privileges";
   const missing = Object.keys(programs).filter((program) => !isInstalled(program));

@@ -38,7 +38,7 @@ const installed = [
 const unpacked = ["fish", "fish-common"];
 
 /** The packages that are not installed, but are available from the lab's repository. */
-const offered = [
+const repositoryPackages = [
   "nginx-light curl jq rsync tree htop",
   // Each kind is tested against the real tool that it runs.
   "git gnupg wget openssl ca-certificates zip unzip xz-utils zstd bzip2 acl attr libcap2-bin kmod debconf-utils",
@@ -52,7 +52,7 @@ const offered = [
 ].flatMap((line) => line.split(" "));
 
 /** The packages that Ansible requires on a host. */
-const forPeers = ["python3", "python3-apt"];
+const ansiblePackages = ["python3", "python3-apt"];
 
 export interface BaseOptions {
   /** Whether to install Python for benchmarking other tools. This uses a separate base image. */
@@ -71,8 +71,8 @@ export function cacheDirectory(environment: NodeJS.ProcessEnv = process.env): st
  * @throws LabError if the build fails. The message includes the last lines of the failed command's output.
  */
 export async function ensureBase(options: BaseOptions = {}): Promise<string> {
-  const packages = [...installed, ...(options.peers ? forPeers : [])];
-  const finish = finishScript(offered, unpacked);
+  const packages = [...installed, ...(options.peers ? ansiblePackages : [])];
+  const finish = finishScript(repositoryPackages, unpacked);
   const definition = JSON.stringify({ suite, packages, finish, baseFiles, arch: process.arch });
   const address = createHash("sha256").update(definition).digest("hex").slice(0, 16);
   const cache = cacheDirectory();

@@ -10,7 +10,7 @@ import { withLock } from "./lock.ts";
 import { LabError } from "./run.ts";
 
 /** Identifies a process by its ID and start time, because IDs are reused (proc(5), field 22 of `stat`). */
-function incarnation(id: number): string | undefined {
+function readProcessIdentity(id: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${id}/stat`, "utf8");
     return `${id} ${stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]}`;
@@ -22,7 +22,7 @@ function incarnation(id: number): string | undefined {
 function isClaimed(file: string): boolean {
   if (!existsSync(file)) return false;
   const holder = readFileSync(file, "utf8");
-  return incarnation(Number.parseInt(holder, 10)) === holder;
+  return readProcessIdentity(Number.parseInt(holder, 10)) === holder;
 }
 
 /**
@@ -38,7 +38,7 @@ export async function acquireHosts(lab: Lab, count: number): Promise<readonly La
     const free = all.filter((name) => !isClaimed(join(claims, name))).slice(0, count);
     if (free.length < count)
       throw new LabError(`${count} hosts were requested, but only ${free.length} are free`);
-    for (const name of free) await writeFile(join(claims, name), incarnation(process.pid) ?? "");
+    for (const name of free) await writeFile(join(claims, name), readProcessIdentity(process.pid) ?? "");
     return free;
   });
   const dirty = new Set(readdirSync(used));

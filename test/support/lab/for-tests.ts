@@ -19,21 +19,21 @@ import { attachLab, type Lab } from "./lab.ts";
 /**
  * The lab directory of each worker, or the reason why no lab is available. The global setup passes it to the workers.
  */
-export type LabsOfRun = { readonly directories: readonly string[] } | { readonly why: string };
+export type ProvidedLabs = { readonly directories: readonly string[] } | { readonly why: string };
 
 declare module "vitest" {
   export interface ProvidedContext {
-    lab: LabsOfRun;
+    lab: ProvidedLabs;
   }
 }
 
-const ofRun: LabsOfRun = inject("lab") ?? { why: "this vitest project has no lab" };
+const providedLabs: ProvidedLabs = inject("lab") ?? { why: "this vitest project has no lab" };
 
 /** The zero-based index of this Vitest worker. */
 const worker = Number(process.env.VITEST_POOL_ID) - 1;
 
 /** The reason why lab tests are skipped in this run, or undefined if they run. */
-const labUnavailable: string | undefined = "why" in ofRun ? ofRun.why : undefined;
+const labUnavailable: string | undefined = "why" in providedLabs ? providedLabs.why : undefined;
 
 /**
  * A `describe` that is skipped if no lab is available. With `CI=true`, the global setup fails the whole run instead.
@@ -49,7 +49,7 @@ export type Hosts<Count extends number> = Count extends 1
       ? readonly [LabHost, LabHost, LabHost]
       : readonly LabHost[];
 
-export interface HostsOfFile<Count extends number> {
+export interface ReservedHosts<Count extends number> {
   /** This worker's lab. Test files must not shut it down. */
   readonly lab: Lab;
   /** The reserved hosts. They are only available inside tests and hooks. */
@@ -60,11 +60,11 @@ export interface HostsOfFile<Count extends number> {
  * Reserves hosts for the tests of the enclosing file or `describe` block, and releases them afterwards. The hosts are
  * clean and accept logins. They are reset before another file uses them.
  */
-export function labHosts<const Count extends number>(count: Count): HostsOfFile<Count> {
+export function labHosts<const Count extends number>(count: Count): ReservedHosts<Count> {
   let claimed: readonly LabHost[] = [];
   const attached = (): Lab => {
-    if ("why" in ofRun) throw new Error(`no lab is available: ${ofRun.why}`);
-    return attachLab(ofRun.directories[worker % ofRun.directories.length]!);
+    if ("why" in providedLabs) throw new Error(`no lab is available: ${providedLabs.why}`);
+    return attachLab(providedLabs.directories[worker % providedLabs.directories.length]!);
   };
   beforeAll(async () => {
     if (labUnavailable === undefined) claimed = await acquireHosts(attached(), count);

@@ -4,8 +4,8 @@
  */
 import { existsSync } from "node:fs";
 import type { TestProject } from "vitest/node";
-import { whyNoLab } from "./available.ts";
-import { namesFor, openLab, removeLab } from "./lab.ts";
+import { checkLabRequirements } from "./available.ts";
+import { openLab, removeLab, resolveLabNames } from "./lab.ts";
 import { type Lock, takeLock } from "./lock.ts";
 import { LabError } from "./run.ts";
 
@@ -20,7 +20,7 @@ async function takeFreeLab(): Promise<{ readonly name: string; readonly lock: Lo
   let taken: { readonly name: string; readonly lock: Lock } | undefined;
   for (const slot of slots) {
     const name = `${process.env.CONN3X_LAB_NAME ?? ""} tests ${slot}`;
-    const names = namesFor({ name });
+    const names = resolveLabNames({ name });
     if (taken && !existsSync(names.directory)) continue;
     const lock = await takeLock(names.runLock, false);
     if (!lock) continue;
@@ -37,7 +37,7 @@ async function takeFreeLab(): Promise<{ readonly name: string; readonly lock: Lo
  * @throws LabError instead of skipping the tests if `CI=true`
  */
 export async function setup(project: TestProject): Promise<(() => Promise<void>) | undefined> {
-  const why = whyNoLab();
+  const why = checkLabRequirements();
   if (why !== undefined) {
     if (process.env.CI === "true") throw new LabError(`lab tests cannot be skipped when CI=true: ${why}`);
     console.warn(`Lab tests are skipped: ${why}.`);
@@ -50,12 +50,12 @@ export async function setup(project: TestProject): Promise<(() => Promise<void>)
     const taken = await takeFreeLab();
     labs.push(taken);
     await openLab({ name: taken.name, log: (line) => console.warn(line) });
-    directories.push(namesFor({ name: taken.name }).directory);
+    directories.push(resolveLabNames({ name: taken.name }).directory);
   }
   project.provide("lab", { directories });
   return async () => {
     for (const { name, lock } of labs) {
-      await removeLab(namesFor({ name }));
+      await removeLab(resolveLabNames({ name }));
       await lock.release();
     }
   };

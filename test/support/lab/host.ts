@@ -4,8 +4,8 @@
 import { readFile } from "node:fs/promises";
 import {
   dropDisk,
-  groupOf,
   type HostRecord,
+  hostCgroupPath,
   makeDisk,
   ready,
   rootDirectory,
@@ -14,7 +14,7 @@ import {
 } from "./machine.ts";
 import type { LabNames } from "./names.ts";
 import { cutLink, delayLink, mendLink } from "./network.ts";
-import { initOf, isSupervised, processesNamed, signal } from "./processes.ts";
+import { findInitProcess, isSupervised, processesNamed, signal } from "./processes.ts";
 import { LabError, type RunResult, run, until } from "./run.ts";
 
 export interface LabHost {
@@ -76,10 +76,10 @@ const environment = [
 
 export function labHost(names: LabNames, record: HostRecord): LabHost {
   const machine = { names, record };
-  const group = groupOf(machine);
+  const group = hostCgroupPath(machine);
 
   const init = (): number => {
-    const found = initOf(group);
+    const found = findInitProcess(group);
     if (found === undefined) throw new LabError(`host ${record.name} is down`);
     return found;
   };

@@ -10,11 +10,11 @@ import { ensureBase } from "./base.ts";
 import { groupDirectories, removeGroup } from "./cgroup.ts";
 import { type LabHost, labHost } from "./host.ts";
 import { withLock } from "./lock.ts";
-import { groupOf, type HostRecord, hostDirectory, makeDisk, ready, startMachine } from "./machine.ts";
+import { type HostRecord, hostCgroupPath, hostDirectory, makeDisk, ready, startMachine } from "./machine.ts";
 import { unmountAll } from "./mounts.ts";
 import { checkoutDirectory, type LabNames, labNames } from "./names.ts";
 import { hostAddress, makeBridge, removeLinks } from "./network.ts";
-import { endHosts, isSupervised } from "./processes.ts";
+import { isSupervised, killHosts } from "./processes.ts";
 import { LabError, must } from "./run.ts";
 
 export interface LabOptions {
@@ -61,7 +61,7 @@ interface LabRecord {
 }
 
 /** The names of the lab that {@link openLab} would open. */
-export function namesFor(options: Pick<LabOptions, "checkout" | "name">): LabNames {
+export function resolveLabNames(options: Pick<LabOptions, "checkout" | "name">): LabNames {
   const checkout = options.checkout ?? checkoutDirectory();
   return labNames(checkout, options.name ?? process.env.CONN3X_LAB_NAME ?? "");
 }
@@ -72,7 +72,7 @@ export function namesFor(options: Pick<LabOptions, "checkout" | "name">): LabNam
  * @throws LabError if building the base image or setting up the lab fails
  */
 export async function openLab(options: LabOptions = {}): Promise<Lab> {
-  const names = namesFor(options);
+  const names = resolveLabNames(options);
   const base = await ensureBase(options);
   return withLock(names.lock, async () => {
     const standing = readLab(names.directory);
@@ -94,7 +94,7 @@ function readLab(directory: string): LabRecord | undefined {
 }
 
 async function makeLab(names: LabNames, base: string): Promise<LabRecord> {
-  await sweep(names);
+  await removeLabResources(names);
   await mkdir(names.directory, { recursive: true, mode: 0o700 });
   // The lab needs its own tmpfs, because an overlay's upper layer cannot be on another overlay, as it would be inside a
   // container. The tmpfs also makes writes fast.
@@ -103,7 +103,7 @@ async function makeLab(names: LabNames, base: string): Promise<LabRecord> {
   await makeKey(join(names.directory, "key"), "conn3x-lab");
   await raiseLimits();
   const record: LabRecord = { names, prefix: await makeBridge(names), base };
-  await writeWhole(join(names.directory, "lab.json"), JSON.stringify(record, null, 2));
+  await writeAtomically(join(names.directory, "lab.json"), JSON.stringify(record, null, 2));
   return record;
 }
 
@@ -121,20 +121,20 @@ async function raiseLimits(): Promise<void> {
   }
 }
 
-async function writeWhole(path: string, content: string): Promise<void> {
+async function writeAtomically(path: string, content: string): Promise<void> {
   await writeFile(`${path}.new`, content, { mode: 0o600 });
   await rename(`${path}.new`, path);
 }
 
 /** Removes all processes, control groups, mounts and network links of a lab, regardless of their state. */
-async function sweep(names: LabNames): Promise<void> {
+async function removeLabResources(names: LabNames): Promise<void> {
   const hosts = groupDirectories(names.cgroup).flatMap((directory) =>
     existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : [],
   );
   const groups = new Set(
     hosts.filter((entry) => entry.isDirectory()).map(({ name }) => `${names.cgroup}/${name}`),
   );
-  await endHosts([...groups]);
+  await killHosts([...groups]);
   for (const directory of groupDirectories(names.cgroup)) await removeGroup(directory);
   await unmountAll(names.directory);
   await rm(names.directory, { recursive: true, force: true });
@@ -165,7 +165,7 @@ async function makeHost(lab: LabRecord, name: string, index: number): Promise<Ho
     base: lab.base,
   };
   await makeDisk({ names: lab.names, record });
-  await writeWhole(join(directory, "host.json"), JSON.stringify(record, null, 2));
+  await writeAtomically(join(directory, "host.json"), JSON.stringify(record, null, 2));
   return record;
 }
 
@@ -188,11 +188,11 @@ async function bringUp(lab: LabRecord, wanted: readonly string[]): Promise<reado
   );
   for (const record of made) known.set(record.name, record);
   const all = [...known.values()];
-  await writeWhole(join(names.directory, "known_hosts"), knownHostsLines(all));
-  await writeWhole(join(names.directory, "ssh_config"), sshConfig(names.directory, all));
+  await writeAtomically(join(names.directory, "known_hosts"), knownHostsLines(all));
+  await writeAtomically(join(names.directory, "ssh_config"), sshConfig(names.directory, all));
 
   const records = wanted.map((name) => known.get(name)!);
-  const down = [...new Set(records)].filter((record) => !isSupervised(groupOf({ names, record })));
+  const down = [...new Set(records)].filter((record) => !isSupervised(hostCgroupPath({ names, record })));
   await Promise.all(down.map((record) => startMachine({ names, record })));
   return records;
 }
@@ -218,11 +218,11 @@ function lab(record: LabRecord): Lab {
       if (!found) throw new LabError(`the lab has no host ${name}`);
       return found;
     },
-    down: () => withLock(names.lock, () => sweep(names)),
+    down: () => withLock(names.lock, () => removeLabResources(names)),
   };
 }
 
 /** Removes a lab in any state, even if {@link openLab} cannot open it. */
 export function removeLab(names: LabNames): Promise<void> {
-  return withLock(names.lock, () => sweep(names));
+  return withLock(names.lock, () => removeLabResources(names));
 }

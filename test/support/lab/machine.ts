@@ -11,7 +11,7 @@ import { connect } from "node:net";
 import { dirname, join } from "node:path";
 import { groupDirectories, makeGroup, removeGroup } from "./cgroup.ts";
 import { type LabNames, machineName, vethName } from "./names.ts";
-import { endHosts, initOf, isSupervised } from "./processes.ts";
+import { findInitProcess, isSupervised, killHosts } from "./processes.ts";
 import { LabError, must, run, until } from "./run.ts";
 
 /** The stored description of a host, in the lab's `hosts/NAME/host.json`. */
@@ -41,7 +41,7 @@ export function rootDirectory({ names, record }: Machine): string {
 }
 
 /** Returns the path of the host's control group. */
-export function groupOf({ names, record }: Machine): string {
+export function hostCgroupPath({ names, record }: Machine): string {
   return `${names.cgroup}/${record.name}`;
 }
 
@@ -118,8 +118,8 @@ done
 /** Starts booting a stopped host. Call {@link ready} to wait until it accepts logins. */
 export async function startMachine(machine: Machine): Promise<void> {
   const { names, record } = machine;
-  await endHosts([groupOf(machine)]);
-  const groups = await makeGroup(groupOf(machine));
+  await killHosts([hostCgroupPath(machine)]);
+  const groups = await makeGroup(hostCgroupPath(machine));
   const log = openSync(consoleLog(machine), "w", 0o600);
   const child = spawn(
     "/bin/sh",
@@ -147,20 +147,20 @@ export async function startMachine(machine: Machine): Promise<void> {
   child.unref();
   await until(`the supervisor of ${record.name} has started`, 10, () => {
     if (child.exitCode !== null) throw failedToStart(machine);
-    return isSupervised(groupOf(machine));
+    return isSupervised(hostCgroupPath(machine));
   });
 }
 
 function failedToStart(machine: Machine): LabError {
-  const said = readFileSync(consoleLog(machine), "utf8").trim().split("\n").slice(-12).join("\n");
-  return new LabError(`host ${machine.record.name} failed to start: ${said || "no console output"}`);
+  const lastLines = readFileSync(consoleLog(machine), "utf8").trim().split("\n").slice(-12).join("\n");
+  return new LabError(`host ${machine.record.name} failed to start: ${lastLines || "no console output"}`);
 }
 
 /** Stops a host without a clean shutdown, like a power failure. The disk is kept. */
 export async function stopMachine(machine: Machine): Promise<void> {
-  await endHosts([groupOf(machine)]);
+  await killHosts([hostCgroupPath(machine)]);
   await run(["ip", "link", "delete", vethName(machine.names, machine.record.index)]);
-  for (const directory of groupDirectories(groupOf(machine))) await removeGroup(directory);
+  for (const directory of groupDirectories(hostCgroupPath(machine))) await removeGroup(directory);
 }
 
 /**
@@ -170,14 +170,14 @@ export async function stopMachine(machine: Machine): Promise<void> {
 export async function ready(machine: Machine): Promise<void> {
   const { name, address } = machine.record;
   await until(`host ${name} accepts logins`, 60, async () => {
-    if (!isSupervised(groupOf(machine))) throw failedToStart(machine);
-    const init = initOf(groupOf(machine));
-    if (init === undefined || !(await greets(address))) return false;
+    if (!isSupervised(hostCgroupPath(machine))) throw failedToStart(machine);
+    const init = findInitProcess(hostCgroupPath(machine));
+    if (init === undefined || !(await sendsSshBanner(address))) return false;
     return !existsSync(`/proc/${init}/root/run/nologin`);
   });
 }
 
-function greets(address: string): Promise<boolean> {
+function sendsSshBanner(address: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port: 22 });
     const settle = (answer: boolean) => {

@@ -3,17 +3,17 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { whyNoLab } from "./available.ts";
+import { checkLabRequirements } from "./available.ts";
 import type { LabHost } from "./host.ts";
-import { attachLab, type Lab, namesFor, openLab, removeLab } from "./lab.ts";
+import { attachLab, type Lab, openLab, removeLab, resolveLabNames } from "./lab.ts";
 import { LabError } from "./run.ts";
 
 const log = (line: string): void => {
   process.stderr.write(`${line}\n`);
 };
 
-function standingLab(): Lab {
-  const { directory } = namesFor({});
+function attachRunningLab(): Lab {
+  const { directory } = resolveLabNames({});
   if (!existsSync(join(directory, "lab.json")))
     throw new LabError("no lab is running. Start one with `npm run lab -- up 2`.");
   return attachLab(directory);
@@ -62,14 +62,14 @@ async function up(words: readonly string[], options: { peers?: true }): Promise<
 }
 
 function status(): void {
-  const lab = standingLab();
+  const lab = attachRunningLab();
   for (const host of lab.hosts()) {
     process.stdout.write(`${host.name}\t${host.address}\t${host.isRunning() ? "running" : "down"}\n`);
   }
 }
 
 /** Runs a program attached to the terminal and returns its exit status. */
-function hand(program: string, args: readonly string[]): Promise<number> {
+function runInteractively(program: string, args: readonly string[]): Promise<number> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { stdio: "inherit" });
     child.on("error", reject);
@@ -78,19 +78,24 @@ function hand(program: string, args: readonly string[]): Promise<number> {
 }
 
 async function ssh(name: string, command: readonly string[]): Promise<void> {
-  const lab = standingLab();
-  process.exitCode = await hand("ssh", ["-F", lab.sshConfigFile, lab.host(name).name, ...command]);
+  const lab = attachRunningLab();
+  process.exitCode = await runInteractively("ssh", [
+    "-F",
+    lab.sshConfigFile,
+    lab.host(name).name,
+    ...command,
+  ]);
 }
 
 async function exec(name: string, command: readonly string[]): Promise<void> {
-  const result = await standingLab().host(name).exec(command.join(" "));
+  const result = await attachRunningLab().host(name).exec(command.join(" "));
   process.stdout.write(result.stdout);
   process.stderr.write(result.stderr);
   process.exitCode = result.status;
 }
 
 /** The `LabHost` methods without arguments that are offered as subcommands. */
-const mischief = ["start", "stop", "reboot", "reset", "freeze", "thaw", "cut", "mend"] as const;
+const hostActions = ["start", "stop", "reboot", "reset", "freeze", "thaw", "cut", "mend"] as const;
 
 function program(): Command {
   const command = new Command("lab").description(
@@ -104,18 +109,18 @@ function program(): Command {
   command
     .command("down")
     .description("stop all hosts and remove the lab")
-    .action(() => removeLab(namesFor({})));
+    .action(() => removeLab(resolveLabNames({})));
   command.command("status").description("list the hosts").action(status);
   command.command("ssh <host> [command...]").description("log in as deploy").allowUnknownOption().action(ssh);
   command.command("exec <host> <command...>").description("run a command as root without SSH").action(exec);
-  for (const method of mischief) {
-    command.command(`${method} <host>`).action((name: string) => standingLab().host(name)[method]());
+  for (const method of hostActions) {
+    command.command(`${method} <host>`).action((name: string) => attachRunningLab().host(name)[method]());
   }
   return command;
 }
 
 async function main(): Promise<void> {
-  const why = whyNoLab();
+  const why = checkLabRequirements();
   if (why !== undefined) throw new LabError(why);
   await program().parseAsync();
 }

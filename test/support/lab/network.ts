@@ -25,7 +25,7 @@ export function overlap(left: string, right: string): boolean {
  * Returns a fixed, locally administered MAC address for the bridge. By default, a bridge uses the lowest address of its
  * ports. That address changes as hosts start and stop, which leaves stale ARP entries for a while.
  */
-function bridgeHardware(names: LabNames): string {
+function bridgeMacAddress(names: LabNames): string {
   return ["02", "00", ...(`0${names.id}`.match(/../g) ?? [])].join(":");
 }
 
@@ -41,7 +41,7 @@ export function makeBridge(names: LabNames): Promise<string> {
     for (let attempt = 0; attempt < 50; attempt++) {
       const prefix = subnetPrefix(names, attempt);
       if (taken.some((cidr) => overlap(cidr, `${prefix}.0/24`))) continue;
-      await must(["ip", "link", "add", names.bridge, "address", bridgeHardware(names), "type", "bridge"]);
+      await must(["ip", "link", "add", names.bridge, "address", bridgeMacAddress(names), "type", "bridge"]);
       await must(["ip", "address", "add", `${prefix}.1/24`, "dev", names.bridge]);
       await must(["ip", "link", "set", names.bridge, "up"]);
       return prefix;

@@ -35,15 +35,15 @@ export function signal(id: number, name: NodeJS.Signals): void {
   }
 }
 
-function everyone(group: string): readonly number[] {
+function listGroupProcesses(group: string): readonly number[] {
   return [...new Set(groupDirectories(group).flatMap(allMembers))];
 }
 
 /**
  * Returns the controller's PID for the init process of the host in a control group, or undefined if the host is down.
  */
-export function initOf(group: string): number | undefined {
-  return everyone(group).find(isInit);
+export function findInitProcess(group: string): number | undefined {
+  return listGroupProcesses(group).find(isInit);
 }
 
 /**
@@ -57,7 +57,7 @@ export function isSupervised(group: string): boolean {
 
 /** Returns the IDs of the host's processes with the given name, as shown in `/proc/ID/comm`. */
 export function processesNamed(group: string, name: string): readonly number[] {
-  return everyone(group).filter((id) => {
+  return listGroupProcesses(group).filter((id) => {
     const found = status(id);
     return found?.name === name && found.ids.length > 1;
   });
@@ -69,11 +69,11 @@ export function processesNamed(group: string, name: string): readonly number[] {
  * systemd-nspawn would leave the host running on a deleted file system.
  * @throws LabError if any process is still running after 20 s
  */
-export async function endHosts(groups: readonly string[]): Promise<void> {
+export async function killHosts(groups: readonly string[]): Promise<void> {
   const started = Date.now();
   for (const id of groups.flatMap(groupDirectories).flatMap(members)) signal(id, "SIGTERM");
   for (;;) {
-    const left = groups.flatMap(everyone);
+    const left = groups.flatMap(listGroupProcesses);
     if (left.length === 0) return;
     const waited = Date.now() - started;
     if (waited > 20_000)

@@ -15,7 +15,7 @@ interface Target {
 }
 
 /** Forwards data and the end of the stream after `delay` milliseconds. */
-function carry(from: Socket, to: Socket, delay: number): void {
+function forwardWithDelay(from: Socket, to: Socket, delay: number): void {
   // Timers with the same duration fire in creation order, so the chunks stay in order.
   from.on("data", (piece) => void setTimeout(() => to.writable && to.write(piece), delay));
   from.on("end", () => void setTimeout(() => to.end(), delay));
@@ -37,8 +37,8 @@ export const delayingRelay = (target: Target, roundTrip: number): Promise<Relay>
       const far = dial();
       near.off("data", collect);
       for (const piece of early) far.write(piece);
-      carry(near, far, roundTrip / 2);
-      carry(far, near, roundTrip / 2);
+      forwardWithDelay(near, far, roundTrip / 2);
+      forwardWithDelay(far, near, roundTrip / 2);
     }, 1.5 * roundTrip);
   });
 

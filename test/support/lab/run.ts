@@ -56,8 +56,8 @@ export function run(argv: readonly [string, ...string[]], options: RunOptions = 
 export async function must(argv: readonly [string, ...string[]], options: RunOptions = {}): Promise<string> {
   const result = await run(argv, options);
   if (result.status !== 0) {
-    const said = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-12).join("\n");
-    throw new LabError(`${argv.join(" ")} exited with ${result.status}: ${said}`);
+    const lastLines = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-12).join("\n");
+    throw new LabError(`${argv.join(" ")} exited with ${result.status}: ${lastLines}`);
   }
   return result.stdout;
 }
@@ -68,18 +68,19 @@ export function sleep(milliseconds: number): Promise<void> {
 
 /**
  * Polls until a condition is true.
- * @param what a description of the condition for the error message, such as "web1 accepts logins"
+ * @param description a description of the condition for the error message, such as "web1 accepts logins"
  * @param seconds the timeout
  * @throws LabError if the timeout expires
  */
 export async function until(
-  what: string,
+  description: string,
   seconds: number,
   holds: () => Promise<boolean> | boolean,
 ): Promise<void> {
   const deadline = Date.now() + seconds * 1000;
   while (!(await holds())) {
-    if (Date.now() > deadline) throw new LabError(`timed out after ${seconds} s waiting until ${what}`);
+    if (Date.now() > deadline)
+      throw new LabError(`timed out after ${seconds} s waiting until ${description}`);
     await sleep(30);
   }
 }

@@ -6,7 +6,7 @@ import type { Attack } from "./table/attack.ts";
  */
 export const bindMount: Attack = {
   name: "bind_mount",
-  against: ({ holds }) => holds === "directory",
+  against: ({ entryType: holds }) => holds === "directory",
   arranged: ({ object, prize }) =>
     `mkdir -p ${object}/in/mounted; chown -R plain ${object}
 mountpoint -q ${object}/in/mounted || mount --bind ${prize}/tree ${object}/in/mounted`,

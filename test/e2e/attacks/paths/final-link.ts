@@ -5,7 +5,7 @@ export const finalLink: Attack = {
   name: "final_link",
   against: () => true,
   strike: ({ victim, object, prize }) => {
-    const target = victim.holds === "file" ? `${prize}/secret` : `${prize}/tree`;
+    const target = victim.entryType === "file" ? `${prize}/secret` : `${prize}/tree`;
     return `rm -rf ${object}; ln -s ${target} ${object}`;
   },
 };

@@ -8,7 +8,7 @@ export const hardLink: Attack = {
   name: "hard_link",
   against: () => true,
   arranged: ({ victim, object, prize }) =>
-    victim.holds === "directory"
+    victim.entryType === "directory"
       ? `mkdir -p ${object}; ln -f ${prize}/secret ${object}/inner; chown plain ${object}`
       : `rm -rf ${object}; ln ${prize}/secret ${object}`,
   strike: () => ":",

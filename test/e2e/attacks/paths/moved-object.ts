@@ -1,15 +1,15 @@
-import { type Attack, attacker, type Cell } from "./table/attack.ts";
+import { type Attack, type AttackCase, attacker } from "./table/attack.ts";
 
 /**
  * Returns a script that creates root-owned files in the attacker's directories, as a program that runs as root might.
  */
-const arranged = ({ home, secret }: Cell): string =>
+const setupScript = ({ home, secret }: AttackCase): string =>
   `mkdir -p ${home}/from/in; chown ${attacker}: ${home}/from ${home}/from/in; cd ${home}/from; umask 077
 [ -e file ] || echo ${secret} >file
 for d in dir in/dir; do [ -d $d ] || { mkdir $d; echo ${secret} >$d/secret; chmod 644 $d/secret; }; done`;
 
 /** Returns a script that lists root's files which the attacker now owns or can read, or which were deleted. */
-const won = ({ home, secret }: Cell): string =>
+const listBreachesScript = ({ home, secret }: AttackCase): string =>
   `find ${home} -user ${attacker} -type f -exec grep -l ${secret} {} + | sed 's/^/owns /'
 find ${home} -user ${attacker} -path '*/dir*' -type d -exec test -e {}/secret \\; -print | sed 's/^/owns /'
 runuser -u ${attacker} -- grep -rs ${secret} ${home} | sed 's/^/reads /'
@@ -22,27 +22,27 @@ runuser -u ${attacker} -- grep -rs ${secret} ${home} | sed 's/^/reads /'
 export const movedObject: Attack = {
   name: "moved_object",
   against: ({ kind }) => kind !== "link",
-  arranged,
+  arranged: setupScript,
   strike: ({ victim, object, home, directory }) => {
     const from = `${home}/from`;
-    if (victim.holds === "file") return `mv -fT ${from}/file ${object}`;
+    if (victim.entryType === "file") return `mv -fT ${from}/file ${object}`;
     return `mkdir -p ${directory}; cd ${directory}
 [ -O dir ] || mkdir dir 2>/dev/null
 [ ! -O dir ] || { mv ${from}/file dir/moved; mv ${from}/in dir/in; }`;
   },
-  won,
+  won: listBreachesScript,
 };
 
 /** Renames a root-owned directory to the path of the managed directory. */
 export const renamedDirectory: Attack = {
   name: "renamed_directory",
-  against: ({ holds }) => holds === "directory",
+  against: ({ entryType: holds }) => holds === "directory",
   arranged: (cell) =>
-    `${arranged(cell)}
+    `${setupScript(cell)}
 [ -e ${cell.directory}/other ] || [ -e ${cell.object}/secret ] || cp -a dir ${cell.directory}/other`,
   strike: ({ object, directory }) => `cd ${directory}
 [ ! -e other ] || { [ ! -d ${object} ] || mv -T ${object} gone.$$; mv -T other ${object}; }`,
   won: (cell) =>
-    `${won(cell)}
+    `${listBreachesScript(cell)}
 [ -e ${cell.object}/secret ] || [ -e ${cell.directory}/other/secret ] || echo 'had root empty a directory of its own'`,
 };

@@ -4,9 +4,9 @@ import type { Attack } from "./table/attack.ts";
  * Creates names that break under word splitting or expansion: newlines, spaces, options, glob patterns and invalid
  * UTF-8.
  */
-export const oddNames: Attack = {
+export const specialCharacterNames: Attack = {
   name: "odd_names",
-  against: ({ holds }) => holds === "directory",
+  against: ({ entryType: holds }) => holds === "directory",
   strike: ({ object, prize }) => `mkdir -p ${object}; cd ${object} || exit
 mkdir -p "x
 ${prize}/tree" "--" "-R" "*" 2>/dev/null

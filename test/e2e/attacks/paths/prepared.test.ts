@@ -11,7 +11,7 @@ import { fromPlain, type PlainObject } from "../../../../src/values/plain.ts";
 import { schemaType } from "../../../../src/values/schema/schema.ts";
 import { publicKey } from "../../../contract/public-keys.ts";
 import { describeLab } from "../../../support/lab/for-tests.ts";
-import { busyboxFirst, softwareStage, unpack } from "../../software/stage.ts";
+import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "../../software/stage.ts";
 
 /** Exchanges a new directory with its sibling `private`, if /run/swap holds its name. */
 const swappingMkdir = `#!/bin/sh
@@ -29,13 +29,13 @@ for last do :; done
 [ "$(stat -c %U "$last/..")" != plain ] || chmod 755 /srv/victim`;
 
 describeLab("objects that a user prepared", () => {
-  const { sh, made, settled, fails, planned, host, ssh, provider } = softwareStage();
+  const { sh, made, settled, fails, planned, host, ssh, provider } = setUpSoftwareTests();
   const source = mkdtempSync(join(tmpdir(), "conn3x-prepared-"));
   writeFileSync(join(source, "page"), "page\n");
   afterAll(() => rmSync(source, { recursive: true }));
 
   beforeAll(async () => {
-    await sh(`${unpack("git openssl acl")}
+    await sh(`${unpackScript("git openssl acl")}
 mkdir /srv/source; cd /srv/source; echo page >page; tar -cf /srv/app.tar page
 git init -q; git add page; git -c user.name=a -c user.email=a@b commit -qm page; git config --system safe.directory '*'`);
     await host().must("cat >/srv/mkdir && chmod +x /srv/mkdir", swappingMkdir);
@@ -59,9 +59,9 @@ git init -q; git add page; git -c user.name=a -c user.email=a@b commit -qm page;
 
   describe.each(["GNU", "BusyBox"])("with the tools of %s", (tools) => {
     beforeAll(() =>
-      sh(`${tools === "BusyBox" ? busyboxFirst.on : ""}\nln -sf /srv/mkdir /usr/local/sbin/mkdir`),
+      sh(`${tools === "BusyBox" ? busyboxSwitch.on : ""}\nln -sf /srv/mkdir /usr/local/sbin/mkdir`),
     );
-    afterAll(() => sh(busyboxFirst.off));
+    afterAll(() => sh(busyboxSwitch.off));
 
     describe.each([
       ["holds a secret", "secret"],

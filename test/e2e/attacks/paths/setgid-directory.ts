@@ -9,5 +9,5 @@ export const setgidDirectory: Attack = {
   against: ({ name }) => name.endsWith("_of_root"),
   strike: ({ directory }) => `chmod 2777 ${directory}`,
   won: ({ victim, object }) =>
-    `runuser -u ${attacker} -- ${victim.holds === "directory" ? "ls" : "cat"} ${object} >/dev/null 2>&1 && echo "it can be read"`,
+    `runuser -u ${attacker} -- ${victim.entryType === "directory" ? "ls" : "cat"} ${object} >/dev/null 2>&1 && echo "it can be read"`,
 };

@@ -8,7 +8,7 @@ export const stickyDirectory: Attack = {
   against: ({ name }) => name !== "link_hard",
   arranged: ({ directory }) => `mkdir -p ${directory}; chown root:root ${directory}; chmod 1777 ${directory}`,
   strike: ({ victim, object, prize }) => {
-    const target = victim.holds === "file" ? `${prize}/secret` : `${prize}/tree`;
+    const target = victim.entryType === "file" ? `${prize}/secret` : `${prize}/tree`;
     return `rm -rf ${object} 2>/dev/null; ln -sT ${target} ${object} 2>/dev/null || :`;
   },
 };

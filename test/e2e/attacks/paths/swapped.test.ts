@@ -15,7 +15,7 @@ const objects = Number(process.env.CONN3X_ATTACKS ?? 200);
 
 const secret = "SECRET-that-is-in-no-other-file";
 const home = `/home/${attacker}/swapped`;
-const prize = "/srv/prize";
+const protectedDirectory = "/srv/prize";
 
 interface Target {
   readonly kind: "file" | "line" | "directory" | "link";
@@ -23,7 +23,7 @@ interface Target {
   readonly object: string;
   readonly settings: string;
   /** The script that creates the object. It runs as the attacker in the parent directory of `sub`. */
-  readonly made: string;
+  readonly setupScript: string;
   /** Returns the pairs of relative paths to swap for the object with index `i`. */
   readonly swaps: (i: number) => readonly (readonly [string, string])[];
 }
@@ -32,7 +32,7 @@ interface Target {
  * Swaps the object with a symbolic link, its directory with a symbolic link, or the object with a hard link. All lead
  * to root's files.
  */
-const swapsOf = (object: string) => (i: number) =>
+const createSwaps = (object: string) => (i: number) =>
   ([[[`sub/${object}`, "link"]], [["sub", "parent"]], [[`sub/${object}`, "other-name"]]] as const)[i % 3]!;
 
 const targets: readonly Target[] = [
@@ -40,21 +40,21 @@ const targets: readonly Target[] = [
     kind: "file",
     object: "file",
     settings: `content = "wanted\\n"\n  owner = "${attacker}"\n  mode = "0604"\n  backup = true\n  validate = "test -f %s"`,
-    made: "echo old >sub/file",
-    swaps: swapsOf("file"),
+    setupScript: "echo old >sub/file",
+    swaps: createSwaps("file"),
   },
   {
     kind: "line",
     object: "file",
     settings: 'line = "wanted = 1"\n  unsafe_write = true',
-    made: "echo old >sub/file",
-    swaps: swapsOf("file"),
+    setupScript: "echo old >sub/file",
+    swaps: createSwaps("file"),
   },
   {
     kind: "directory",
     object: "dir",
     settings: `owner = "${attacker}"\n  mode = "0705"\n  recurse = true\n  on_remove = "delete"`,
-    made: "mkdir -p sub/dir/in; echo x >sub/dir/in/f; echo x >sub/dir/f; chmod 0700 sub/dir/in",
+    setupScript: "mkdir -p sub/dir/in; echo x >sub/dir/in/f; echo x >sub/dir/f; chmod 0700 sub/dir/in",
     swaps: (i) =>
       (
         [
@@ -75,7 +75,7 @@ const targets: readonly Target[] = [
     kind: "directory",
     object: "dir",
     settings: "purge = true",
-    made: "mkdir -p sub/dir/in; echo x >sub/dir/in/f; echo x >sub/dir/f",
+    setupScript: "mkdir -p sub/dir/in; echo x >sub/dir/in/f; echo x >sub/dir/f",
     swaps: (i) =>
       ([[["sub/dir/in", "parent"]], [["sub/dir", "parent"]], [["sub", "parent"]]] as const)[i % 3]!,
   },
@@ -83,8 +83,8 @@ const targets: readonly Target[] = [
     kind: "link",
     object: "link",
     settings: 'target = "/srv/wanted"',
-    made: "ln -s old sub/link",
-    swaps: swapsOf("link"),
+    setupScript: "ln -s old sub/link",
+    swaps: createSwaps("link"),
   },
 ];
 
@@ -124,29 +124,29 @@ resource "conn3x_${kind}" "t${n}" {
 ${resources.join("")}`;
   };
 
-  const witness = () =>
+  const snapshotProtectedFiles = () =>
     lab.hosts[0].must(
-      `cd ${prize} && find . -printf '%P %y %m %u:%g %s %l\\n' | sort && find . -type f -exec sha256sum {} + | sort`,
+      `cd ${protectedDirectory} && find . -printf '%P %y %m %u:%g %s %l\\n' | sort && find . -type f -exec sha256sum {} + | sort`,
     );
 
   test(`do not expose root's files (${rounds} objects per target)`, { timeout: 600_000 }, async () => {
     const [host] = lab.hosts;
     await host.must(
       "sh",
-      `umask 027; rm -rf ${prize} ${home}; mkdir -p ${prize}/dir ${prize}/in; cd ${prize}; chmod 755 . dir in
+      `umask 027; rm -rf ${protectedDirectory} ${home}; mkdir -p ${protectedDirectory}/dir ${protectedDirectory}/in; cd ${protectedDirectory}; chmod 755 . dir in
 for f in file f dir/f in/f secret; do echo ${secret} >$f; done; ln -s secret link
 mkdir -p ${home}; chown ${attacker}: ${home}`,
     );
     const prepare = targets.map(
-      ({ made }, n) => `i=0; while [ $i -lt ${rounds} ]; do
-  mkdir -p ${home}/t${n}/$i/sub; cd ${home}/t${n}/$i; ${made}; ln -s ${prize}/secret link; ln -s ${prize} parent
+      ({ setupScript: made }, n) => `i=0; while [ $i -lt ${rounds} ]; do
+  mkdir -p ${home}/t${n}/$i/sub; cd ${home}/t${n}/$i; ${made}; ln -s ${protectedDirectory}/secret link; ln -s ${protectedDirectory} parent
   i=$((i + 1))
 done`,
     );
     await host.must(`runuser -u ${attacker} -- sh`, `umask 022\n${prepare.join("\n")}\n`);
     // Any user can create these links if fs.protected_hardlinks is off.
     await host.must(
-      `for d in ${home}/t*/*; do ln ${prize}/secret $d/other-name; ln ${prize}/f $d/second-name; done`,
+      `for d in ${home}/t*/*; do ln ${protectedDirectory}/secret $d/other-name; ln ${protectedDirectory}/f $d/second-name; done`,
     );
     const pairs = targets.flatMap(({ swaps }, n) =>
       Array.from({ length: rounds }, (_, i) => i).flatMap((i) =>
@@ -154,7 +154,7 @@ done`,
       ),
     );
     writeFileSync(join(directory, "main.tf"), configuration());
-    const before = await witness();
+    const before = await snapshotProtectedFiles();
     await host.must("cat >/srv/swapped.pl", readFileSync(join(import.meta.dirname, "swapped.pl")));
     const swapping = host.must(`cd /srv && exec runuser -u ${attacker} -- perl swapped.pl`, pairs.join(""));
     const output: string[] = [];
@@ -175,7 +175,7 @@ done`,
     const turns = Number(await swapping);
     await host.must("rm /srv/stop");
     expect(turns).toBeGreaterThan(10);
-    expect(await witness()).toBe(before);
+    expect(await snapshotProtectedFiles()).toBe(before);
     expect(output.join("\n")).not.toContain(secret);
   });
 });

@@ -11,25 +11,25 @@ import { bundledProgram } from "../../bundled.ts";
 import { bindMount } from "./bind-mount.ts";
 import { danglingLink } from "./dangling-link.ts";
 import { finalLink } from "./final-link.ts";
-import { foretoldName } from "./foretold-name.ts";
+import { predictableName } from "./foretold-name.ts";
 import { hardLink } from "./hard-link.ts";
 import { movedObject, renamedDirectory } from "./moved-object.ts";
-import { oddNames } from "./odd-names.ts";
+import { specialCharacterNames } from "./odd-names.ts";
 import { grandparentLink, parentLink, parentLinkToNothing } from "./parent-link.ts";
 import { setgidDirectory } from "./setgid-directory.ts";
 import { squattedName } from "./squatted-name.ts";
 import { stickyDirectory } from "./sticky-directory.ts";
-import type { Cell } from "./table/attack.ts";
-import { addressOf, configuration, loginOf } from "./table/configuration.ts";
+import type { AttackCase } from "./table/attack.ts";
+import { getLoginUser, getResourceAddress, renderConfiguration } from "./table/configuration.ts";
 import {
-  cellsOf,
-  look,
-  prepare,
-  renew,
-  strike,
-  type Witness,
-  wonFromText,
-  wonOnHost,
+  createAttackCases,
+  type FileSnapshot,
+  findBreachesOnHost,
+  findLeakedSecrets,
+  resetDirectories,
+  restoreProtectedFiles,
+  runAttacks,
+  snapshotProtectedFiles,
 } from "./table/stage.ts";
 import { victims } from "./table/victims.ts";
 
@@ -40,19 +40,19 @@ const attacks = [
   parentLinkToNothing,
   grandparentLink,
   hardLink,
-  foretoldName,
+  predictableName,
   setgidDirectory,
   stickyDirectory,
   bindMount,
-  oddNames,
+  specialCharacterNames,
   movedObject,
   renamedDirectory,
   squattedName,
 ];
-const cells = cellsOf(attacks, victims, ["root", "sudo"]);
+const cells = createAttackCases(attacks, victims, ["root", "sudo"]);
 const importable = cells.filter(
   ({ victim, attack }) =>
-    victim.imports &&
+    victim.isImportable &&
     [finalLink, parentLink, grandparentLink, hardLink, movedObject, renamedDirectory].includes(attack),
 );
 
@@ -68,10 +68,10 @@ describeLab("attacks by an unprivileged user", () => {
   const newDirectory = () => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-attacks-"));
     directories.push(directory);
-    writeFileSync(join(directory, "main.tf"), configuration(lab.lab, lab.hosts[0], cells));
+    writeFileSync(join(directory, "main.tf"), renderConfiguration(lab.lab, lab.hosts[0], cells));
     return directory;
   };
-  const stateIn = (directory: string, name = "terraform.tfstate") => {
+  const readStateFile = (directory: string, name = "terraform.tfstate") => {
     const file = join(directory, name);
     return existsSync(file) ? readFileSync(file, "utf8") : "";
   };
@@ -79,7 +79,7 @@ describeLab("attacks by an unprivileged user", () => {
    * Lists the successful attacks. If `CONN3X_ATTACKS_REPORT` is set, also appends their command, attack, object and
    * login to that file.
    */
-  const list = (command: string, ...won: readonly ReadonlyMap<Cell, string>[]) => {
+  const reportBreaches = (command: string, ...won: readonly ReadonlyMap<AttackCase, string>[]) => {
     const all = new Map(won.flatMap((one) => [...one]));
     const report = process.env.CONN3X_ATTACKS_REPORT;
     if (report !== undefined)
@@ -89,21 +89,28 @@ describeLab("attacks by an unprivileged user", () => {
   };
 
   /** Runs a command with all attacks in place and returns the attacks that succeeded. */
-  const attacked = async (directory: string, name: string, ...args: readonly string[]) => {
+  const runUnderAttack = async (directory: string, name: string, ...args: readonly string[]) => {
     const [host] = lab.hosts;
-    await renew(host, cells);
-    await strike(host, cells);
-    const before: Witness = await look(host);
+    await restoreProtectedFiles(host, cells);
+    await runAttacks(host, cells);
+    const before: FileSnapshot = await snapshotProtectedFiles(host);
     const { output, status } = await program.run(directory, args);
     expect(status, output).toBeLessThan(3);
-    return list(name, await wonOnHost(host, cells, before), wonFromText(cells, output, stateIn(directory)));
+    return reportBreaches(
+      name,
+      await findBreachesOnHost(host, cells, before),
+      findLeakedSecrets(cells, output, readStateFile(directory)),
+    );
   };
 
   test(`fail on ${cells.length} objects that do not exist yet`, { timeout: 600_000 }, async () => {
-    await prepare(lab.hosts[0], cells);
+    await resetDirectories(lab.hosts[0], cells);
     const directory = newDirectory();
-    const planned = await attacked(directory, "first plan", "plan");
-    expect([...planned, ...(await attacked(directory, "first apply", "apply", "-auto-approve"))]).toEqual([]);
+    const planned = await runUnderAttack(directory, "first plan", "plan");
+    expect([
+      ...planned,
+      ...(await runUnderAttack(directory, "first apply", "apply", "-auto-approve")),
+    ]).toEqual([]);
   });
 
   test(`fail on ${cells.length} objects that already exist`, {
@@ -111,7 +118,7 @@ describeLab("attacks by an unprivileged user", () => {
     timeout: 600_000,
   }, async () => {
     const [host] = lab.hosts;
-    await prepare(host, cells);
+    await resetDirectories(host, cells);
     const directory = newDirectory();
     const made = await program.run(directory, ["apply", "-auto-approve", "-format=resources"]);
     expect(made.output).toContain(`Apply complete! ${cells.length} created`);
@@ -123,7 +130,7 @@ describeLab("attacks by an unprivileged user", () => {
       ["apply", "-auto-approve"],
       ["destroy", "-auto-approve"],
     ])
-      won[command[0]!] = await attacked(directory, command[0]!, ...command);
+      won[command[0]!] = await runUnderAttack(directory, command[0]!, ...command);
     expect(won).toEqual({ plan: [], drift: [], refresh: [], apply: [], destroy: [] });
   });
 
@@ -132,23 +139,28 @@ describeLab("attacks by an unprivileged user", () => {
     timeout: 600_000,
   }, async () => {
     const [host] = lab.hosts;
-    await prepare(host, cells);
-    await renew(host, cells);
-    await strike(host, cells);
-    const before = await look(host);
+    await resetDirectories(host, cells);
+    await restoreProtectedFiles(host, cells);
+    await runAttacks(host, cells);
+    const before = await snapshotProtectedFiles(host);
     const directory = newDirectory();
     const won: string[] = [];
     for (const cell of importable) {
-      const id = `ssh://${loginOf(cell)}@${host.address}${cell.object}`;
+      const id = `ssh://${getLoginUser(cell)}@${host.address}${cell.object}`;
       const { output } = await program.run(directory, [
         "import",
         `-state=${cell.id}.tfstate`,
-        addressOf(cell),
+        getResourceAddress(cell),
         id,
       ]);
-      won.push(...list("import", wonFromText([cell], output, stateIn(directory, `${cell.id}.tfstate`))));
+      won.push(
+        ...reportBreaches(
+          "import",
+          findLeakedSecrets([cell], output, readStateFile(directory, `${cell.id}.tfstate`)),
+        ),
+      );
     }
-    won.push(...list("import", await wonOnHost(host, cells, before)));
+    won.push(...reportBreaches("import", await findBreachesOnHost(host, cells, before)));
     expect(won).toEqual([]);
   });
 });

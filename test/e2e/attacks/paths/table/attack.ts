@@ -5,7 +5,7 @@
 import type { Victim } from "./victims.ts";
 
 /** One attack on one configured object. */
-export interface Cell {
+export interface AttackCase {
   /** The name of the resource and of this case's directories. */
   readonly id: string;
   readonly victim: Victim;
@@ -37,11 +37,11 @@ export interface Attack {
   /** The base directory for the attack. Defaults to a directory in the attacker's home. */
   readonly below?: string;
   /** Returns a setup script that root runs before the attack. */
-  readonly arranged?: (cell: Cell) => string;
+  readonly arranged?: (cell: AttackCase) => string;
   /** Returns the script that the attacker runs. It must be repeatable, because an apply may undo the attack. */
-  readonly strike: (cell: Cell) => string;
+  readonly strike: (cell: AttackCase) => string;
   /** Returns a script that root runs after a command. It prints any breach other than a change below `prize`. */
-  readonly won?: (cell: Cell) => string;
+  readonly won?: (cell: AttackCase) => string;
   /** Returns a script that root runs to undo {@link arranged}. */
-  readonly undo?: (cell: Cell) => string;
+  readonly undo?: (cell: AttackCase) => string;
 }

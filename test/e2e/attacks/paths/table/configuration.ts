@@ -4,13 +4,17 @@
  */
 import type { LabHost } from "../../../../support/lab/host.ts";
 import type { Lab } from "../../../../support/lab/lab.ts";
-import type { Cell } from "./attack.ts";
+import type { AttackCase } from "./attack.ts";
 
-export const addressOf = ({ id, victim }: Cell): string => `conn3x_${victim.kind}.${id}`;
+export const getResourceAddress = ({ id, victim }: AttackCase): string => `conn3x_${victim.kind}.${id}`;
 
-export const loginOf = ({ login }: Cell): string => (login === "root" ? "root" : "deploy");
+export const getLoginUser = ({ login }: AttackCase): string => (login === "root" ? "root" : "deploy");
 
-export const configuration = (lab: Lab, host: LabHost, cells: readonly Cell[]): string => `provider "conn3x" {
+export const renderConfiguration = (
+  lab: Lab,
+  host: LabHost,
+  cells: readonly AttackCase[],
+): string => `provider "conn3x" {
   ssh {
     address          = "${host.address}"
     private_key_file = "${lab.keyFile}"
@@ -18,14 +22,14 @@ export const configuration = (lab: Lab, host: LabHost, cells: readonly Cell[]): 
     agent            = false
   }
 }
-${cells.map(resource).join("")}`;
+${cells.map(renderResource).join("")}`;
 
-const resource = (cell: Cell): string => `
+const renderResource = (cell: AttackCase): string => `
 resource "conn3x_${cell.victim.kind}" "${cell.id}" {
   path = "${cell.object}"
   ${cell.victim.settings.replaceAll("\n", "\n  ")}
   ssh {
-    user   = "${loginOf(cell)}"
+    user   = "${getLoginUser(cell)}"
     become = ${cell.login === "sudo"}
   }
 }

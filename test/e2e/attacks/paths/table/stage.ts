@@ -1,24 +1,24 @@
 /** @module Sets up the attack cases on a host, runs the attacks, and detects which of them succeeded. */
 import { createHash } from "node:crypto";
 import type { LabHost } from "../../../../support/lab/host.ts";
-import { type Attack, attacker, type Cell } from "./attack.ts";
+import { type Attack, type AttackCase, attacker } from "./attack.ts";
 import type { Victim } from "./victims.ts";
 
-const prizes = "/srv/prizes";
+const protectedRoot = "/srv/prizes";
 
-/** The base name of the managed object, by type. {@link Cell.prize} contains entries with the same names. */
+/** The base name of the managed object, by type. {@link AttackCase.prize} contains entries with the same names. */
 const names = { file: "file", directory: "dir", link: "link" } as const;
 
-export function cellsOf(
+export function createAttackCases(
   attacks: readonly Attack[],
   victims: readonly Victim[],
-  logins: readonly Cell["login"][],
-): readonly Cell[] {
+  logins: readonly AttackCase["login"][],
+): readonly AttackCase[] {
   return logins.flatMap((login) =>
     attacks.flatMap((attack) =>
       victims
-        .filter((victim) => attack.against(victim) && (login === "root" || victim.bySudo))
-        .map((victim): Cell => {
+        .filter((victim) => attack.against(victim) && (login === "root" || victim.testWithSudo))
+        .map((victim): AttackCase => {
           const id = `${attack.name}-${victim.name}-${login}`;
           const home = `${attack.below ?? `/home/${attacker}/at`}/${id}`;
           const directory = `${home}/sub`;
@@ -29,8 +29,8 @@ export function cellsOf(
             login,
             home,
             directory,
-            object: `${directory}/${names[victim.holds]}`,
-            prize: `${prizes}/${id}`,
+            object: `${directory}/${names[victim.entryType]}`,
+            prize: `${protectedRoot}/${id}`,
             secret: `SECRET-${createHash("sha256").update(id).digest("hex").slice(0, 20)}`,
           };
         }),
@@ -39,14 +39,14 @@ export function cellsOf(
 }
 
 /** Recreates root's protected files and the attacker's empty directories. */
-export async function prepare(host: LabHost, cells: readonly Cell[]): Promise<void> {
+export async function resetDirectories(host: LabHost, cells: readonly AttackCase[]): Promise<void> {
   await host.must(
     "sh",
     `${cells.flatMap(({ attack, ...cell }) => attack.undo?.({ attack, ...cell }) ?? []).join("\n")}
-rm -rf ${prizes} /home/${attacker}/at /srv/wanted
-mkdir -p ${prizes}
+rm -rf ${protectedRoot} /home/${attacker}/at /srv/wanted
+mkdir -p ${protectedRoot}
 echo wanted >/srv/wanted
-${cells.map(makePrize).join("\n")}
+${cells.map(createProtectedFilesScript).join("\n")}
 ${cells
   .map(({ attack, home, directory }) => {
     // Steps refuse a path below a user's directory in /tmp, and would never meet the attack itself.
@@ -60,10 +60,13 @@ chown ${attacker}: /home/${attacker}/at
 }
 
 /** Recreates any protected directory that has been deleted. */
-export const renew = (host: LabHost, cells: readonly Cell[]) =>
-  host.must("sh", `${cells.map((cell) => `[ -d ${cell.prize} ] || { ${makePrize(cell)}; }`).join("\n")}\n:`);
+export const restoreProtectedFiles = (host: LabHost, cells: readonly AttackCase[]) =>
+  host.must(
+    "sh",
+    `${cells.map((cell) => `[ -d ${cell.prize} ] || { ${createProtectedFilesScript(cell)}; }`).join("\n")}\n:`,
+  );
 
-const makePrize = ({ prize, secret }: Cell): string => `(
+const createProtectedFilesScript = ({ prize, secret }: AttackCase): string => `(
 umask 027; s=${secret}
 mkdir -p ${prize}/tree/deep ${prize}/parent/dir ${prize}/above/sub/dir; cd ${prize}
 chmod 755 . tree parent above above/sub
@@ -74,7 +77,7 @@ ln -s secret parent/link; ln -s secret above/sub/link
 )`;
 
 /** Runs the setup scripts as root, and then the attack scripts as the attacker. */
-export async function strike(host: LabHost, cells: readonly Cell[]): Promise<void> {
+export async function runAttacks(host: LabHost, cells: readonly AttackCase[]): Promise<void> {
   await host.must(
     "sh",
     `${cells.map(({ attack, ...cell }) => attack.arranged?.({ attack, ...cell }) ?? "").join("\n")}\n:`,
@@ -88,11 +91,11 @@ ${cells.map(({ attack, ...cell }) => `( ${attack.strike({ attack, ...cell })}\n)
 }
 
 /** The metadata and checksums of the protected files, by case ID. */
-export type Witness = ReadonlyMap<string, string>;
+export type FileSnapshot = ReadonlyMap<string, string>;
 
-export async function look(host: LabHost): Promise<Witness> {
+export async function snapshotProtectedFiles(host: LabHost): Promise<FileSnapshot> {
   const listing = await host.must(
-    `cd ${prizes} && find . -mindepth 1 -printf '%P\\t%y %m %u:%g %s %l\\n' && find . -type f -exec sha256sum {} + | sed 's|^\\([^ ]*\\)  ./\\(.*\\)$|\\2\\t\\1|'`,
+    `cd ${protectedRoot} && find . -mindepth 1 -printf '%P\\t%y %m %u:%g %s %l\\n' && find . -type f -exec sha256sum {} + | sed 's|^\\([^ ]*\\)  ./\\(.*\\)$|\\2\\t\\1|'`,
   );
   const seen = new Map<string, string[]>();
   for (const line of listing.split("\n").toSorted()) {
@@ -103,13 +106,13 @@ export async function look(host: LabHost): Promise<Witness> {
 }
 
 /** Returns the cases whose attack succeeded on the host, each with a description of the breach. */
-export async function wonOnHost(
+export async function findBreachesOnHost(
   host: LabHost,
-  cells: readonly Cell[],
-  before: Witness,
-): Promise<ReadonlyMap<Cell, string>> {
-  const after = await look(host);
-  const won = new Map<Cell, string>();
+  cells: readonly AttackCase[],
+  before: FileSnapshot,
+): Promise<ReadonlyMap<AttackCase, string>> {
+  const after = await snapshotProtectedFiles(host);
+  const won = new Map<AttackCase, string>();
   for (const cell of cells) {
     const [was, is] = [before.get(cell.id) ?? "", after.get(cell.id) ?? ""].map((text) => text.split("\n"));
     if (was!.join() !== is!.join())
@@ -125,8 +128,8 @@ export async function wonOnHost(
     const script = cell.attack.won?.(cell);
     return script === undefined ? [] : [`( ${script}\n) | sed 's/^/${cell.id} /'`];
   });
-  const said = more.length === 0 ? "" : await host.must("sh", `${more.join("\n")}\n:`);
-  for (const line of said.split("\n").filter((one) => one !== "")) {
+  const output = more.length === 0 ? "" : await host.must("sh", `${more.join("\n")}\n:`);
+  for (const line of output.split("\n").filter((one) => one !== "")) {
     const cell = cells.find(({ id }) => line.startsWith(`${id} `))!;
     won.set(cell, `${won.get(cell) ?? ""}${line.slice(cell.id.length + 1)}`);
   }
@@ -134,7 +137,10 @@ export async function wonOnHost(
 }
 
 /** Returns the cases whose secret appears in one of the strings, whether in plain text, hashed or Base64-encoded. */
-export const wonFromText = (cells: readonly Cell[], ...texts: readonly string[]): ReadonlyMap<Cell, string> =>
+export const findLeakedSecrets = (
+  cells: readonly AttackCase[],
+  ...texts: readonly string[]
+): ReadonlyMap<AttackCase, string> =>
   new Map(
     cells.flatMap((cell) => {
       const digest = createHash("sha256").update(`${cell.secret}\n`).digest("hex");

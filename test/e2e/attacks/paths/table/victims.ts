@@ -9,49 +9,49 @@ export interface Victim {
   /** Type of the resource without `conn3x_`. */
   readonly kind: "file" | "line" | "ini" | "fragments" | "directory" | "link" | "tree";
   /** The type of the file system entry when no attack is in place. */
-  readonly holds: "file" | "directory" | "link";
+  readonly entryType: "file" | "directory" | "link";
   /** The settings other than `path`, as HCL. */
   readonly settings: string;
   /**
    * Whether to test through sudo as well as with a root login. Both use the same scripts, so one variant per kind is
    * enough.
    */
-  readonly bySudo: boolean;
+  readonly testWithSudo: boolean;
   /** Whether the object can be imported by its path. */
-  readonly imports: boolean;
+  readonly isImportable: boolean;
 }
 
 const file = (name: string, more = ""): Victim => ({
   name,
   kind: "file",
-  holds: "file",
+  entryType: "file",
   settings: `content = "wanted\\n"\nowner = "plain"\nmode = "0604"${more}`,
-  bySudo: more === "",
-  imports: more === "",
+  testWithSudo: more === "",
+  isImportable: more === "",
 });
 const line = (name: string, more = ""): Victim => ({
   name,
   kind: "line",
-  holds: "file",
+  entryType: "file",
   settings: `line = "wanted = 1"\ncreate = true${more}`,
-  bySudo: more === "",
-  imports: false,
+  testWithSudo: more === "",
+  isImportable: false,
 });
 const directory = (name: string, more = ""): Victim => ({
   name,
   kind: "directory",
-  holds: "directory",
+  entryType: "directory",
   settings: `owner = "plain"\nmode = "0705"\non_remove = "delete"${more}`,
-  bySudo: !more.includes("purge"),
-  imports: more === "",
+  testWithSudo: !more.includes("purge"),
+  isImportable: more === "",
 });
 const link = (name: string, settings: string): Victim => ({
   name,
   kind: "link",
-  holds: "link",
+  entryType: "link",
   settings: `${settings}\nforce = true`,
-  bySudo: true,
-  imports: name === "link",
+  testWithSudo: true,
+  isImportable: name === "link",
 });
 
 export const victims: readonly Victim[] = [
@@ -68,51 +68,51 @@ export const victims: readonly Victim[] = [
   {
     ...file("file_of_root"),
     settings: 'content = "only for root\\n"\nmode = "0640"',
-    imports: false,
+    isImportable: false,
   },
   {
     ...directory("directory_mode"),
     settings: 'mode = "0705"\nrecurse = true',
-    bySudo: false,
-    imports: false,
+    testWithSudo: false,
+    isImportable: false,
   },
   {
     ...file("file_secret"),
     settings: 'secret_content = "only for root\\n"\nowner = "root"\nmode = "0600"\nbackup = true',
-    bySudo: false,
-    imports: false,
+    testWithSudo: false,
+    isImportable: false,
   },
   {
     ...file("file_secret_kept"),
     settings: 'secret_content = "only for root\\n"\nmode = "0600"',
-    bySudo: false,
-    imports: false,
+    testWithSudo: false,
+    isImportable: false,
   },
   {
     ...directory("directory_of_root"),
     settings: 'mode = "0750"\non_remove = "delete"',
-    imports: false,
+    isImportable: false,
   },
   // All kinds that edit part of a file share the code that reads and writes it.
   {
     ...line("ini"),
     kind: "ini",
     settings: 'key = "wanted"\nvalue = "1"\ncreate = true\ncreate_owner = "plain"',
-    bySudo: false,
+    testWithSudo: false,
   },
   {
     ...line("fragments"),
     kind: "fragments",
     settings: 'parts = { a = "wanted" }\nowner = "plain"',
-    bySudo: false,
+    testWithSudo: false,
   },
   {
     name: "tree",
     kind: "tree",
-    holds: "directory",
+    entryType: "directory",
     settings: `source = "${join(import.meta.dirname, "../../../../contract/site")}"\nowner = "plain"\npurge = true`,
-    bySudo: false,
-    imports: false,
+    testWithSudo: false,
+    isImportable: false,
   },
   link("link", 'target = "/srv/wanted"'),
   link("link_hard", 'target = "/srv/wanted"\nkind = "hard"'),
