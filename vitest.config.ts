@@ -49,7 +49,7 @@ const projects = [
     ...withoutHosts,
     name: "unit",
     include: testsIn("src", "provider", "test/repo"),
-    globalSetup: ["test/support/left-out.ts"],
+    globalSetup: ["test/support/other-tiers-notice.ts"],
   },
   {
     ...withoutHosts,

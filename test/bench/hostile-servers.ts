@@ -13,7 +13,7 @@ import {
   requests,
 } from "../integration/hostile-servers/attackers.ts";
 import { type Attacker, startHostileServer } from "../integration/hostile-servers/hostile-server.ts";
-import { checkBudget } from "./judge.ts";
+import { checkBudget } from "./check-budget.ts";
 
 /** Prints three durations for each server against their budgets, and sets a failing exit status if one is exceeded. */
 export async function hostileServersBench(): Promise<void> {

@@ -8,7 +8,7 @@ import { hostileServersBench } from "./hostile-servers.ts";
 import { type Candidate, formatTimingTable, measure } from "./measure.ts";
 import { budgetBench, peersBench } from "./peers/peers-bench.ts";
 import { scaleBench } from "./scale.ts";
-import { runSshBenchHost, sshBench } from "./ssh-figures.ts";
+import { runSshBenchHost, sshBench } from "./ssh-bench.ts";
 
 const startUp: readonly Candidate[] = [
   { name: "node -e 0", command: [process.execPath, "-e", "0"] },

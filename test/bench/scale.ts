@@ -6,8 +6,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { checkBudget } from "./check-budget.ts";
 import { type EngineRun, simulatedCircuit, stateBudget } from "./engine.ts";
-import { checkBudget } from "./judge.ts";
 
 const steps = 40;
 const phases = [

@@ -2,7 +2,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
 beforeEach(async () => {

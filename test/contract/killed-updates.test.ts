@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { journalPath } from "../../src/engine/state/store.ts";
-import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
 beforeEach(async () => {

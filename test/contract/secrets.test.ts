@@ -7,7 +7,7 @@ import { decodeStoredInstance, listStoredInstances } from "../../src/engine/stat
 import { at } from "../../src/values/path.ts";
 import { isMarked, type Value } from "../../src/values/value.ts";
 import { getPath } from "../../src/values/walk.ts";
-import { createEmbeddedFixture, type EmbeddedFixture, formatDiagnosticEvents } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture, formatDiagnosticEvents } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
 beforeEach(async () => {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync, symlinkSync, wri
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { reasonData } from "../../src/engine/json/action-names.ts";
-import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
 beforeEach(async () => {

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "../engines/engine.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { conn3x } from "./conn3x.ts";
-import { createWebFixture } from "./engines/web.ts";
+import { createWebFixture } from "./engines/web-fixture.ts";
 
 const module = `variable "secret" {}
 circuit "db" {

@@ -1,9 +1,9 @@
 /** Checks that the benchmark against other tools only measures runs that actually configured the hosts. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { createBaselines } from "../bench/peers/baseline.ts";
+import { runComparison, type Setup } from "../bench/peers/comparison.ts";
 import { conn3x } from "../bench/peers/conn3x.ts";
-import { runComparison, type Setup } from "../bench/peers/contest.ts";
-import { createBaselines } from "../bench/peers/floor.ts";
 import type { Tool } from "../bench/peers/tool.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { bundledProgram } from "./bundled.ts";

@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { beforeAll } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { bundleProgram } from "../support/program.ts";
-import type { CommandOutcome } from "./scenario.ts";
+import type { CommandOutcome } from "./workflow-suite.ts";
 
 export interface BundledProgram {
   /** The path of the CLI bundle. It is only available inside tests and hooks. */

@@ -1,7 +1,7 @@
 /** @module Runs the built CLI as a child process. */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import type { CommandOutcome } from "./scenario.ts";
+import type { CommandOutcome } from "./workflow-suite.ts";
 
 const program = join(import.meta.dirname, "../../dist/conn3x.cjs");
 

@@ -3,8 +3,8 @@
  * benchmark, so that the budgets apply on any machine. `test/e2e/budgets.test.ts` covers the costs that can be counted
  * exactly.
  */
-import { checkBudget } from "../judge.ts";
-import type { Sample, SizedSetup } from "./contest.ts";
+import { checkBudget } from "../check-budget.ts";
+import type { Sample, SizedSetup } from "./comparison.ts";
 import { findRow, medians, roundTrips } from "./results.ts";
 
 const fleet = { size: 8, delay: 0 };

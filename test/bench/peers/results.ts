@@ -1,6 +1,6 @@
 /** @module The raw benchmark results and the tables generated from them. */
 import { median } from "../measure.ts";
-import type { Sample } from "./contest.ts";
+import type { Sample } from "./comparison.ts";
 import type { Cost } from "./cost.ts";
 import { scenarios } from "./scenarios.ts";
 

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { invalidCommands, noIdentity, runsOnce } from "../shared-rows.ts";
+import { invalidCommands, noIdentity, runsOnce } from "../shared-cases.ts";
 
 export const contract: KindContract = {
   type: "conn3x_command",

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { labOwnershipCases } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 const settings = { name: "contract", schedule: "30 2 1 1 *", command: "true" };
 const file = "/etc/cron.d/contract";

@@ -1,6 +1,6 @@
 import { invalidTransfers } from "../invalid-transfers.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { metadataOwnershipCases } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-cases.ts";
 
 const file = (root: string) => ({ path: `${root}/file`, url: "http://127.0.0.1:8080/one", mode: "0640" });
 const two = { url: "http://127.0.0.1:8080/two" };

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { noIdentity } from "../shared-rows.ts";
+import { noIdentity } from "../shared-cases.ts";
 
 export const contract: KindContract = {
   type: "conn3x_facts",

@@ -1,6 +1,6 @@
 import type { PlainObject } from "../../../src/values/plain.ts";
 import type { KindContract } from "../kind-contract.ts";
-import { metadataOwnershipCases } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-cases.ts";
 
 const file = (root: string): PlainObject => ({
   path: `${root}/file`,

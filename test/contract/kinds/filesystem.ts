@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { labOwnershipCases } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 const settings = { device: "/srv/a.img", type: "ext4", label: "one" };
 const prepare = "rm -f /srv/a.img; truncate -s 8M /srv/a.img";

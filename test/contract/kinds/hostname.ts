@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { labOwnershipCases } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 const settings = { name: "one.example.com" };
 const byHand = "hostname localhost";

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { labOwnershipCases } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 /** The lab test defines custom locales that are quick to generate. */
 const settings = { name: "xx_XX.ISO-8859-1", default: true };

@@ -1,4 +1,4 @@
-import { invalidDatabaseSettings, mysql, stateOwnershipCase } from "../database-rows.ts";
+import { invalidDatabaseSettings, mysql, stateOwnershipCase } from "../database-cases.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const shows = (name: string, text: string) => `${mysql(`SHOW CREATE DATABASE ${name}`)} | grep -q ${text}`;

@@ -1,4 +1,4 @@
-import { invalidDatabaseSettings, mysql } from "../database-rows.ts";
+import { invalidDatabaseSettings, mysql } from "../database-cases.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const prepare = () => mysql("DROP USER IF EXISTS holder@localhost; CREATE USER holder@localhost");

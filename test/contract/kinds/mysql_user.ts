@@ -1,5 +1,5 @@
 import type { Plain } from "../../../src/values/plain.ts";
-import { invalidDatabaseSettings, mysql, stateOwnershipCase } from "../database-rows.ts";
+import { invalidDatabaseSettings, mysql, stateOwnershipCase } from "../database-cases.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const shows = (name: string, text: string) =>

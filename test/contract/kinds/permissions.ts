@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { metadataOwnershipCases } from "../shared-rows.ts";
+import { metadataOwnershipCases } from "../shared-cases.ts";
 
 const prepare = (root: string) => `cd '${root}' && echo theirs >a && mkdir -p b && chmod 0666 a`;
 const settings = (root: string) => ({ path: `${root}/a`, mode: "0640" });

@@ -1,4 +1,4 @@
-import { invalidDatabaseSettings, prints, psql } from "../database-rows.ts";
+import { invalidDatabaseSettings, prints, psql } from "../database-cases.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const prepare = () => psql("DROP TABLE IF EXISTS life, other; CREATE TABLE life (); CREATE TABLE other ()");

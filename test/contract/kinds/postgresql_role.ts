@@ -1,5 +1,5 @@
 import type { Plain } from "../../../src/values/plain.ts";
-import { invalidDatabaseSettings, prints, psql, stateOwnershipCase } from "../database-rows.ts";
+import { invalidDatabaseSettings, prints, psql, stateOwnershipCase } from "../database-cases.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const holds = (name: string, condition: string) =>

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { labOwnershipCases } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 const settings = { port: "8090/tcp", type: "http_port_t" };
 const ports = "/var/lib/selinux/targeted/active/ports.local";

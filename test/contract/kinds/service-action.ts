@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { runsOnce } from "../shared-rows.ts";
+import { runsOnce } from "../shared-cases.ts";
 
 export const contract: KindContract = {
   type: "conn3x_service_action",

@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { labOwnershipCases } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 const settings = { name: "net.core.somaxconn", value: "500" };
 const file = "/etc/sysctl.d/zz-conn3x.conf";

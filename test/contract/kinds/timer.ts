@@ -1,5 +1,5 @@
 import type { KindContract } from "../kind-contract.ts";
-import { labOwnershipCases } from "../owned-on-lab.ts";
+import { labOwnershipCases } from "../lab-ownership-cases.ts";
 
 const settings = { name: "contract", on_calendar: "2099-01-01", command: "true" };
 

@@ -5,9 +5,9 @@ import { kinds } from "../../../src/resources/index.ts";
 import type { ContractHost } from "../../../src/sdk/testing/fixture.ts";
 import { defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
-import { checkImport } from "./imported.ts";
-import { checkKills } from "./killed.ts";
-import { createCaseFixture } from "./subject.ts";
+import { createCaseFixture } from "./case-fixture.ts";
+import { checkImport } from "./check-import.ts";
+import { checkKills } from "./check-kills.ts";
 
 /**
  * Defines the lifecycle, import and kill tests for the given cases.

@@ -7,8 +7,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, it, test } from "vitest";
 import { createFunctionTable } from "../../../src/lang/eval/functions/table.ts";
-import { configuration, evaluateLikeConsole } from "../answers.ts";
 import { failure, findEngine } from "../console.ts";
+import { configuration, evaluateLikeConsole } from "../expression-results.ts";
 import {
   buildSensitivityProbe,
   type CallResult,
@@ -17,7 +17,7 @@ import {
   formatCallResult,
   isSecret,
   parseCallResult,
-} from "./answers.ts";
+} from "./call-results.ts";
 import { literalCall } from "./variants.ts";
 
 const recordedFile = new URL("recorded.json", import.meta.url);

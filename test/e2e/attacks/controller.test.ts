@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
 
 const lab = labHosts(1);
 const host = () => lab.hosts[0]!;

@@ -7,8 +7,8 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { type CallEdits, exhaustive, setUpCircuitScenarios } from "./life-cycle.ts";
-import { readLabScript } from "./workplace.ts";
+import { type CallEdits, exhaustive, setUpCircuitScenarios } from "./circuit-scenarios.ts";
+import { readLabScript } from "./lab-project.ts";
 
 const podman = join(process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x"), "podman");
 const files = ["bin/podman", "libexec/podman/quadlet", "bin/crun", "lib/libcrun.so.0", "lib/libseccomp.so.2"];

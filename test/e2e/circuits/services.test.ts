@@ -14,9 +14,9 @@ import {
   exhaustive,
   secrets,
   setUpCircuitScenarios,
-} from "./life-cycle.ts";
+} from "./circuit-scenarios.ts";
+import { readLabScript } from "./lab-project.ts";
 import { startRestServer } from "./rest-server.ts";
-import { readLabScript } from "./workplace.ts";
 
 const sql = (query: string, port = 5432) =>
   `PGPASSWORD=HUSH-database psql -At -h 127.0.0.1 -p ${port} shop shop -c "${query}"`;

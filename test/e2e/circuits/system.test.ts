@@ -8,9 +8,9 @@ import {
   defineUpgradeAndRemovalTests,
   exhaustive,
   setUpCircuitScenarios,
-} from "./life-cycle.ts";
+} from "./circuit-scenarios.ts";
+import { readLabScript } from "./lab-project.ts";
 import { startTimeServer } from "./time-server.ts";
-import { readLabScript } from "./workplace.ts";
 
 const login = (user: string, command: string, key = user) =>
   `ssh -i /root/${key} -o BatchMode=yes -o StrictHostKeyChecking=no -o LogLevel=error ${user}@127.0.0.1 '${command}'`;

@@ -3,7 +3,7 @@
  *
  * @module-tag exhaustive
  */
-import { describeEngines } from "./alike.ts";
-import { renderWithModules } from "./story.ts";
+import { describeEngines } from "./engine-comparison.ts";
+import { renderWithModules } from "./long-scenario.ts";
 
 describeEngines("engines with modules", "in turns", renderWithModules);

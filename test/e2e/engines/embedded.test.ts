@@ -1,7 +1,7 @@
 /** Runs the core workflow tests on two real hosts with the built CLI and the embedded engine. */
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { defineWorkflowTests, type EngineDriver } from "../scenario.ts";
+import { defineWorkflowTests, type EngineDriver } from "../workflow-suite.ts";
 
 const embedded: EngineDriver = {
   prepare: async () => undefined,

@@ -10,7 +10,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-import { readState } from "./story.ts";
+import { readState } from "./long-scenario.ts";
 
 const program = bundledProgram();
 

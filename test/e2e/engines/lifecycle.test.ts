@@ -11,7 +11,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
 import { conn3x } from "../conn3x.ts";
-import { extractPlan } from "./story.ts";
+import { extractPlan } from "./long-scenario.ts";
 
 interface CircuitParameters {
   readonly version?: string;

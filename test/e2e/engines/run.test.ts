@@ -2,7 +2,7 @@
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { defineWorkflowTests } from "../scenario.ts";
+import { defineWorkflowTests } from "../workflow-suite.ts";
 
 for (const { name, version, program } of findEngines()) {
   describeLab(`conn3x -engine=${name}, ${version}`, () => {

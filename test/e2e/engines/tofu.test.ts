@@ -10,7 +10,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace, type RunResult, type Workspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { type CommandOutcome, defineWorkflowTests } from "../scenario.ts";
+import { type CommandOutcome, defineWorkflowTests } from "../workflow-suite.ts";
 
 const built = join(import.meta.dirname, "../../../dist/provider/terraform-provider-conn3x");
 /** Holds a copy of the provider, so that a concurrent build cannot replace it during the tests. */

@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { createLabProject, type LabProject, readLabScript, repositoryRoot } from "../circuits/workplace.ts";
+import { createLabProject, type LabProject, readLabScript, repositoryRoot } from "../circuits/lab-project.ts";
 
 describeLab("examples", { timeout: 600_000 }, () => {
   const lab = labHosts(4);

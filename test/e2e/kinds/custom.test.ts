@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { kinds } from "../../../src/resources/index.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 describeLab("access control lists and capabilities", () => {

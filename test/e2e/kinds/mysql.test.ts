@@ -3,14 +3,14 @@ import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { quote } from "../../../src/host/shell/script.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
-import { mysql } from "../../contract/database-rows.ts";
+import { mysql } from "../../contract/database-cases.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { mysqlCases } from "../removal/cases.ts";
-import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import { defineRemovalTests } from "../removal/removal-suite.ts";
 
 describeLab("MariaDB", () => {

@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 describeLab("line in a directory that another user owns", () => {
   const { host, settled, apply, problem } = createKindFixture();

@@ -9,7 +9,7 @@ import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { packageBuildFunctions, testRepositoryScript } from "./x-packages.ts";
+import { packageBuildFunctions, testRepositoryScript } from "./apt-test-repository.ts";
 
 const program = bundledProgram();
 

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { setPermissions } from "../../../src/resources/files/permissions/operations.ts";
 import { parseModeChange } from "../../../src/values/file-mode.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 const kind = "permissions";

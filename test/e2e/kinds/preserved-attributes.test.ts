@@ -2,7 +2,12 @@
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { accountFileTools } from "../../../src/resources/access/shared/accounts/account-files.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { busyboxSwitch, setUpSoftwareTests, unpackScript, uutilsSwitch } from "../software/stage.ts";
+import {
+  busyboxSwitch,
+  setUpSoftwareTests,
+  unpackScript,
+  uutilsSwitch,
+} from "../software/software-fixture.ts";
 
 /** Copies of the tools that inspect files, which stay available when a test hides them from Conn3x. */
 const oracle = "PATH=/opt/oracle:/usr/bin:/bin";

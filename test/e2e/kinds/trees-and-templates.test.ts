@@ -10,7 +10,7 @@ import { afterAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 const program = bundledProgram();
 

@@ -4,7 +4,7 @@
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 const sleeps = "ExecStart=/bin/sleep 1000";
 const installSection = "[Install]\nWantedBy=multi-user.target";

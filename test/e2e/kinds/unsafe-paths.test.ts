@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 describeLab("plans with unsafe paths", () => {
   const { host, planProblems } = createKindFixture();

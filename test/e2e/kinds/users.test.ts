@@ -6,7 +6,7 @@ import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 const [one, two] = [publicKey(1), publicKey(2)];
 

@@ -8,7 +8,7 @@ import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
-import { setUpSoftwareTests } from "../software/stage.ts";
+import { setUpSoftwareTests } from "../software/software-fixture.ts";
 
 const program = bundledProgram();
 

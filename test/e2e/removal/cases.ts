@@ -1,8 +1,8 @@
 /**
  * @module The objects that the removal suites move between steps, grouped by the software that they need on the host.
  */
-import { mysql, prints, psql } from "../../contract/database-rows.ts";
-import type { RemovalCase } from "./removal-stage.ts";
+import { mysql, prints, psql } from "../../contract/database-cases.ts";
+import type { RemovalCase } from "./removal-fixture.ts";
 
 export const postgresqlCases: readonly RemovalCase[] = [
   {

@@ -15,7 +15,7 @@ import {
   respell,
   setUpRemovalTest,
   step,
-} from "./removal-stage.ts";
+} from "./removal-fixture.ts";
 
 const dataLoss = "all data in the database is deleted";
 

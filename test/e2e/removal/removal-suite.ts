@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import type { labHosts } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { alternativeSteps, type RemovalCase, respell, setUpRemovalTest, step } from "./removal-stage.ts";
+import { alternativeSteps, type RemovalCase, respell, setUpRemovalTest, step } from "./removal-fixture.ts";
 
 /**
  * Registers the removal tests for the given objects.

@@ -7,8 +7,14 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
-import { busyboxSwitch, installScript, serverUrl, setUpSoftwareTests, startServerScript } from "./stage.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
+import {
+  busyboxSwitch,
+  installScript,
+  serverUrl,
+  setUpSoftwareTests,
+  startServerScript,
+} from "./software-fixture.ts";
 
 describeLab("archive", () => {
   const { lab, sh, made, fails, settled, converge, again, drifted, remove, ssh } = setUpSoftwareTests();

@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { installScript, setUpSoftwareTests } from "./stage.ts";
+import { installScript, setUpSoftwareTests } from "./software-fixture.ts";
 
 describeLab("certificate", () => {
   const { lab, sh, made, fails, settled, converge, imported, again, drifted, remove, planned, object } =

@@ -2,7 +2,13 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { busyboxSwitch, installScript, serverUrl, setUpSoftwareTests, startServerScript } from "./stage.ts";
+import {
+  busyboxSwitch,
+  installScript,
+  serverUrl,
+  setUpSoftwareTests,
+  startServerScript,
+} from "./software-fixture.ts";
 
 /** The output of `echo one | sha256sum`. */
 const one = "2c8b08da5ce60398e1f19af0e5dccc744df274b826abe585eaba68c525434806";

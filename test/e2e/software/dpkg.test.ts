@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { setUpSoftwareTests } from "./stage.ts";
+import { setUpSoftwareTests } from "./software-fixture.ts";
 
 describeLab("dpkg", () => {
   const { lab, sh, made, fails, settled, converge, again, remove, planned, object } = setUpSoftwareTests();

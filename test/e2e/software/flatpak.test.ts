@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import { built } from "../../contract/kinds/flatpak.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { setUpSoftwareTests, unpackScript } from "./stage.ts";
+import { setUpSoftwareTests, unpackScript } from "./software-fixture.ts";
 
 describeLab("flatpak", () => {
   const { lab, sh, settled, converge, fails, remove, planned } = setUpSoftwareTests();

@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "./stage.ts";
+import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "./software-fixture.ts";
 
 describeLab("git safety", () => {
   const { sh, made, fails, converge, remove, driver } = setUpSoftwareTests();

@@ -3,8 +3,8 @@ import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
-import { installScript, makePgpKey, setUpSoftwareTests } from "./stage.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
+import { installScript, makePgpKey, setUpSoftwareTests } from "./software-fixture.ts";
 
 describeLab("git", () => {
   const {

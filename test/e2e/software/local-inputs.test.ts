@@ -8,7 +8,7 @@ import { checkOwnedPath } from "../../../src/resources/framework/paths/owned-inp
 import { requireTrustedTrees } from "../../../src/resources/framework/paths/trusted-tree.ts";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { setUpSoftwareTests, unpackScript } from "./stage.ts";
+import { setUpSoftwareTests, unpackScript } from "./software-fixture.ts";
 
 describeLab("local inputs", () => {
   const { sh, fails, made, planned } = setUpSoftwareTests();

@@ -6,7 +6,7 @@
  */
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { installScript, makePgpKey, setUpSoftwareTests } from "./stage.ts";
+import { installScript, makePgpKey, setUpSoftwareTests } from "./software-fixture.ts";
 
 const rpmRepository = String.raw`mkdir -p /etc/rpm /etc/dnf/vars /srv/rpm; cd /srv/rpm
 echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros; echo 12 >/etc/dnf/vars/releasever; rpm --initdb

@@ -5,8 +5,8 @@ import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
-import { installScript, setUpSoftwareTests } from "./stage.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
+import { installScript, setUpSoftwareTests } from "./software-fixture.ts";
 
 describeLab("python", () => {
   const { lab, sh, fails, settled, converge, imported, drifted, remove, planned, object, provider, ssh } =

@@ -1,9 +1,15 @@
 /** Tests `repository` with apt and a signed repository. managers.test.ts covers the other package managers. */
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { packageBuildFunctions } from "../kinds/x-packages.ts";
+import { packageBuildFunctions } from "../kinds/apt-test-repository.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { installScript, makePgpKey, serverUrl, setUpSoftwareTests, startServerScript } from "./stage.ts";
+import {
+  installScript,
+  makePgpKey,
+  serverUrl,
+  setUpSoftwareTests,
+  startServerScript,
+} from "./software-fixture.ts";
 
 describeLab("repository", () => {
   const { lab, sh, made, fails, settled, converge, imported, remove, planned } = setUpSoftwareTests();

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { setUpSoftwareTests } from "./stage.ts";
+import { setUpSoftwareTests } from "./software-fixture.ts";
 
 describeLab("snap", () => {
   const { lab, sh, host, settled, converge, remove } = setUpSoftwareTests();

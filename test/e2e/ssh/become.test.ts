@@ -12,7 +12,7 @@ import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { runAsUser } from "../../../src/resources/framework/run-as-user.ts";
 import { checkLabRequirements } from "../../support/lab/available.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { checkSession, decodeResult } from "./exercise.ts";
+import { checkSession, decodeResult } from "./check-session.ts";
 
 const lab = labHosts(1);
 const host = () => lab.hosts[0];

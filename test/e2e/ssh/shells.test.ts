@@ -7,7 +7,7 @@ import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { checkSession, decodeResult } from "./exercise.ts";
+import { checkSession, decodeResult } from "./check-session.ts";
 
 const lab = labHosts(1);
 const host = () => lab.hosts[0];

@@ -1,8 +1,8 @@
 /** Tests `absent` on a real host. */
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
-import { setUpSoftwareTests } from "../software/stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { setUpSoftwareTests } from "../software/software-fixture.ts";
 
 describeLab("absent", () => {
   const { lab, sh, settled, converge, fails, ssh } = setUpSoftwareTests();

@@ -5,10 +5,10 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { swapStub } from "./kernel-stubs.ts";
 import { attachDevice } from "./loop-devices.ts";
-import { setUpSystemTests } from "./stage.ts";
-import { swapStub } from "./stand-ins.ts";
+import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("fstab entries at boot", () => {
   const { lab, host, must, cat, install, settled, driver, refreshedPlanErrors, forcedApplyErrors, planText } =

@@ -11,11 +11,11 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { bundledProgram } from "../bundled.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
-import { expectKeptWhenRespelled } from "../removal/removal-stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
+import { swapStub } from "./kernel-stubs.ts";
 import { attachDevice } from "./loop-devices.ts";
-import { setUpSystemTests } from "./stage.ts";
-import { swapStub } from "./stand-ins.ts";
+import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("device identity", () => {
   const { lab, host, must, install, settled, apply, object, driver, refreshedPlanErrors, forcedApplyErrors } =

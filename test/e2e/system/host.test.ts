@@ -4,7 +4,7 @@ import { beforeAll, expect, test } from "vitest";
 import { factsScript } from "../../../src/resources/data/facts/facts.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { setUpSystemTests } from "./stage.ts";
+import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("host settings", () => {
   const { lab, host, must, cat, settled, again, planText, removed, imported, driver, ssh } =

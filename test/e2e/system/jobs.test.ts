@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { setUpSystemTests } from "./stage.ts";
+import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("kinds that run programs", () => {
   const { lab, must, cat, ssh, settled, apply, problem, planText, applyText, removed, imported } =

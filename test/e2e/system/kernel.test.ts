@@ -6,8 +6,8 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
-import { setUpSystemTests } from "./stage.ts";
-import { apparmorStub, moduleStub, selinuxStub } from "./stand-ins.ts";
+import { apparmorStub, moduleStub, selinuxStub } from "./kernel-stubs.ts";
+import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("kernel settings", () => {
   const { lab, must, cat, install, settled, apply, again, problem, planText, applyText, removed, imported } =

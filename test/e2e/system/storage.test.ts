@@ -8,9 +8,9 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { storageCases } from "../removal/cases.ts";
 import { defineRemovalTests } from "../removal/removal-suite.ts";
+import { swapStub } from "./kernel-stubs.ts";
 import { attachDevice } from "./loop-devices.ts";
-import { setUpSystemTests } from "./stage.ts";
-import { swapStub } from "./stand-ins.ts";
+import { setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("storage kinds", () => {
   const {

@@ -5,8 +5,12 @@
  */
 import { writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { configuration, evaluateLikeConsole, loadExpressions } from "../../differential/answers.ts";
 import { failure, findEngine } from "../../differential/console.ts";
+import {
+  configuration,
+  evaluateLikeConsole,
+  loadExpressions,
+} from "../../differential/expression-results.ts";
 
 const engine = findEngine();
 if (engine === undefined) {

@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundleProgram, type Program } from "../../support/program.ts";
-import { type FailingHostsSite, openFailingHostsSite } from "./host-trouble.ts";
+import { type FailingHostsSite, openFailingHostsSite } from "./failing-hosts.ts";
 
 let program: Program;
 let site: FailingHostsSite;

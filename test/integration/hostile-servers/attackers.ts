@@ -5,9 +5,9 @@ import { script } from "../../../src/host/shell/script.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
 import { stderrAfterEarlyEof, stderrAfterEof, stdoutAfterEof } from "./data-after-end.ts";
 import { dripsAfterExit, dripsBanners, dripsBeforeShell, dripsGreeting, dripsResponse } from "./dripping.ts";
-import { endlessBeforeShell, endlessErrors, endlessMark, endlessOutput } from "./endless-answer.ts";
+import { endlessBeforeShell, endlessErrors, endlessMark, endlessOutput } from "./endless-output.ts";
 import { endlessBanners, endlessGreeting, endlessIgnored, endlessRequests } from "./endless-packets.ts";
-import { endlessPrompts } from "./endless-questions.ts";
+import { endlessPrompts } from "./endless-prompts.ts";
 import type { Attacker } from "./hostile-server.ts";
 import { oneBytePacketSize, zeroPacketSize } from "./small-packets.ts";
 

@@ -6,7 +6,7 @@ import { script } from "../../../src/host/shell/script.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startHostileServer } from "./hostile-server.ts";
-import { createPassphrasePrompt } from "./passphrase-question.ts";
+import { createPassphrasePrompt } from "./passphrase-prompt.ts";
 
 test.each([
   ["ssh2", "of-the-host"],

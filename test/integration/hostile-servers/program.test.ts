@@ -10,7 +10,7 @@ import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-ho
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { stderrAfterEarlyEof, stderrAfterEof } from "./data-after-end.ts";
 import { dripsBeforeShell } from "./dripping.ts";
-import { endlessErrors, endlessOutput } from "./endless-answer.ts";
+import { endlessErrors, endlessOutput } from "./endless-output.ts";
 import { endlessIgnored } from "./endless-packets.ts";
 import { type Attacker, type HostileServer, startHostileServer } from "./hostile-server.ts";
 import { zeroPacketSize } from "./small-packets.ts";

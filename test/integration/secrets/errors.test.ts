@@ -15,7 +15,7 @@ import { validateConfiguration } from "../../../src/engine/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { BlockSchema } from "../../../src/values/schema/schema.ts";
-import { generateSecretCases, secret, secretNumber } from "./places.ts";
+import { generateSecretCases, secret, secretNumber } from "./secret-cases.ts";
 
 const provider = createProvider({ sessions: createSessionPool() });
 

@@ -11,7 +11,7 @@ import { fromPlain, type PlainObject } from "../../../../src/values/plain.ts";
 import { schemaType } from "../../../../src/values/schema/schema.ts";
 import { publicKey } from "../../../contract/public-keys.ts";
 import { describeLab } from "../../../support/lab/for-tests.ts";
-import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "../../software/stage.ts";
+import { busyboxSwitch, setUpSoftwareTests, unpackScript } from "../../software/software-fixture.ts";
 
 /** Exchanges a new directory with its sibling `private`, if /run/swap holds its name. */
 const swappingMkdir = `#!/bin/sh

@@ -11,16 +11,15 @@ import { bundledProgram } from "../../bundled.ts";
 import { bindMount } from "./bind-mount.ts";
 import { danglingLink } from "./dangling-link.ts";
 import { finalLink } from "./final-link.ts";
-import { predictableName } from "./foretold-name.ts";
 import { hardLink } from "./hard-link.ts";
 import { movedObject, renamedDirectory } from "./moved-object.ts";
-import { specialCharacterNames } from "./odd-names.ts";
 import { grandparentLink, parentLink, parentLinkToNothing } from "./parent-link.ts";
+import { predictableName } from "./predictable-name.ts";
 import { setgidDirectory } from "./setgid-directory.ts";
+import { specialCharacterNames } from "./special-character-names.ts";
 import { squattedName } from "./squatted-name.ts";
 import { stickyDirectory } from "./sticky-directory.ts";
 import type { AttackCase } from "./table/attack.ts";
-import { getLoginUser, getResourceAddress, renderConfiguration } from "./table/configuration.ts";
 import {
   createAttackCases,
   type FileSnapshot,
@@ -30,7 +29,8 @@ import {
   restoreProtectedFiles,
   runAttacks,
   snapshotProtectedFiles,
-} from "./table/stage.ts";
+} from "./table/attack-runner.ts";
+import { getLoginUser, getResourceAddress, renderConfiguration } from "./table/configuration.ts";
 import { victims } from "./table/victims.ts";
 
 const attacks = [

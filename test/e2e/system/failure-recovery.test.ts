@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { createCircuitFixture } from "../circuit-stage.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
 
 const step = (name: string, kind: string, ...settings: string[]): string =>
   `step "${name}" {\n${kind} {\n${settings.join("\n")}\n}\n}\n`;

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { beforeAll, describe, expect, test } from "vitest";
 import { describeLab } from "../support/lab/for-tests.ts";
-import { createKindFixture } from "./kind-stage.ts";
+import { createKindFixture } from "./kind-fixture.ts";
 
 describeLab("cases that other tools handle incorrectly", () => {
   const { host, ssh, driver, apply, made, planProblems, again, problem, object, cat } = createKindFixture();

@@ -10,7 +10,7 @@ import { createDriver, type StoredInstance } from "../../../src/sdk/testing/harn
 import type { PlainObject } from "../../../src/values/plain.ts";
 import { isNull, nullValue } from "../../../src/values/value.ts";
 import { isWhollyKnown, rebuild } from "../../../src/values/walk.ts";
-import { type CaseFixture, expectSuccess } from "./subject.ts";
+import { type CaseFixture, expectSuccess } from "./case-fixture.ts";
 
 export async function checkKills(subject: CaseFixture): Promise<void> {
   const { row, root, stage, settings, edited } = subject;

@@ -11,7 +11,7 @@ import { describe, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { type ScenarioPhase, type ShortScenario, shortScenarios } from "./stories.ts";
+import { type ScenarioPhase, type ShortScenario, shortScenarios } from "./short-scenarios.ts";
 
 describeLab("conn3x -engine, short scenarios", () => {
   const lab = labHosts(3);

@@ -4,7 +4,7 @@ import { createDriver, toContractProvider } from "../../../src/sdk/testing/harne
 import { at } from "../../../src/values/path.ts";
 import { getPath } from "../../../src/values/walk.ts";
 import { contracts } from "../kinds.ts";
-import { type CaseFixture, expectSuccess } from "./subject.ts";
+import { type CaseFixture, expectSuccess } from "./case-fixture.ts";
 
 export async function checkImport({
   row,

@@ -8,7 +8,7 @@ import { describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { createWebFixture } from "./web.ts";
+import { createWebFixture } from "./web-fixture.ts";
 
 describeLab("conn3x -engine, commands", () => {
   const lab = labHosts(2);

@@ -5,7 +5,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { type ConfigurationRenderer, type PhaseResult, phases, runScenario } from "./story.ts";
+import { type ConfigurationRenderer, type PhaseResult, phases, runScenario } from "./long-scenario.ts";
 
 /**
  * Defines the tests that compare the external engines with the embedded one.

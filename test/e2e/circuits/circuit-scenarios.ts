@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import type { ReservedHosts } from "../../support/lab/for-tests.ts";
+import { createLabProject, type LabProject, repositoryRoot } from "./lab-project.ts";
 import { upgradePackages } from "./package-upgrade.ts";
-import { createLabProject, type LabProject, repositoryRoot } from "./workplace.ts";
 
 /** Maps shell scripts to their expected output on the host (stdout and stderr combined). */
 export type HostChecks = Readonly<Record<string, string | RegExp>>;

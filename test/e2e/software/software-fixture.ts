@@ -8,7 +8,7 @@ import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { jsonText, toJson } from "../../../src/values/json/json.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 export function setUpSoftwareTests() {
   const stage = createKindFixture();

@@ -10,7 +10,7 @@ import { script } from "../../../src/host/shell/script.ts";
 import { beginUnconfirmedChange, confirmChange } from "../../../src/host/shell/unconfirmed-change.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 const lockout = { severity: "warning", summary: "Change removes access for the current login" };
 

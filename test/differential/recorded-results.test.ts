@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { evaluateLikeConsole, loadExpressions } from "./answers.ts";
+import { evaluateLikeConsole, loadExpressions } from "./expression-results.ts";
 
 describe("OpenTofu 1.12", () => {
   const recorded = JSON.parse(readFileSync(new URL("recorded.json", import.meta.url), "utf8")) as Record<

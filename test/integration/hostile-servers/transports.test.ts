@@ -9,7 +9,7 @@ import { resolveLogin } from "../../../src/host/ssh/login/resolve-login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { stderrAfterEof } from "./data-after-end.ts";
 import { dripsBeforeShell, dripsResponse } from "./dripping.ts";
-import { endlessBeforeShell, endlessErrors, endlessOutput } from "./endless-answer.ts";
+import { endlessBeforeShell, endlessErrors, endlessOutput } from "./endless-output.ts";
 import { type Attacker, startHostileServer } from "./hostile-server.ts";
 import { jumpDrips, jumpEnds, jumpFloods } from "./jump-host.ts";
 import { zeroPacketSize } from "./small-packets.ts";

@@ -4,7 +4,7 @@ import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StoredInstance } from "../../../src/sdk/testing/harness.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
-import { createKindFixture } from "../kind-stage.ts";
+import { createKindFixture } from "../kind-fixture.ts";
 
 export function setUpSystemTests() {
   const stage = createKindFixture();

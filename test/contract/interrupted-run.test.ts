@@ -1,6 +1,6 @@
 /** Tests a run that is interrupted during a `wait_for` step. */
 import { expect, test } from "vitest";
-import { createEmbeddedFixture } from "./embedded.ts";
+import { createEmbeddedFixture } from "./embedded-fixture.ts";
 
 test("stops immediately and reports the step that was waiting", async () => {
   const embedded = await createEmbeddedFixture();

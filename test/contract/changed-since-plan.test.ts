@@ -27,7 +27,7 @@ import { createDriver, normalizeSettings, type StoredInstance } from "../../src/
 import { fromPlain, type PlainObject } from "../../src/values/plain.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { nullValue } from "../../src/values/value.ts";
-import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded.ts";
+import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 const changedSince = "Host has changed since the plan";
 
