@@ -13,15 +13,15 @@ import { isNull, type Value } from "../src/values/value.ts";
 import { isWhollyKnown } from "../src/values/walk.ts";
 
 /**
- * Wraps a provider so that its plans warn about adopted objects. The warning lists only setting names, because the
- * protocol does not indicate which values are sensitive. The engine adds the address.
+ * Wraps a provider so that its plans warn when an existing object on the host will be adopted. The warning lists
+ * setting names without values, because the plugin protocol does not indicate which values are sensitive.
  */
 export const withAdoptionWarnings = (provider: Provider): Provider => ({
   ...provider,
   async planResource(request) {
     const response = await provider.planResource(request);
     const { found, action } = response.decision;
-    // A replacement is planned a second time, as a create.
+    // Skip replacements. The engine plans them a second time as a create, which would duplicate the warning.
     if (found !== "different" || action === "replace") return response;
     const names = findOverwrittenSettings(
       provider.schema.resources.get(request.type)!,
@@ -30,7 +30,8 @@ export const withAdoptionWarnings = (provider: Provider): Provider => ({
     );
     const warning = warningDiagnostic(
       "object-will-be-adopted",
-      // The summary names the settings, because engines show only one warning per summary.
+      // Put the setting names in the summary, because OpenTofu and Terraform collapse warnings that have the same
+      // summary.
       `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
       `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run "conn3x plan -engine=tofu" (or -engine=terraform) to list all adopted objects with their differences.`,
     );
@@ -39,8 +40,8 @@ export const withAdoptionWarnings = (provider: Provider): Provider => ({
 });
 
 /**
- * Returns the configured settings that differ on the host, either directly or through an attribute that is computed
- * from them.
+ * Returns the names of the configured settings that differ from the host. A setting also counts if an attribute derived
+ * from it differs, such as the hash of a file's content.
  */
 function findOverwrittenSettings(
   { attributes }: ResourceSchema,

@@ -32,7 +32,7 @@ export function withConflictChecks(
   conflicts: ConflictIndex,
   isActive: () => boolean = () => true,
 ): Provider {
-  /** The alternative names that hosts reported for objects during reads, keyed by {@link hostObjectKey}. */
+  /** The aliases that hosts reported for their objects during the refresh, keyed by {@link hostObjectKey}. */
   const namesFromReads = new Map<string, RealNames>();
   return {
     ...provider,
@@ -56,8 +56,9 @@ export function withConflictChecks(
 }
 
 /**
- * Applies {@link withConflictChecks} separately to each of the engine's graph walks. Every walk starts by configuring
- * the provider, and its instances must not be compared with those of an earlier walk.
+ * Applies {@link withConflictChecks}, but starts with an empty index each time the provider is configured. OpenTofu
+ * reconfigures the provider for each phase (graph walk), such as plan and apply, and an instance must not conflict with
+ * itself from an earlier phase.
  */
 export function withConflictChecksPerWalk(provider: Provider): Provider {
   let walk = withConflictChecks(provider, createConflictIndex());

@@ -9,8 +9,8 @@ import { wasSkipped } from "../src/revision/skip.ts";
 import { objectValue, unknownValue } from "../src/values/value.ts";
 
 /**
- * Wraps a provider so that changeable facts are unknown in the first plan of a `conn3x_facts` instance, unless
- * `known_in_plan` is set.
+ * Wraps a provider so that host facts that a step could change are planned as "known after apply" when a `conn3x_facts`
+ * instance is created. Setting `known_in_plan` turns this off.
  */
 export const withDeferredFacts = (provider: Provider): Provider => ({
   ...provider,

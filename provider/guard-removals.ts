@@ -30,7 +30,10 @@ import { getPath } from "../src/values/walk.ts";
 import { hostObjectKey } from "./conflict-checks.ts";
 import { createMemberCheck } from "./member-check.ts";
 
-/** Wraps a provider so that its plans report data loss and the removal of objects that are still declared. */
+/**
+ * Wraps a provider so that its plans report two hazards: changes that delete data, and the removal of a host object
+ * that another resource instance still declares.
+ */
 export function guardRemovals(provider: Provider): Provider {
   let claims = new ObjectClaims();
   let checkMembers = createMemberCheck();
@@ -41,15 +44,15 @@ export function guardRemovals(provider: Provider): Provider {
     return {
       type: { name: type, schema: provider.schema.resources.get(type)! },
       planned: object,
-      // The protocol has no addresses, so the configuration identifies the instance. It is the same in both plans of a
-      // replacement.
+      // The plugin protocol does not send resource addresses, so the configuration value serves as the instance's
+      // identity. A replacement is planned twice, and both calls have the same configuration.
       address: valueKey(config),
       ...(realNames && { realNames }),
     };
   };
   /**
-   * Reads the alternative names of an object that will be destroyed. Terraform may plan a destroy before it reads the
-   * object, and no engine reads it with `-refresh=false`.
+   * Reads the aliases of a host object that will be destroyed. The refresh cannot be relied on for them: Terraform may
+   * plan a destroy before it refreshes the object, and `-refresh=false` skips the refresh.
    */
   const namesOfDestroyed = async ({ type, prior, config, priorPrivate }: PlanRequest) => {
     if (!isNull(config) || namesFromReads.has(hostObjectKey(type, prior)) || !removalDeletesData(type, prior))
@@ -72,13 +75,15 @@ export function guardRemovals(provider: Provider): Provider {
       diagnostics.push(...diagnoseRemovalConflicts(claims.declare(declared), [declared]));
     }
     const memberDiagnostics = checkMembers(change);
-    // A diagnostic about the whole object covers its members.
+    // If the resource as a whole already has a diagnostic, omit the warnings about its list entries, such as authorized
+    // keys.
     return diagnostics.length > 0 ? diagnostics : memberDiagnostics;
   };
   return {
     ...provider,
     configure(config) {
-      // Each of the engine's graph walks starts with this call and produces a separate plan.
+      // The engine configures the provider at the start of each plan or apply phase, so discard the previous phase's
+      // data.
       claims = new ObjectClaims();
       checkMembers = createMemberCheck();
       return provider.configure(config);
@@ -107,8 +112,8 @@ function objectName(type: string, object: Value): string {
 }
 
 /**
- * Creates the warning for a change that deletes data. The summary names the object, because engines show only one
- * warning per summary.
+ * Creates the warning for a change that deletes data. The summary includes the object's name, because OpenTofu and
+ * Terraform collapse warnings that have the same summary.
  */
 const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic =>
   warningDiagnostic(
@@ -117,7 +122,10 @@ const dataLossWarning = (type: string, object: Value, loss: string): Diagnostic 
     `When this plan is applied, ${loss}. If you need the data, back it up or do not apply this plan.`,
   );
 
-/** Returns an error for each removal that would delete the data of a declared object, and a warning for the other removals. */
+/**
+ * Reports the removal of host objects that another resource instance still declares. The diagnostic is an error if the
+ * removal would delete data, and a warning otherwise.
+ */
 const diagnoseRemovalConflicts = (removals: readonly ManagedObject[], declared: readonly ManagedObject[]) =>
   removals.flatMap((removed): readonly Diagnostic[] => {
     const holder = declared.find((one) => one.address !== removed.address || isAliasOnlyChange(removed, one));

@@ -7,8 +7,8 @@
 import type { Certificate } from "../src/platform/grpc/certificate.ts";
 
 /**
- * The environment variable which shows that an engine, rather than a user, started this process. Its value is not
- * secret.
+ * The go-plugin "magic cookie": an environment variable that OpenTofu sets when it starts a provider. It is missing if
+ * a user runs the executable by hand. The value is not secret.
  */
 export const magicCookie = {
   name: "TF_PLUGIN_MAGIC_COOKIE",

@@ -26,7 +26,8 @@ void runProviderProcess({
       import("./deferred-facts.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
-    // After a change of its flags, V8 rejects the code cache of Node's own modules. Most of them have been loaded by now.
+    // This call changes V8 flags, which invalidates the code cache of Node's built-in modules. It is made this late
+    // because most of those modules are loaded by now.
     keepHeapSmallWhileWaiting();
     // An engine starts its providers in the directory of the root module.
     const { problems } = await loadPlugins(process.cwd(), process.env);
@@ -34,6 +35,7 @@ void runProviderProcess({
     const checked = guardRemovals(withConflictChecksPerWalk(withDeferredFacts(provider)));
     return withAdoptionWarnings(withSideEffectWarnings(checked));
   },
-  // A static import would have to use the index of the core, which loads every kind.
+  // Import the file directly and lazily. A static import would have to go through `src/core/index.ts`, which loads
+  // every resource type.
   loadVersion: async () => (await import("../src/core/version.ts")).version,
 });

@@ -1,6 +1,8 @@
 /**
- * @module Warns under plain OpenTofu and Terraform if a change deletes a member of a list, such as an authorized key, that an
- * unchanged instance declares. The provider process of the apply is not called for that instance, so it cannot keep the member.
+ * @module Warns under plain OpenTofu and Terraform if one resource instance removes a list entry, such as an authorized
+ * key, that another instance still declares.
+ * The engine does not call the provider for unchanged instances during the apply, so the provider cannot preserve the
+ * entry.
  */
 import { memberNames, type ObjectChange } from "../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
@@ -8,13 +10,18 @@ import { at } from "../src/values/path.ts";
 import type { Value } from "../src/values/value.ts";
 import { getPath } from "../src/values/walk.ts";
 
-/** Returns a function that checks the changes of one plan, in any order. The second change of a conflict gets the warning. */
+/**
+ * Returns a function to call for each change in a plan, in any order. It warns if one instance removes a list entry,
+ * such as an authorized key, that an unchanged instance declares. The warning is attached to the instance that is
+ * planned second.
+ */
 export function createMemberCheck(): (change: ObjectChange) => readonly Diagnostic[] {
   const [kept, dropped] = [new Set<string>(), new Set<string>()];
   return ({ type, decision, before, after }) => {
     const declared = membersOnHost(type, after);
     if (decision.action === "none") return recordAndFindConflicts(declared, kept, dropped);
-    // If the settings that name the members are unknown, any former member may be dropped.
+    // Collect the list entries from before the change. If the new entries are unknown at plan time, all old ones count
+    // as removed.
     const former = decision.keeps === undefined ? membersOnHost(type, before) : [];
     return recordAndFindConflicts(
       former.filter((member) => !declared.includes(member)),

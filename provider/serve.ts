@@ -48,7 +48,8 @@ export async function serve(options: ServeOptions): Promise<ProviderServer> {
     });
   };
   const listener = tls === undefined ? createServer(accept) : createMutualTlsServer(tls, accept);
-  // This set includes sockets whose TLS handshake has not finished, which would keep the listener from closing.
+  // Track all sockets so that they can be destroyed on shutdown. A socket that is stuck in the TLS handshake would
+  // otherwise keep the listener from closing.
   const sockets = new Set<Socket>();
   listener.on("connection", (socket) => {
     sockets.add(socket);

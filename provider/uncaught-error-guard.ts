@@ -15,7 +15,7 @@ export interface UncaughtErrorGuard {
 
 /** Creates the {@link UncaughtErrorGuard} that all connections of a process share. */
 export function createUncaughtErrorGuard(): UncaughtErrorGuard {
-  // Racing each call against one long-lived promise would keep every response in memory.
+  // Track a reject callback per call. Using `Promise.race` with one long-lived promise would leak every response.
   const waiting = new Set<(error: unknown) => void>();
   return {
     guard: (work) =>

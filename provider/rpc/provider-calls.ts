@@ -65,7 +65,10 @@ export const configureProvider = rpc(Provider.method.configureProvider, {
   failed: diagnosticsResponse,
 });
 
-/** Formats diagnostics for the two calls whose responses have only an error string. */
+/**
+ * Joins diagnostics into one string, for the two RPCs whose responses have an error string instead of a diagnostics
+ * list.
+ */
 const errorText = (problems: readonly Diagnostic[]): string =>
   problems.map(({ summary, detail }) => `${summary}. ${detail}`).join("\n");
 

@@ -95,7 +95,7 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
       prior: fromKnownWireValue(request.priorState, type),
       config: fromWireValue(request.config, type),
       priorPrivate: request.priorPrivate,
-      // The engine plans destroys sequentially.
+      // The engine plans destroys one at a time, so more of them may follow this request.
       mayFollow: true,
     });
     return {

@@ -29,7 +29,8 @@ export function toWireSchema(schema: BlockSchema, version = 0): MessageInitShape
 const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type))));
 
 /**
- * The cache of encoded blocks. All kinds share the `ssh` block, and an attached engine requests all schemas repeatedly.
+ * Caches the protobuf encoding of schema blocks. Every resource type includes the same `ssh` block, and the engine
+ * requests the schemas several times per run.
  */
 const encodedBlocks = new WeakMap<BlockSchema, Uint8Array>();
 

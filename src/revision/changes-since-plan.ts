@@ -19,9 +19,11 @@ export interface PlanSnapshots {
 }
 
 /**
- * Returns the names of the attributes that have changed since the plan, unless they all have their desired values
- * already. Externally managed settings may change at any time (rule D5), and an object that is to be deleted may already be
- * missing.
+ * Returns the names of the attributes that changed on the host between plan and apply. These cases are tolerated:
+ *
+ * - Every changed attribute already has its planned value.
+ * - The changed setting is externally managed (rule D5).
+ * - An object that the plan deletes is already gone.
  *
  * @returns undefined if the apply can proceed, or an empty list if the object is unexpectedly missing
  */
@@ -48,8 +50,9 @@ export function findChangesSincePlan(
 }
 
 /**
- * Checks whether a content placeholder may represent the planned content. If the kind has a hash attribute, that
- * attribute is compared separately. Otherwise the sizes must match.
+ * Checks whether a placeholder such as `(other content, 6 bytes)` could stand for the planned file content, by
+ * comparing sizes. If the resource type has a content hash attribute, the size check is skipped because the caller
+ * compares the hash.
  */
 function canPlaceholderMatchPlan(
   { attributes }: BlockSchema,

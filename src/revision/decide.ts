@@ -24,10 +24,13 @@ import {
   wasSkipped,
 } from "./skip.ts";
 
-/** The parts of a kind definition that are needed to plan an instance. */
+/** The parts of a resource type's definition that are needed to plan an instance. */
 export interface PlannableKind {
   readonly type: string;
-  /** Whether the kind is a step or an action. The revision of an action changes only when the action runs. */
+  /**
+   * Whether the resource type manages an object (`step`) or runs something, like a handler (`action`). An action's
+   * `revision` changes only when it runs.
+   */
   readonly role: "step" | "action";
   readonly schema: ResourceSchema;
   readonly plan?: (diff: ResourceDiff) => void;
@@ -35,8 +38,8 @@ export interface PlannableKind {
 }
 
 /**
- * The argument of a kind's `changed` hook (rule X2). The objects contain every attribute, with null for unset ones. An
- * unknown input is replaced by its stored value, and the resulting action is then at least an update.
+ * The argument of a resource type's `changed` hook, which chooses between no-op, update and replace (rule X2). Unset
+ * attributes are null. If an input is unknown, the hook sees its stored value, and Conn3x plans at least an update.
  */
 export interface ChangeHookInput extends ChangeContext {
   readonly old: { readonly [name: string]: Plain };
@@ -46,7 +49,8 @@ export interface ChangeHookInput extends ChangeContext {
 }
 
 /**
- * The possible causes of a change to an instance. A kind receives them during planning and again during the apply (rule X5).
+ * The configuration edits and dependency changes that may have caused a change to an instance. They are passed to the
+ * resource type's implementation during both plan and apply (rule X5).
  */
 export interface ChangeContext {
   /** The edits to the configuration since the last apply. */
@@ -67,11 +71,14 @@ export interface DecisionInput {
   /** The object as it was last applied. It is null if there is no prior object. */
   readonly lastApplied: Value;
   /**
-   * Whether an earlier update was interrupted. If so, the revision is renewed even if the host is already in the
-   * desired state.
+   * Whether an earlier update was interrupted. If so, the instance gets a new `revision` even if the host is already in
+   * the desired state, so that its handlers still run.
    */
   readonly unsettled?: boolean;
-  /** The exact identifiers that settings resolved to on the host at the last read. See `AttributeOptions.fits`. */
+  /**
+   * The concrete values that settings resolved to at the last refresh, such as the installed version for `"1.*"`. See
+   * `AttributeOptions.fits`.
+   */
   readonly exact?: ReadonlyMap<string, string>;
   /** Whether the instance was imported and has not been applied since. */
   readonly imported?: boolean;
@@ -84,8 +91,8 @@ export interface DecisionInput {
   /** The edits to write-only settings, whose values are neither stored nor planned. */
   readonly writeOnlyEdits?: readonly PropertyChange[];
   /**
-   * The edited write-only settings whose edits have no effect on the host, because the same value only moved to or from
-   * another setting.
+   * The names of write-only settings that were edited without changing the secret itself. The same value only moved to
+   * or from another setting, so the host needs no change.
    */
   readonly sameSecrets?: ReadonlySet<string>;
 }
@@ -107,7 +114,7 @@ export function decide(kind: PlannableKind, input: DecisionInput): DecisionResul
   const prior = getFields(input.prior);
   if (kind.role === "step" && isSkippedByCondition(config) === true)
     return decideSkipped(kind.schema, config, input);
-  // An instance that `when` has skipped until now is in the state, but its object still has to be created.
+  // An instance that was skipped by `when = false` has a state entry but nothing on the host, so plan it as a create.
   if (prior === undefined || (kind.role === "step" && wasSkipped(prior)))
     return decideCreate(kind, config, prior);
   return decideExisting(kind, input, config, prior);
@@ -193,7 +200,8 @@ function decideExisting(
   const comparison = unsettled ? { ...compared, differs: true, touchesHost: true } : compared;
   const forced = hasErrors(diagnostics) ? [] : findReplacementPaths(kind.schema, comparison, custom.forced);
   const action = chooseAction(kind, input, applied, planned, comparison, forced);
-  // If the instance's own differences do not explain the action, the kind must have reacted to a dependency.
+  // If the instance's own edits and drift do not explain the action, the `changed` hook must have chosen it because a
+  // dependency changed.
   const isCausedByDependencies =
     action !== "none" && (!comparison.differs || (action === "replace" && forced.length === 0));
   const others = isCausedByDependencies ? dependencyReasons(input.dependencies ?? []) : [];
@@ -202,7 +210,8 @@ function decideExisting(
   if (action === "none") {
     return { planned: input.prior, decision: { ...noChangeDecision, drift: comparison.drift }, diagnostics };
   }
-  // An action whose plan hook requested a new revision runs without being replaced.
+  // A handler or command can rerun as an in-place update instead of a replacement. Its `plan` hook requests this by
+  // making `revision` unknown.
   const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
   const runsAgain =
     action === "replace" ||
@@ -233,8 +242,8 @@ function collectReasons(
   { requiresReplace, others, unsettled, imported }: ReasonInputs,
 ): readonly Reason[] {
   const own = (reasons: readonly Reason[]) => (imported ? markAsImported(reasons) : reasons);
-  // If the kind requested the replacement, engines see `revision` as the cause, but the edits are more useful to the
-  // user.
+  // If the `changed` hook requested the replacement, `revision` is reported to the engine as the attribute that forces
+  // it. Show the user the edited settings instead, because they are the real cause.
   const byEdits =
     comparison.edits.length > 0 && requiresReplace.every((path) => getRootName(path) === "revision");
   const paths = byEdits ? comparison.edits.map(({ path }) => path) : requiresReplace;
@@ -250,7 +259,10 @@ interface ReasonInputs {
   readonly imported: boolean;
 }
 
-/** Computes the proposed object and lets the kind's `plan` hook adjust it. */
+/**
+ * Computes the default planned values from the configuration and prior state, and lets the resource type's `plan` hook
+ * adjust them.
+ */
 function runPlanHook(
   kind: PlannableKind,
   config: ObjectFields,
@@ -270,7 +282,7 @@ function findReplacementPaths(
   { edits, drift }: ObjectComparison,
   forced: readonly Path[],
 ): readonly Path[] {
-  // Setting an attribute to its default explicitly, or unsetting it again, does not change the identity of the object.
+  // Changing a setting from unset to its explicit default value, or back, must not force a replacement.
   const isRespelled = ({ path, before, after }: PropertyChange): boolean => {
     const attribute = path.length === 1 ? schema.attributes[getRootName(path)] : undefined;
     return (
@@ -312,7 +324,8 @@ function chooseAction(
       `The "changed" hook of ${kind.type} returned ${JSON.stringify(action)}, but it must return "none", "update" or "replace".`,
     );
   }
-  // An unknown input may turn out to require a change, regardless of the hook's result (rule X2).
+  // Plan an update if any edited value is still unknown, even if the `changed` hook returned `none`. The final value
+  // may require a change (rule X2).
   const unknownInput = comparison.edits.some(({ after }) => after !== undefined && !isWhollyKnown(after));
   return action === "none" && unknownInput ? "update" : action;
 }

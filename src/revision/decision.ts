@@ -22,7 +22,7 @@ export interface DependencyChange {
   readonly action: "update" | "replace";
 }
 
-/** The action that a kind's `changed` hook chooses for an existing object (rule X1). */
+/** The action that a resource type's `changed` hook chooses for an existing object (rule X1). */
 export type ChangeAction = "none" | "update" | "replace";
 
 export type Action = "none" | "create" | "update" | "replace" | "delete";
@@ -71,17 +71,17 @@ export interface Reason {
 
 /** The reason why an object is left on its host when its instance is removed. */
 export type KeepReason =
-  /** The kind does not represent an object on the host. */
+  /** The resource type manages nothing on the host, so there is nothing to delete. */
   | "no_object"
   /** The step sets `on_remove = "keep"`. */
   | "on_remove"
-  /** The kind keeps its objects by default, and `on_remove` does not override that. */
+  /** The resource type leaves its objects on the host by default, and `on_remove` does not override that. */
   | "default"
   /** The object existed, or may have existed, before Conn3x managed it. */
   | "there_before"
   /** Another instance also manages the object. */
   | "shared"
-  /** The replacement refers to the same object. */
+  /** The old and new instance of a replacement manage the same object on the host. */
   | "same_object"
   /** The object is a directory, and another instance manages a path inside it. */
   | "managed_contents"
@@ -117,22 +117,25 @@ export interface Decision {
    */
   readonly found?: "as_wanted" | "different";
   /**
-   * The existing object that a create adopts and updates, if it is known. Attributes that are not read from the host
-   * have their planned values.
+   * The current values of the existing object that a create will adopt, if known. Attributes that cannot be read from
+   * the host are filled in with their planned values.
    */
   readonly existing?: Value;
   /** The old and new content of a copied or private file that differs on the host, if the content is known. */
   readonly contents?: ContentChange;
   /**
-   * A hash of the names of the existing objects that a create removes. It identifies the exact set that the plan
-   * showed.
+   * A hash of the names of the existing items that creating this resource will remove from the host. It lets the apply
+   * verify that it removes exactly the items that the plan showed.
    */
   readonly removing?: string;
   /** The known side effects on other objects on the host, one per line, such as `removes apache2 2.4.57-2`. */
   readonly besides?: readonly string[];
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
-  /** Set if a handler runs as part of an update, because no step remains that could trigger its replacement. */
+  /**
+   * Set if a handler runs as an in-place update. Handlers normally run by being replaced, but that requires a remaining
+   * step to trigger the replacement.
+   */
   readonly runs?: true;
   /**
    * The reason why the object stays on the host after a delete, a replacement, or an update in which `when` becomes
@@ -146,6 +149,6 @@ export interface Decision {
   readonly createFirst?: boolean;
   /** The settings that force a replacement. */
   readonly requiresReplace: readonly Path[];
-  /** The referenced instances that are known to change together with an update or replacement, sorted by address. */
+  /** The dependencies that the same plan also changes, sorted by address. Only set for an update or replacement. */
   readonly dependencies?: readonly DependencyChange[];
 }

@@ -1,4 +1,7 @@
-/** @module Adds to a decision the addresses of the dependencies that cause it (rule X4). All engines share this logic. */
+/**
+ * @module Annotates a planned change with the addresses of the dependencies that caused it (rule X4). All engines share
+ * this logic.
+ */
 import { compareText } from "../values/set-order.ts";
 import type { Decision, Reason } from "./decision.ts";
 
@@ -30,8 +33,8 @@ export const isChanging = ({ decision: { action } }: Pick<ReferencedInstance, "d
   action === "update" || action === "replace";
 
 /**
- * Returns the decision with the addresses of the dependencies that cause it added to its reasons. Returns the same
- * object if there are none.
+ * Annotates the reasons for a planned change with the addresses of the dependencies that caused it. If no dependency
+ * did, the decision is returned unchanged.
  */
 export function withCauses(decision: Decision, isHandler: boolean, references: InstanceReferences): Decision {
   if (isHandler && isNew({ decision })) return withHandlerReason(decision, references.all());
@@ -47,8 +50,11 @@ export function withCauses(decision: Decision, isHandler: boolean, references: I
 }
 
 /**
- * Determines why a handler that is not in the state runs. It is new if all notifying steps are new, and triggered if
- * any of them changes. Otherwise it is pending, because an earlier run did not reach it.
+ * Determines the reason to display for a handler that is not in the state yet:
+ *
+ * - `create` if all steps that notify it are new
+ * - `triggers` if any of those steps changes
+ * - `pending` otherwise, which means that an earlier run ended before the handler ran
  */
 function withHandlerReason(decision: Decision, notifying: readonly ReferencedInstance[]): Decision {
   if (notifying.every(isNew)) return decision;

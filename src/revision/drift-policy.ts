@@ -89,8 +89,9 @@ export function substituteIgnoredSettings(
 }
 
 /**
- * Returns the attributes whose desired value is the placeholder for the host's current content. `ignore_changes` passes
- * the placeholder back as if it were configured, and it must not overwrite the real content.
+ * Returns the attributes whose configured value is a placeholder such as `(other content, 6 bytes)`. This happens with
+ * `ignore_changes`, which copies the placeholder from the state into the configuration. It must never overwrite the
+ * real content.
  */
 const findPlaceholderSettings = (
   schema: BlockSchema,
@@ -102,8 +103,8 @@ const findPlaceholderSettings = (
   );
 
 /**
- * Returns the settings whose values on the host must be preserved when an existing object is changed. These are the
- * settings in `drift.ignore`, the settings that `warn` mode left as observed, and the attributes derived from them.
+ * Returns the settings that an apply must not overwrite on the host. These are the settings listed in `drift.ignore`,
+ * the settings whose drift is only reported (`warn` mode), and any attributes derived from either.
  *
  * @param updated the planned object, or undefined if the object is deleted
  * @param prior the stored object at the time of the plan
@@ -119,18 +120,20 @@ export function findExternallyManagedSettings(
   const intactAttributes = new Set(writeOnlySettings(schema).map(({ intact }) => intact));
   const isLeftAsObserved = (name: string) => {
     const value = planned.get(name)!;
-    // An intact secret has not drifted, so it is not preserved: the apply may be about to rewrite it.
+    // This attribute is true if a write-only secret has not drifted. There is then no drift to preserve, and the apply
+    // must remain free to write a new secret.
     if (value.data === true && intactAttributes.has(name)) return false;
     return mode === "warn" && !isNull(value) && valuesEqual(value, prior.get(name)!);
   };
-  // An edit must be applied even if the attributes derived from it stay the same.
+  // Detect edited settings separately, because an edit must be applied even if derived attributes, such as a hash, stay
+  // the same.
   const isEdited = (name: string) => {
     const value = planned.get(name)!;
     return !isNull(value) && isWhollyKnown(value) && !valuesEqual(value, prior.get(name)!);
   };
   const externallyManaged = attributeEntries(schema).flatMap(([name, { follows, writeOnly }]) => {
-    // An unset setting cannot be ignored. For example, the hash of a file without `content` is derived from `source`
-    // instead.
+    // `drift.ignore` has no effect on an unset setting. For example, ignoring `content` must not hide changes to a file
+    // that uses `source`.
     const isIgnored = ignore.has(name) && (writeOnly !== undefined || !isNull(planned.get(name)!));
     if (isIgnored || unseen.includes(name) || (isIgnorable(schema, name) && isLeftAsObserved(name)))
       return [name];

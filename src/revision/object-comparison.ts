@@ -20,12 +20,12 @@ export interface ComparisonInput {
   readonly planned: ObjectFields;
   /** The externally managed settings, which never count as edits. */
   readonly externallyManaged: ReadonlySet<string>;
-  /**
-   * The exact identifiers that settings resolved to on the host at the last read, if they differ from the setting
-   * values.
-   */
+  /** The concrete values that settings resolved to at the last refresh, such as the installed version for `"1.*"`. */
   readonly exact?: ReadonlyMap<string, string>;
-  /** The edits to write-only settings, whose values appear in none of the objects. */
+  /**
+   * The edits to write-only settings. They are passed separately because write-only values are not in the state or the
+   * plan.
+   */
   readonly writeOnlyEdits?: readonly PropertyChange[];
   /** The edited write-only settings whose edits have no effect on the host. */
   readonly sameSecrets?: ReadonlySet<string>;
@@ -37,8 +37,8 @@ export interface ObjectComparison {
   /** The differences between the last applied object and the object observed on the host. */
   readonly drift: readonly PropertyChange[];
   /**
-   * The settings that count as edited because an attribute that is derived from them has changed since the last apply.
-   * An example is a `source` file with the same name but new content.
+   * The settings whose value is unchanged but whose derived attribute changed since the last apply. For example,
+   * `source` still names the same file, but the file's hash is different.
    */
   readonly indirectEdits: readonly Path[];
   /** The drift that the planned object reverts. */
@@ -104,7 +104,10 @@ export function compareObjects(schema: BlockSchema, objects: ComparisonInput): O
   };
 }
 
-/** Returns the settings that were edited to an equivalent value and have not drifted since the last apply. */
+/**
+ * Returns the settings whose edit is only a change of notation, such as `"644"` to `"0644"`. Settings that have also
+ * drifted are excluded.
+ */
 function findEquivalentEdits(
   schema: BlockSchema,
   { prior, applied, planned, exact, sameSecrets = new Set() }: ComparisonInput,
@@ -118,7 +121,8 @@ function findEquivalentEdits(
       ? [name]
       : [];
   });
-  // An unchanged secret also covers the attribute that tracks whether it is intact, and its non-secret twin setting.
+  // If a write-only secret is unchanged, also ignore changes to its two companion attributes: its drift flag and the
+  // regular (stored) variant of the setting.
   const secretAttributes = [...sameSecrets].flatMap((name) => {
     const { writeOnly, twin } = schema.attributes[name]!;
     return [name, writeOnly, twin].filter((one) => one !== undefined);
@@ -173,7 +177,10 @@ function listComparableSettings(
   return [...attributes, ...Object.keys(schema.blocks)];
 }
 
-/** Returns the source settings of each changed derived attribute, unless one of those settings was edited directly. */
+/**
+ * Finds settings that were edited indirectly, such as a `source` whose path is the same but whose file hash changed. A
+ * derived attribute is ignored if any of its inputs was edited directly.
+ */
 function findIndirectEdits(
   schema: BlockSchema,
   { config, applied, planned, externallyManaged }: ComparisonInput,
@@ -187,7 +194,7 @@ function findIndirectEdits(
     const isSame = isUnknown(after) || valuesEqual(applied.get(name)!, after);
     if (isSame || follows.some((setting) => edited.has(setting))) return [];
     const isSet = (setting: string) => !isNull(config.get(setting)!) && !externallyManaged.has(setting);
-    // An identity setting only names the object, so it has no content that could have been edited.
+    // Exclude identity settings such as `path`. They only name the object and cannot be the cause of a content change.
     return follows
       .filter((setting) => isSet(setting) && !schema.attributes[setting]?.identity)
       .map((setting) => at(setting));
@@ -195,8 +202,8 @@ function findIndirectEdits(
 }
 
 /**
- * Checks whether an edit at the given path affects the host according to the schema (rule C3), regardless of the host's
- * current state.
+ * Checks whether the schema declares that editing the setting at this path changes the host (rule C3). The host's
+ * current state is not considered.
  */
 function editTouchesHost(schema: BlockSchema, path: Path): boolean {
   const [first, ...rest] = path;

@@ -56,11 +56,10 @@ function proposeAttribute(
 }
 
 /**
- * Checks whether two values of a setting are equivalent on the host, so that switching between them changes nothing
- * there.
+ * Checks whether two values of a setting mean the same on the host, such as the modes `"644"` and `"0644"`.
  *
- * @param exact the exact identifier that `before` resolved to on the host, or undefined if there is none or it has
- *   changed
+ * @param exact the concrete value that `before` resolved to on the host, such as the installed version for `"1.*"`.
+ *   Undefined if it is unavailable or outdated.
  */
 export function isEquivalentOnHost(
   schema: AttributeSchema,

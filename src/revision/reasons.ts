@@ -18,8 +18,8 @@ export function replaceReasons(schema: BlockSchema, paths: readonly Path[]): rea
 }
 
 /**
- * Returns the reasons that changing dependencies cause. Replaced dependencies come first because they are more
- * significant.
+ * Builds the plan reasons for dependencies that are updated or replaced. Replacements are listed first because they are
+ * more significant.
  */
 export function dependencyReasons(dependencies: readonly DependencyChange[]): readonly Reason[] {
   const addressesWithAction = (action: DependencyChange["action"]) =>
@@ -59,8 +59,8 @@ export function updateReasons(
 }
 
 /**
- * Marks the reasons of an instance that has not been applied since its import, so that differences are not reported as
- * edits.
+ * Flags the plan reasons of a freshly imported instance, so that the plan attributes its differences to the import
+ * instead of to configuration edits.
  */
 export const markAsImported = (reasons: readonly Reason[]): readonly Reason[] =>
   reasons.map((reason) =>

@@ -1,4 +1,7 @@
-/** @module The API through which a kind's `plan` hook reads and adjusts the planned object (rules P1–P3). */
+/**
+ * @module The API through which a resource type's `plan` hook reads and adjusts planned values (rules P1–P3). It is
+ * similar to `ResourceDiff` in Terraform's SDK.
+ */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { valuesEqual } from "../values/equal.ts";
@@ -12,7 +15,7 @@ import { isEquivalentOnHost, type ObjectFields } from "./proposed-object.ts";
 /** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = AnyAttributes> = Name<S> | Path;
 
-/** The attribute declarations of a kind whose settings are not known at compile time. */
+/** The fallback type for a resource type's attribute declarations if they are not known at compile time. */
 type AnyAttributes = Readonly<Record<string, Attribute<Plain>>>;
 
 type Name<S> = keyof S & string;
@@ -30,10 +33,7 @@ class PlanLogicError extends Error {
   override readonly name = "PlanLogicError";
 }
 
-/**
- * The planned object, forced replacements and diagnostics that a {@link ResourceDiff} has collected when the `plan`
- * hook returns.
- */
+/** The result of a `plan` hook: the planned values, the paths that force a replacement, and any diagnostics. */
 export interface DiffOutcome {
   readonly planned: Map<string, Value>;
   readonly forced: readonly Path[];
@@ -50,7 +50,7 @@ export interface DiffInstance {
   readonly applied: ObjectFields | undefined;
   /** The externally managed settings, for which `config` contains the observed values. */
   readonly externallyManaged: ReadonlySet<string>;
-  /** The exact identifiers that settings resolved to on the host at the last read. */
+  /** The concrete values that settings resolved to at the last refresh, such as the installed version for `"1.*"`. */
   readonly exact?: ReadonlyMap<string, string>;
 }
 

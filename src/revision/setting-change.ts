@@ -9,7 +9,7 @@ import type { BlockSchema } from "../values/schema/schema.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { PropertyChange } from "./decision.ts";
 
-/** An edit to one setting, as it is passed to a kind. */
+/** An edit to one setting, in the form that a resource type's hooks receive. */
 export interface SettingChange {
   readonly path: Path;
   /** The old value, or undefined if the element was added. */
@@ -58,7 +58,7 @@ function isSensitive(schema: BlockSchema, path: Path): boolean {
     const inner = Object.values(schema.blocks).some((block) => isSensitive(block, []));
     return inner || Object.values(schema.attributes).some((attribute) => attribute.sensitive === true);
   }
-  // This step is an index into a repeated block, and all elements have the same schema.
+  // This path element is an index into a repeated block. Skip it, because all elements have the same schema.
   if (!("attribute" in step)) return isSensitive(schema, rest);
   const block = schema.blocks[step.attribute];
   return block === undefined

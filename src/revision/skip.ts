@@ -51,14 +51,15 @@ export function planSkippedFields(
 }
 
 /**
- * Returns the paths of the settings that differ between two skipped objects. These differences only update the state.
+ * Returns the paths of the settings that were edited while an instance is skipped by `when = false`. Such edits update
+ * only the state, not the host.
  */
 export const differingPaths = (before: ObjectFields, after: ObjectFields) =>
   [...after].filter(([name, value]) => !valuesEqual(value, before.get(name)!)).map(([name]) => at(name));
 
 /**
- * Sets the `skipped` and `applied` attributes in the planned object of an instance whose `when` condition is not false.
- * If the condition is unknown, all unset computed attributes except `id` become unknown.
+ * Plans the `skipped` and `applied` attributes for an instance whose `when` condition is true, unset or unknown. An
+ * unknown condition also makes all unset computed attributes unknown, except `id`.
  */
 export function planSkipAttributes(
   schema: BlockSchema,

@@ -34,7 +34,8 @@ import type { SessionOptions } from "./program/session.ts";
 import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
 
 /**
- * Creates an engine for a program. The program is located and its version is checked by each operation that runs it.
+ * Creates an {@link Engine} that runs OpenTofu or Terraform. The executable is not checked here. Each operation locates
+ * it and checks its version when needed.
  *
  * @param program `tofu`, `terraform` or the path of either
  * @param selectingOptions the value of {@link Engine.selectingOptions}
@@ -166,7 +167,7 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
   const { configuration, lockTimeout } = request;
   const args = [
     ...request.backendConfig.map((setting) => `-backend-config=${setting}`),
-    // The option itself is the user's approval, so the program must not prompt.
+    // Passing `-migrate-state` counts as the user's approval, so add `-force-copy` to suppress the confirmation prompt.
     ...(request.migrateState ? ["-migrate-state", "-force-copy"] : []),
     ...(request.reconfigure ? ["-reconfigure"] : []),
     ...(request.upgrade ? ["-upgrade"] : []),
@@ -178,7 +179,10 @@ async function init(program: string, request: InitRequest): Promise<InitResult> 
   );
 }
 
-/** Checks the hosts of circuits, which the program cannot do, and then runs the program's `validate`. */
+/**
+ * Validates the `hosts` of each circuit, which OpenTofu and Terraform cannot check, and then runs their `validate`
+ * command.
+ */
 async function validate(
   program: string,
   { configuration, variables, connect }: ValidateRequest,
@@ -202,7 +206,7 @@ async function runConsole(
   report(diagnostics);
   if (hasErrors(diagnostics)) return false;
   const { runEngineConsole } = await import("./state/external-console.ts");
-  // The program's console shares the terminal and handles interrupts itself.
+  // Ignore Ctrl-C in this process. The console subprocess shares the terminal and handles the signal itself.
   const ignoreInterrupt = (): void => undefined;
   process.on("SIGINT", ignoreInterrupt);
   const sessions = createSessionPool();

@@ -25,10 +25,13 @@ export interface CheckResult {
   readonly messages: readonly string[];
 }
 
-/** A configuration object that has conditions, regardless of how many instances it has. */
+/**
+ * A `check` block, or a variable, output or resource with conditions. It refers to the declaration, not to an
+ * individual instance.
+ */
 export type Checkable = Pick<CheckResult, "kind" | "address">;
 
-/** The combined result of one configuration object's conditions across all of its instances. */
+/** The aggregate check result of one `check` block, variable, output or resource across all of its instances. */
 export interface ConfiguredCheck extends Checkable, Pick<CheckResult, "status"> {
   /**
    * The result for each instance. Empty if the object has no instances, or if it was not evaluated and its status is

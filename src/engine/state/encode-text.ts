@@ -3,7 +3,10 @@
  */
 import { createHash } from "node:crypto";
 
-/** A string, or a function that returns the same string on every call. */
+/**
+ * A piece of output text: either a string, or a deterministic function that generates the string on demand to save
+ * memory.
+ */
 export type TextPart = string | (() => string);
 
 const resolvePart = (part: TextPart): string => (typeof part === "string" ? part : part());

@@ -22,8 +22,8 @@ export async function writeErroredState(bytes: Parameters<typeof replaceFile>[1]
 }
 
 /**
- * Returns a warning that `errored.tfstate` can be deleted if its lineage and serial match the stored state. Call this
- * function after the journal of the failed run has been recovered.
+ * Returns a warning if `errored.tfstate` is obsolete, which means that its lineage and serial match the stored state.
+ * Call this function after recovering the journal of the failed run.
  */
 export async function checkObsoleteErroredState({
   lineage,

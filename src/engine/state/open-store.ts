@@ -63,8 +63,8 @@ async function open(backend: StateBackend): Promise<OpenedStore> {
 }
 
 /**
- * Returns the changes that are still unfinished. Omits creates that any engine has since completed, and updates of
- * instances that have been removed.
+ * Filters the creates and updates that a killed run left unfinished. A create is dropped if its instance is now in the
+ * state, and an update is dropped if its instance has been removed.
  */
 function dropCompletedChanges(begun: UnfinishedChanges, state: State): UnfinishedChanges {
   const open = new UnfinishedChanges();

@@ -203,7 +203,8 @@ function readResource(scanner: JsonScanner): {
 } {
   const head = { module: "", mode: "", type: "", name: "", provider: "" };
   let instances: Instances | undefined;
-  // Holds the raw `instances` field if it precedes the fields that identify the provider.
+  // The `instances` field can only be parsed once the provider is known. If it comes first in the JSON, buffer its raw
+  // text here.
   let early: string | undefined;
   expect(scanner, "object", "a resource");
   scanner.object((name) => {

@@ -70,7 +70,7 @@ export function diagnosticFromBackendError(
   return errorDiagnostic(code, summary, `${name}: ${systemErrorSentence(error)}`);
 }
 
-/** The code and summary of the error for each request that a state server can fail. */
+/** The error code and summary to report for each type of failed request to a remote backend. */
 export const requestFailures = {
   read: { code: "state-read-failed", summary: "Failed to read state" },
   write: { code: "state-write-failed", summary: "Failed to save state" },

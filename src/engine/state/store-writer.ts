@@ -32,8 +32,8 @@ import type { UnfinishedChanges } from "./unfinished-changes.ts";
 import { serializeState } from "./write-state.ts";
 
 /**
- * Scales the interval between state writes with the size of the state. A fixed interval would make the total write time
- * quadratic.
+ * The state size, in bytes, that adds one millisecond to the interval between state writes. Large states are written
+ * less often, because a fixed interval would make the total write time quadratic.
  */
 const bytesPerMillisecond = 500;
 
@@ -134,7 +134,8 @@ export class StoreWriter implements StateStore {
   }
 
   /**
-   * Saves the changes recovered from an earlier run's journal, and then reduces the journal to its unfinished changes.
+   * Saves the changes recovered from a killed run's journal to the state. Then compacts the journal so that only
+   * unfinished creates and updates remain.
    */
   async recoverJournal(lineage: string, changed: boolean): Promise<readonly Diagnostic[]> {
     if (this.file.lineage === "" && lineage !== "") this.#lineage = lineage;
@@ -150,8 +151,8 @@ export class StoreWriter implements StateStore {
   }
 
   /**
-   * Rewrites the journal with only the unfinished changes, or deletes it if there are none. The state must be up to
-   * date.
+   * Compacts the journal so that only unfinished creates and updates remain, or deletes it if none remain. All
+   * completed changes must already be saved to the state.
    */
   async #shorten(): Promise<void> {
     const path = this.#backend.journal;
@@ -229,7 +230,8 @@ export class StoreWriter implements StateStore {
     this.#size = content.size;
     try {
       await this.#checkUntouched();
-      // Flush the marker before writing the state, so that the next run can determine whether the write succeeded.
+      // Write the new state's hash to the journal before writing the state itself. After a crash, the next run compares
+      // the hashes to find out whether the write succeeded.
       if (this.#headed) this.#journal?.append(foldedLine(content.hash));
       await this.#journal?.durable();
       await this.#backUp();
@@ -239,7 +241,8 @@ export class StoreWriter implements StateStore {
       this.#unrecorded.clear();
     } catch (error) {
       this.#changed = true;
-      // The server may recover before the run ends, and the journal holds all changes until then.
+      // Ignore a backend failure unless this is the final write. The journal still has every change, and the next write
+      // will retry.
       if (error instanceof BackendError && backend === "more to come") return;
       this.#fail(error);
       if (backend === "last" && error instanceof BackendError) await this.#keepHere(content);

@@ -2,9 +2,9 @@
 import { parseAddress, withoutModuleKeys } from "../../values/address.ts";
 
 /**
- * Returns a function that resolves a stored dependency of a resource to full resource addresses. If both resources are
- * inside the same module, only the same module instance matches, because instances of a module cannot refer to each
- * other.
+ * Returns a function that expands an entry in a resource's `dependencies` list to full addresses. The state omits
+ * module keys, so `module.a.x` could mean any instance of `module.a`. For a resource inside `module.a["k"]`, only that
+ * same module instance matches.
  *
  * @param addresses the addresses of all existing resources
  */
@@ -25,7 +25,10 @@ export function createDependencyResolver(
   };
 }
 
-/** Checks whether two resources are in the same instance of every module that contains both. */
+/**
+ * Checks whether two resource addresses have the same key for every module that they share. For example, resources in
+ * `module.a["x"]` and `module.a["y"]` do not.
+ */
 function hasSameModuleInstances(a: string, b: string): boolean {
   const [left, right] = [parseAddress(a)?.modules ?? [], parseAddress(b)?.modules ?? []];
   for (const [at, { name, key }] of left.entries()) {

@@ -20,7 +20,10 @@ export interface ObjectToStore {
   readonly object: Value;
   /** The paths of sensitive values. Paths that do not exist in the object are skipped. */
   readonly marks: readonly MarkedPath[];
-  /** The type from the resource's schema, in which dynamic attributes have the dynamic type. */
+  /**
+   * The object type from the resource's schema. Unlike the value's own type, it shows which attributes are dynamically
+   * typed.
+   */
   readonly type: Type;
   readonly private: Uint8Array;
   readonly dependencies: readonly string[];

@@ -63,7 +63,7 @@ export class UnfinishedChanges {
     if (found?.instances.size === 0) this.#resources.delete(resource);
   }
 
-  /** Starts or ends an unfinished change according to a journal entry. */
+  /** Updates the set from a journal entry. An entry either marks the start of a create or update, or marks its end. */
   note(entry: JournalEntry): void {
     if (entry.kind === "begin") this.begin(entry.type, entry.name, entry.instance, entry.module);
     else if (entry.kind === "update") this.beginUpdate(entry.resource, entry.key);

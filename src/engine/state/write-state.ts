@@ -120,8 +120,8 @@ export function serializeInstance(instance: StateInstance): string {
   if (instance.tainted) parts.push('"status":"tainted"');
   if (instance.deposed !== undefined) parts.push(`"deposed":${jsonString(instance.deposed)}`);
   parts.push(`"schema_version":${instance.schemaVersion}`);
-  // Search a new string. Searching the stored one would make V8 flatten it and permanently copy its shared parts (see
-  // `serializeValue`).
+  // Run the regular expressions on a temporary string. Running them on `instance.attributes` would make V8 flatten that
+  // string, which permanently duplicates the substrings that instances share (see `serializeValue`).
   parts.push(escapeLikeGo(toSingleLine(`"attributes":${instance.attributes}`)));
   parts.push(`"sensitive_attributes":${toSingleLine(instance.sensitivePaths)}`);
   if (instance.private.length > 0) {

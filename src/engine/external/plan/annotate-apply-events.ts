@@ -45,8 +45,8 @@ export function annotateApplyEvents(plan: Plan, log: ProviderLog, events: EventS
 }
 
 /**
- * Returns the `runs` field for an event about a handler or command, or undefined if the event's action already implies
- * whether it runs.
+ * Returns the `runs` field of an apply event, which indicates whether a handler or command is executed. Returns
+ * undefined if the event's action already makes that clear.
  */
 function resolveRunsField(
   event: Event,
@@ -66,8 +66,8 @@ function resolveRunsField(
 }
 
 /**
- * Returns the `kept` field for a deletion that is starting. The value is "perhaps" if the provider log has no decision,
- * as with a plan that the engine created without Conn3x.
+ * Returns the `kept` field of a delete event, which indicates whether the object stays on the host. The value is
+ * "perhaps" if the provider recorded no decision, for example because the plan file came directly from `tofu plan`.
  */
 function resolveKeptField({ type, decision, before }: PlannedChange, log: ProviderLog) {
   if (decision.keeps !== undefined) return { kept: true } as const;

@@ -119,7 +119,7 @@ interface ChangeContext extends PlanSource {
   readonly remainingHosts: ReadonlySet<string>;
 }
 
-/** Returns a `RESOURCE HOST` key for every instance that the plan does not delete. */
+/** Returns the resource and host pairs that still have an instance after the apply, as `RESOURCE HOST` strings. */
 function findRemainingHosts(resources: readonly Json[], subjects: SubjectResolver): ReadonlySet<string> {
   const remaining = resources
     .filter((change) => toPlannedAction(readActions(change)) !== "delete")
@@ -203,8 +203,8 @@ function explainMissingObject(
 }
 
 /**
- * Marks the before and after values in a decision as sensitive if they overlap a sensitive path. The provider records
- * these values without marks.
+ * Masks sensitive values in the edits and drift that the plan displays for a change. The provider records these values
+ * without sensitivity marks, so the marks are taken from the engine's plan.
  */
 function maskSensitiveChanges(decision: Decision, sides: readonly Value[]): Decision {
   const marks = sides.flatMap((side) => unmarkDeep(side).paths);
@@ -271,8 +271,8 @@ function decodeBeforeAndAfter(
 ): { readonly before: Value; readonly after: Value } {
   const change = objectAt(json, "change");
   const before = decodeObject({ known: change.before, sensitive: change.before_sensitive }, type, source);
-  // Both sides of a no-op are identical, and most changes in a large plan are no-ops, so the value is decoded only
-  // once.
+  // Decode the value only once for a no-op, because `before` and `after` are identical. Most changes in a large plan
+  // are no-ops.
   if (readActions(json) === "no-op") return { before, after: before };
   return {
     before,

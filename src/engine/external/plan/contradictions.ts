@@ -29,7 +29,8 @@ function toHolders(
   if (schema === undefined || isNull(after) || configured === undefined) return [];
   const { value: planned, paths: marks } = unmarkDeep(after);
   const wants = log.desiredObject(type, planned);
-  // An instance that this run did not plan is compared in a later run that selects it.
+  // The provider did not plan this instance in this run, so skip it. A later run that targets it will check it for
+  // conflicts.
   if (wants === undefined) return [];
   return [
     {

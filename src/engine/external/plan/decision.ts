@@ -33,13 +33,16 @@ export interface DecisionContext {
   readonly destroys: boolean;
   /** The reason why the refresh did not find the object, or undefined if the object is not missing. */
   readonly gone: Reason | undefined;
-  /** Returns the reason for deleting the instance if its resource is still configured. */
+  /**
+   * Returns the reason for deleting an instance whose resource block still exists, for example because its host was
+   * removed.
+   */
   readonly removalReason: () => Reason;
 }
 
 /**
- * Builds the decision for a change. The action comes from the engine, and the reasons come from the provider log if it
- * has an entry.
+ * Builds the {@link Decision} (action and reasons) for one resource change. The action comes from the engine's plan.
+ * The reasons come from the Conn3x provider, if it recorded any.
  */
 export function explainChange(change: ChangeToExplain, context: DecisionContext): Decision {
   const { action, type, before, after } = change;
@@ -47,7 +50,8 @@ export function explainChange(change: ChangeToExplain, context: DecisionContext)
   const forced = action === "replace" ? findForcedReplacementReason(change.reason) : undefined;
   const prior = unmarkDeep(before).value;
   const planned = unmarkDeep(after).value;
-  // The engine plans a forced replacement with a null prior object, so the log has the decision under that key.
+  // For a forced replacement such as `-replace`, the engine sends the provider a null prior state. Look up the decision
+  // with null too.
   const providerDecision = context.log.decision(
     type,
     forced === undefined ? prior : nullValue(prior.type),
@@ -73,8 +77,8 @@ export const noChangeDecision: Decision = {
 };
 
 /**
- * Derives a decision from the prior and planned values. It is used for resources of other providers, which are not in
- * the log.
+ * Derives the action and reasons by comparing the prior and planned values. This is the fallback for resources of other
+ * providers, for which the Conn3x provider records nothing.
  */
 function deriveDecision(prior: Value, planned: Value): Decision {
   return isNull(prior) || isNull(planned)
@@ -106,8 +110,8 @@ function determineReasons(
 }
 
 /**
- * Returns the reason for a replacement that the engine forces regardless of the object's attributes, or undefined for
- * any other replacement.
+ * Returns the reason for a replacement that no attribute change caused, such as a tainted instance or `-replace`.
+ * Returns undefined for any other replacement.
  */
 function findForcedReplacementReason(reason: string | undefined): Reason | undefined {
   switch (reason) {

@@ -1,6 +1,6 @@
 /**
- * @module Attributes a change to the changes of other instances that caused it (rule X4). The candidates are the instances
- * that its configuration refers to.
+ * @module Finds the upstream changes that caused a planned change, such as the updated file that triggers a handler
+ * (rule X4). Only instances that the configuration references are considered.
  */
 
 import { type InstanceReferences, isChanging, withCauses } from "../../../revision/dependency-causes.ts";
@@ -21,7 +21,10 @@ export interface ConfiguredOrder {
   >;
 }
 
-/** Adds to each decision the changes of referenced instances that caused it. */
+/**
+ * Annotates each planned change with the upstream changes that caused it, such as the updated file that triggers a
+ * handler.
+ */
 export function withDependencies(
   changes: readonly PlannedChange[],
   { resources }: ConfiguredOrder,

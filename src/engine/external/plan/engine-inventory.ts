@@ -14,8 +14,8 @@ import { type RunSettings, variableArguments } from "../run/plan-and-apply.ts";
 type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
 
 /**
- * Returns the inventory of all circuits. The engine is only started if the selection or a rollout may refer to a group
- * that Conn3x cannot evaluate itself. Groups that the engine cannot evaluate either remain unknown.
+ * Returns the hosts and groups of all circuits. If the host selection or a rollout may need a group that Conn3x cannot
+ * evaluate, the engine's `console` command evaluates it. If that fails too, the group remains unknown.
  */
 export async function loadEngineInventory(
   engine: ProgramRunner,

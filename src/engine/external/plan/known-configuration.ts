@@ -46,8 +46,8 @@ export function loadKnownConfiguration(
 }
 
 /**
- * Returns a function that calls {@link loadKnownConfiguration} on first use and caches the result. By that time, the
- * configuration has been checked for errors.
+ * Returns a memoized function that calls {@link loadKnownConfiguration}. Loading is deferred so that it happens after
+ * the configuration has been validated.
  */
 export function lazyKnownConfiguration(
   configuration: Configuration,

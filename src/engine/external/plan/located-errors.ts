@@ -51,8 +51,8 @@ export function mergeErrorsAcrossHosts(diagnostics: readonly Diagnostic[]): read
 }
 
 /**
- * The `when` conditions that apply to a module call, outermost first, and the text that appears in the engine's error
- * if they fail to evaluate.
+ * The `when` conditions of a module call. `ranges` holds their source locations, outermost module first. `text` is the
+ * marker that appears in the engine's error message if one of them fails to evaluate.
  */
 interface ModuleCondition {
   readonly text: string;
@@ -75,8 +75,8 @@ function collectModuleConditions(
 }
 
 /**
- * Returns the validation errors inside the given `when` conditions. If the failure depends on values from hosts,
- * validation finds nothing, and the result is a generic error at the innermost condition.
+ * Returns the validation errors that are located inside the given `when` expressions. Offline validation cannot
+ * reproduce an error that depends on host facts. In that case, a generic error for the innermost `when` is returned.
  */
 function findWhenErrors(
   ranges: readonly SourceRange[],

@@ -39,8 +39,8 @@ const selectModuleFields = (resource: JsonSelection): JsonSelection => {
 };
 
 /**
- * Selects a field unless the change is a no-op. The `after` fields of a no-op repeat its `before` fields, and most
- * changes in a large plan are no-ops.
+ * Makes the JSON parser skip a field if the resource change is a no-op. This saves time on large plans, in which
+ * most changes are no-ops whose `after` fields duplicate their `before` fields.
  */
 const selectUnlessNoOp = (change: JsonObject): true | undefined =>
   joinActions(change) === "no-op" ? undefined : true;

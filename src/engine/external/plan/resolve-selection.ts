@@ -72,7 +72,9 @@ export async function resolveSelection(
   };
 }
 
-/** Returns a no-op change for every stored instance that is outside the selection. */
+/**
+ * Returns a no-op change for each instance in the state that options such as `-limit` or `-step` exclude from the run.
+ */
 export function listUnselectedInstances(
   { changes, mode }: Plan,
   fullPlan: Plan | undefined,
@@ -84,7 +86,10 @@ export function listUnselectedInstances(
     .map(({ movedFrom: _, ...change }) => ({ ...change, decision: noChangeDecision, after: change.before }));
 }
 
-/** Returns errors for the handlers in the plan that are notified by a deletion outside the selection. */
+/**
+ * Returns an error for each planned handler that is notified by a deletion which options such as `-step` exclude from
+ * the run.
+ */
 export function checkUnselectedRemovals(
   { changes }: Plan,
   fullPlan: Plan | undefined,

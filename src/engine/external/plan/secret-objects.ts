@@ -17,15 +17,15 @@ export interface SecretObjects {
    */
   add(type: string, prior: Value, planned: Value): void;
   /**
-   * Checks whether a change is about a recorded object. An existing object is matched by `prior`, and a new object by
-   * `planned`.
+   * Checks whether a change affects an object that was registered with `add`. An existing object is matched by `prior`,
+   * and a new object by `planned`.
    */
   has(type: string, prior: Value, planned: Value): boolean;
 }
 
 /**
- * Creates an empty set of objects with sensitive values. Its methods expect unmarked values. An object that merely
- * resembles a recorded one also matches, which errs on the side of hiding output.
+ * Creates an empty set for tracking resource objects that contain sensitive values. Pass values without sensitivity
+ * marks. Matching is by value, so false positives are possible. They are harmless and only hide more output.
  */
 export function createSecretObjects(): SecretObjects {
   const existing = new Set<string>();

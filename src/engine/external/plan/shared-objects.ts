@@ -16,8 +16,8 @@ import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderLog } from "../provider/provider-log.ts";
 
 /**
- * Marks the deletions of shared objects as kept in the plan, and instructs the attached provider to leave those objects
- * on their hosts.
+ * Finds planned deletions of host objects that another resource instance still manages. Marks them as kept in the plan,
+ * and instructs the provider to leave those objects on the host.
  */
 export function keepSharedObjects(plan: Plan, log: ProviderLog): Plan {
   const conn3xChanges = plan.changes.filter(({ type }) => providerSchema.resources.has(type));

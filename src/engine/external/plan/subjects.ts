@@ -1,4 +1,6 @@
-/** @module Resolves an address in an external engine's output to its circuit, member and host. */
+/**
+ * @module Maps a resource address in OpenTofu or Terraform output to its circuit, its step or handler, and its host.
+ */
 
 import type { Configuration } from "../../../compiler/index.ts";
 import {
@@ -26,12 +28,12 @@ export interface AddressParts {
   readonly key: InstanceKey;
 }
 
-/** A function that resolves an instance address to its circuit, member and host. */
+/** A function that maps a resource instance address to its circuit, its step or handler, and its host. */
 export type SubjectResolver = (parts: AddressParts) => InstanceSubject;
 
 /**
- * Creates a subject resolver for a configuration and its modules. It also resolves instances that only remain in the
- * state.
+ * Creates a function that maps a resource instance address to its circuit, step and host. It also handles instances
+ * that were removed from the configuration but are still in the state.
  */
 export function createSubjectResolver(configuration: Configuration): SubjectResolver {
   const byAddress = new Map(

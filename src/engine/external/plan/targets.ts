@@ -34,7 +34,9 @@ export interface TargetOptions {
   readonly mode: Plan["mode"];
 }
 
-/** The targets that make an external engine plan the user's selection. */
+/**
+ * The `-target` addresses that restrict an OpenTofu or Terraform plan to the hosts and steps that the user selected.
+ */
 export interface Targets {
   readonly targets: readonly string[];
   /** Checks whether the user selected the instance with this address. */
@@ -86,8 +88,8 @@ export function buildTargets(names: SelectionNames, plan: Json, options: TargetO
 }
 
 /**
- * Adds the instances that precede the selected instances on the same hosts. The engine includes these dependencies in
- * any case, and would include them on every host if they were not targeted explicitly.
+ * Adds the earlier steps on the selected hosts to the targets. The engine always includes these steps as dependencies.
+ * Unless they are targeted per host, it would include them on every host.
  */
 function addPrecedingInstances(
   instances: readonly { readonly resource: string; readonly subject: InstanceSubject }[],
@@ -138,8 +140,8 @@ const emptySelectionTarget = "terraform_data.conn3x_nothing_chosen";
 const emptyTargets = { targets: [], includes: () => false } as const;
 
 /**
- * Returns an error if the engine's plan exceeds the selection in a way that is not allowed: by changing excluded hosts
- * or omitted steps, or by destroying unselected instances.
+ * Returns an error if the engine pulled changes into the plan that the user excluded. Examples are a change on a host
+ * outside `-limit`, a change to a skipped step, and the destruction of an untargeted instance.
  */
 export function checkPlanWithinSelection(
   plan: Plan,
@@ -154,7 +156,8 @@ export function checkPlanWithinSelection(
     ({ address, decision, circuit }) =>
       decision.action !== "none" &&
       !includes(address) &&
-      // Only the engine can determine which resources of other providers precede the selection.
+      // The selection includes earlier steps, so allow the resources of other providers that the engine added as
+      // dependencies.
       !(circuit === undefined && takesAllEarlier),
   );
   if (unselected.length === 0) return [];
@@ -232,13 +235,17 @@ const dataSourceFilterError = errorDiagnostic(
   "A data source does not belong to a circuit, step or host, so it cannot be targeted together with -circuit, -step or -limit. Remove those options, or remove the data source from -target.",
 );
 
-/** An instance key that never exists in a step with `for_each`, whose keys have the form `HOST/KEY`. */
+/**
+ * A dummy instance key for targets that must match nothing. It cannot collide with real `for_each` keys, which have the
+ * form `HOST/KEY`.
+ */
 const unmatchedKey = "none";
 
 /**
- * Adds a target that matches no instance for each preceding `for_each` step that has no instance on the targeted hosts.
- * An engine includes all instances of a target's dependency unless another target names some of them. Without the extra
- * target, it would apply such a step on all other hosts too early.
+ * Adds a dummy target for each earlier `for_each` step that has no instances on the targeted hosts.
+ *
+ * OpenTofu includes every instance of a dependency unless a target narrows it down. Without the dummy target, it would
+ * apply the step prematurely on all other hosts.
  */
 export function withEmptyTargets(
   targets: readonly string[],

@@ -17,7 +17,10 @@ import { normaliseEngineMessage } from "./stderr-parser.ts";
 
 export type ReadDiagnostic = (json: Json) => Diagnostic;
 
-/** Lookups for the diagnostics that the attached provider sent to the engine. */
+/**
+ * Callbacks that recover details of the Conn3x provider's diagnostics that are lost when OpenTofu or Terraform relays
+ * them.
+ */
 export interface ProviderDiagnostics {
   /** Checks whether a diagnostic applies to a whole host. Such a diagnostic is reported without an instance address. */
   readonly isHostDiagnostic?: (diagnostic: Diagnostic) => boolean;
@@ -71,8 +74,8 @@ export function createDiagnosticReader(
 }
 
 /**
- * Finds the top-level argument that the diagnostic's snippet sets, and its location in the source. Lines inside nested
- * blocks are ignored because they can belong to more than one setting.
+ * Finds the top-level argument that a diagnostic's code snippet assigns, and returns its source location. Lines inside
+ * nested blocks are ignored because they are ambiguous.
  */
 function findSetting(json: Json, { body }: Resource) {
   const code = textAt(objectAt(json, "snippet"), "code") ?? "";
@@ -96,8 +99,8 @@ function toSourceRange(json: Json, files: Map<string, SourceFile>): SourceRange 
 }
 
 /**
- * Locates a diagnostic's snippet from a compiled file in the corresponding circuit file. Returns undefined unless the
- * snippet occurs there exactly once.
+ * Maps a diagnostic in a generated file back to the user's circuit file by searching for its code snippet. Returns
+ * undefined unless the snippet occurs there exactly once.
  */
 function findSnippetRange(json: Json, files: ReadonlyMap<string, SourceFile>): SourceRange | undefined {
   const compiled = textAt(objectAt(json, "range"), "filename");

@@ -76,8 +76,8 @@ export interface EngineOutput {
 }
 
 /**
- * Runs a `state` subcommand that modifies the engine's state. Unless the engine has to be initialised first, this needs
- * no compiled files and works even if the configuration has errors.
+ * Runs `state rm`, `state mv` or `state push` with OpenTofu or Terraform. This works even if the configuration has
+ * errors, because circuits are compiled only if `init` has to run first.
  */
 export function changeEngineState(
   options: SessionOptions,

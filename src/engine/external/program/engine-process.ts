@@ -37,8 +37,8 @@ export interface EngineCommand {
 }
 
 /**
- * The delays after a forced stop, in milliseconds, until the engine receives a second SIGINT (`first`) and SIGKILL
- * (`second`).
+ * The escalation delays for a forced stop, in milliseconds. The engine receives a second SIGINT after `first`, and
+ * SIGKILL after `second`.
  */
 const forcedStopDelays = { first: 3000, second: 4000 };
 

@@ -71,8 +71,8 @@ function collectConfigurations(
 }
 
 /**
- * Checks whether the configuration requires the engine's `init`. The Conn3x provider is attached, so it does not have
- * to be installed.
+ * Checks whether `init` must run, which is the case if the configuration uses other providers, modules or a backend.
+ * The Conn3x provider runs in this process and needs no installation.
  */
 export const needsInitialising = ({ foreign, modules, backend }: Configuration): boolean =>
   foreign.length > 0 || modules.size > 0 || backend !== undefined;

@@ -55,11 +55,11 @@ export interface SessionSetup {
    */
   readonly prepare?: () => Promise<readonly Diagnostic[]>;
   /**
-   * Whether the command reads hosts. If so, the state is loaded in advance so that each host's instances can be read
-   * together.
+   * Whether the command refreshes resources. If so, the state is loaded in advance so that the reads can be batched per
+   * host.
    */
   readonly reads: boolean;
-  /** Resolves the logins for reading hosts. Defaults to the logins in the state. */
+  /** Returns the SSH connection settings to use for the refresh. Defaults to the settings stored in the state. */
   readonly logins?: ReadLoginResolver;
   /** An existing provider log to continue, such as the log from a saved plan. */
   readonly log?: ProviderLog;
@@ -82,7 +82,8 @@ const ignoredEncryptionError = errorDiagnostic(
 /** Returns an error if the configuration may require encryption that Terraform would ignore. */
 function checkEncryption(configuration: Configuration): Diagnostic | undefined {
   if (hasSettingsBlock(configuration, "encryption")) return ignoredEncryptionError;
-  // An override file is reported and not parsed, and the state commands ignore the configuration's errors.
+  // Conn3x does not parse override files, so a `.tofu` override could hide an `encryption` block. Return the error
+  // about that file here, because the `state` commands otherwise ignore configuration errors.
   const isTofuOverride = (name: string): boolean => isOverride(name) && /\.tofu(?:\.json)?$/.test(name);
   return configuration.diagnostics.find(
     ({ range }) => range !== undefined && isTofuOverride(range.file.name),

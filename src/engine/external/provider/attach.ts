@@ -33,8 +33,8 @@ export interface AttachedProvider {
    */
   withoutHosts<T>(work: () => Promise<T>): Promise<T>;
   /**
-   * Starts to reject conflicting instances as soon as their values become known during the apply. Values that are known
-   * at plan time are checked on the complete plan instead, where errors can include addresses.
+   * Enables conflict checks in the provider, to catch conflicts between values that only become known during the apply.
+   * Before this call, conflicts are checked on the finished plan, which gives errors with resource addresses.
    */
   beginApply(): void;
   /** Stops serving the provider. The SSH sessions stay open. */
@@ -47,7 +47,7 @@ export interface AttachOptions {
    * pool.
    */
   readonly sessions: SessionPool;
-  /** The instances in the state, which are used to read all instances of a host together. */
+  /** The instances in the state. They are used to batch the refresh into one round trip per host. */
   readonly stored: Promise<readonly EngineStateInstance[]>;
   /** Resolves the logins for reading stored instances. Defaults to the logins in the state. */
   readonly logins?: ReadLoginResolver | undefined;

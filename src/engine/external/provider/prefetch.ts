@@ -64,7 +64,8 @@ async function readWithLogin(
   if (stored === undefined) return provider.readResource(request);
   const response = await provider.readResource({ ...request, login: stored.login });
   if (stored.moved === undefined) return response;
-  // A changed host address explains why the machine is different, so that warning replaces the provider's diagnostics.
+  // The host's address was changed, which explains why a different machine responded. Report the address change instead
+  // of the provider's diagnostics about a rebuilt host.
   const reported = response.rebuilt === true ? [] : response.diagnostics;
   return { ...response, diagnostics: [...reported, stored.moved] };
 }
@@ -79,7 +80,7 @@ interface PrefetchIndex {
   readonly groups: ReadonlyMap<string, string>;
   /** The instances that have not been read yet, keyed by group. */
   readonly members: Map<string, readonly PrefetchRead[]>;
-  /** The configured logins that differ from the stored ones, keyed by read request. */
+  /** The configured SSH settings that override outdated ones in the state, keyed by read request. */
   readonly logins: ReadonlyMap<string, StoredLogin>;
 }
 

@@ -30,9 +30,15 @@ import {
 } from "../../saved/serialize-decision.ts";
 import { createSecretObjects } from "../plan/secret-objects.ts";
 
-/** A record of the attached provider's calls, which also holds Conn3x's instructions for the apply. */
+/**
+ * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
+ * instructions for the apply, such as which objects to leave on their hosts.
+ */
 export interface ProviderLog {
-  /** Wraps a provider so that its calls are recorded in this log and follow the log's instructions. */
+  /**
+   * Wraps a provider so that its calls are recorded here and it obeys instructions such as {@link keep} and
+   * {@link hideOutput}.
+   */
   watch(provider: Provider): Provider;
   /**
    * Looks up the provider's decision for a change.
@@ -53,25 +59,31 @@ export interface ProviderLog {
   /** Checks whether a deletion left the object on its host. */
   wasKept(type: string, prior: Value): boolean;
   /**
-   * Checks whether applying a planned object did not need to run anything. Returns false if its inputs only became
-   * known during the apply.
+   * Checks whether applying a planned resource turned out to be a no-op on the host. Always returns false if the
+   * resource's inputs were unknown at plan time.
    */
   wasIdle(type: string, planned: Value): boolean;
   /** Records that an object must stay on its host even if the engine requests its deletion. */
   keep(type: string, prior: Value, because: KeepReason): void;
   /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
   keepReason(type: string, prior: Value): KeepReason | undefined;
-  /** Records that the plan adopts an object, so that the apply fails instead of creating it. */
+  /**
+   * Records that the plan adopts an existing object. If the object has disappeared by apply time, the apply fails
+   * instead of creating it.
+   */
   adopt(type: string, planned: Value): void;
-  /** Returns the names that the host reported for a stored object, if it was read in this process. */
+  /**
+   * Returns the aliases that the host reported for an object during the refresh, or undefined if this process did not
+   * refresh it.
+   */
   realNames(type: string, prior: Value): RealNames | undefined;
   /** Returns the description of a refreshed object's drift, in a form that can be spread into its planned change. */
   differences(type: string, refreshed: Value): Pick<PlannedChange, "differences">;
   /** Sets the login to use instead of the stored login when an object is deleted. */
   setDeletionLogin(type: string, prior: Value, login: Value): void;
   /**
-   * Suppresses the host's output for an object, because it has sensitive values in attributes that its schema does not
-   * mark as sensitive.
+   * Hides the command output for a resource instance. It is used if a sensitive value is assigned to an ordinary
+   * attribute, because the output could leak that value.
    */
   hideOutput(type: string, prior: Value, planned: Value): void;
   /**
@@ -206,8 +218,8 @@ export function createProviderLog(
       const found = entries.get(objectKey(type, prior)) ?? [];
       const key = valueKey(planned);
       const exact = found.findLast((entry) => entry.planned === key);
-      // For a replacement, the plan shows the result of a second planning call with a null prior object, so the planned
-      // value may not match.
+      // The engine plans a replacement twice and shows the second result, which may differ from the recorded value. If
+      // no entry matches exactly, fall back to the latest `replace` decision.
       return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
     },
     wasUnread: (type, stored) => unread.has(objectKey(type, stored)),

@@ -57,8 +57,8 @@ export function computeApplyOutcome(
   const deletions = activeChanges.filter(
     (change) => change.decision.action === "delete" && isCompleted(change),
   );
-  // The engine emits no events for an update that turns out to be a no-op. A change without events therefore only
-  // counts as not done if the apply failed.
+  // A change without events counts as unapplied only if the apply failed. After a successful apply, it was an update
+  // that turned out to be a no-op, for which the engine emits no events.
   const missing =
     streamed.status === 0
       ? []

@@ -22,7 +22,7 @@ import {
 import type { Stage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 
-/** Applies the stages of an approved plan with the session's engine. */
+/** Applies an approved plan one host batch at a time, using OpenTofu or Terraform. */
 export async function applyRollout(
   { attached, engine, file }: EngineSession,
   options: ExternalRunOptions,

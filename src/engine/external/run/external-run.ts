@@ -120,7 +120,8 @@ async function planInSession(
 }
 
 /**
- * Checks the engine's plan against the selection and the unselected instances, and then narrows it to the selection.
+ * Checks that the engine's plan is compatible with options such as `-limit` and `-step`, and filters it down to the
+ * selected changes.
  *
  * @returns either `refusals`, the errors that prevent an apply, or two plans. `plan` contains the selected changes.
  *   `taken` contains every change that the engine included, all of which a rollout must target.

@@ -117,8 +117,8 @@ function toModifyingAction(action: string | undefined): ModifyingAction | undefi
 }
 
 /**
- * Checks whether an engine diagnostic is redundant. Development overrides and interrupts are the user's own actions,
- * and Conn3x already reports that a plan is partial.
+ * Checks whether an engine diagnostic can be hidden because the user already knows about it. Examples are the warnings
+ * about development overrides and `-target`, and the error after Ctrl-C.
  */
 const isRedundantDiagnostic = ({ severity, summary }: Diagnostic): boolean =>
   severity === "warning" ? redundantWarnings.has(summary) : summary === "execution halted";
@@ -127,7 +127,7 @@ const redundantWarnings: ReadonlySet<string> = new Set([
   "Provider development overrides are in effect",
   "Resource targeting is in effect",
   "Applied changes may be incomplete",
-  // The plan already shows this for each affected instance.
+  // Conn3x's plan output already lists each instance that is removed from the state, so these warnings are redundant.
   "Resource will be removed from the state",
   "Some objects will no longer be managed by Terraform",
 ]);

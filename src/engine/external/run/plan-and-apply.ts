@@ -136,8 +136,8 @@ export const runEngineApply = (
   );
 
 /**
- * Returns the variable arguments for an apply if any variable is ephemeral, because plans do not store ephemeral
- * values. The engine accepts the other variables again as long as they match the plan.
+ * Returns the `-var` arguments for `apply`. They are needed only if a variable is ephemeral, because plan files do not
+ * store ephemeral values. Repeating the other variables is harmless as long as they match the plan.
  */
 const ephemeralVariableArguments = (settings: RunSettings): readonly string[] =>
   [...settings.configuration.variables.values()].some(({ ephemeral }) => ephemeral)
@@ -189,8 +189,8 @@ export interface PlanMetadata {
 }
 
 /**
- * Converts the engine's JSON plan to a Conn3x plan with its diagnostics. It also records the plan's sensitive objects,
- * adoptions and deletion logins in the provider log for the apply.
+ * Converts the engine's JSON plan to a Conn3x plan. As a side effect, it passes the provider the data needed for the
+ * apply: which objects are sensitive, which are adopted, and which SSH settings to use for deletions.
  */
 export function convertEnginePlan(
   json: Json,
@@ -237,8 +237,8 @@ function hideSensitiveOutput(changes: Plan["changes"], log: ProviderLog): void {
 }
 
 /**
- * Records the configured login for each deletion, so that an object is deleted with the same login that was used to
- * read it.
+ * Records the configured SSH settings for each planned deletion. The delete then connects in the same way as the
+ * refresh did, instead of using possibly outdated settings from the state.
  */
 function recordDeletionLogins({ changes }: Plan, log: ProviderLog, logins: StoredLoginResolver): void {
   for (const change of changes) {
@@ -252,8 +252,8 @@ function recordDeletionLogins({ changes }: Plan, log: ProviderLog, logins: Store
 }
 
 /**
- * Marks the objects that must stay on their hosts according to an earlier plan in the same run, or according to the
- * saved plan.
+ * Marks the deletions that only remove an instance from the state and leave its object on the host. This was decided
+ * earlier, either by a previous plan in this run or by the saved plan.
  */
 const markKeptObjects = (changes: Plan["changes"], log: ProviderLog): Plan["changes"] =>
   changes.map((change) => {
@@ -264,9 +264,11 @@ const markKeptObjects = (changes: Plan["changes"], log: ProviderLog): Plan["chan
   });
 
 /**
- * Marks the Conn3x instances that were not read from their hosts. A stored instance is unread if the refresh was
- * disabled or its read failed. A new instance is unread if its host was unreachable. A partial refresh-only plan lists
- * all stored instances, so those that the engine skipped are also unread.
+ * Sets the `unread` flag on each instance that the plan did not check against its host. This happens if:
+ *
+ * - the refresh was disabled or failed for an existing instance
+ * - the host of a new instance was unreachable
+ * - a targeted refresh-only plan skipped the instance
  */
 function markUnreadInstances(
   changes: Plan["changes"],

@@ -19,8 +19,8 @@ const version = 2;
 export interface SavedPlanMetadata extends PlanMetadata {
   readonly log: SerialisedLog;
   /**
-   * The result of `pluginChecksums` when the plan was created. The engine itself only verifies the checksum of the
-   * provider.
+   * The checksums of the Conn3x plugins at plan time. They are stored here because the engine verifies only the
+   * provider's checksum.
    */
   readonly plugins?: string;
 }
@@ -44,7 +44,8 @@ export async function saveEnginePlan(
   try {
     const plan = await readRegular(from);
     const text = JSON.stringify({ version, ...facts, diagnostics: facts.diagnostics.map(withoutRange) });
-    // An encrypted plan is not an archive. It is saved without metadata, which would expose values in clear text.
+    // An encrypted plan is not a ZIP archive, so it is saved unchanged. Adding the metadata would expose values in
+    // clear text.
     const file = withZipEntry(plan, entryName, Buffer.from(text)) ?? plan;
     await replaceFile(path, file, { mode: 0o600 });
     return [];

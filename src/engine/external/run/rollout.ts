@@ -193,7 +193,8 @@ export function checkAgainstApprovedPlan(
 }
 
 /**
- * Returns an error if a batch's plan would create or change an object of the same circuit on a host in another batch.
+ * Returns an error if the plan for one rollout batch would also create or change the circuit's resources on hosts
+ * outside that batch.
  */
 export function checkBatchHosts(batch: Plan, { circuit, changes }: Stage): Diagnostic | undefined {
   if (circuit === undefined) return undefined;

@@ -73,8 +73,8 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
       const hosts = failedHosts.get(event.subject.circuit) ?? new Set();
       failedHosts.set(event.subject.circuit, hosts.add(event.subject.host));
     }
-    // A failure that is not tied to an instance indicates a problem with the state or the configuration, so later
-    // stages cannot run.
+    // Abort the rollout if the stage failed without any resource failing. The cause is then the state or the
+    // configuration, and it would affect later stages too.
     if (done.failed && !received.slice(firstEventIndex).some(({ kind }) => kind === "apply_errored")) break;
   }
   return combineOutcomes(plan, received, results, settled, stopped.size > 0 || signal?.aborted === true);

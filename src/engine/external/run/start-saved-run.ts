@@ -43,7 +43,8 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
     }
     const { loaded } = loadKnownConfiguration(options.configuration, options.inputs);
     const saved = await withConfiguredDrift(convertEnginePlan(json, known, log, loaded), loaded);
-    // A plan that is encrypted or was created without Conn3x does not record which objects are shared.
+    // Encrypted plans and plans from plain `tofu plan` have no Conn3x metadata. For them, work out again which objects
+    // must not be deleted because another instance still manages them.
     const plan = facts === undefined ? keepSharedObjects(saved, log) : saved;
     return createSinglePassRun(session, options, path, plan, loaded);
   });

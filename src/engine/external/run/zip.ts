@@ -17,8 +17,8 @@ function openArchive(file: Buffer): AdmZip | undefined {
 export const isZip = (file: Buffer): boolean => openArchive(file) !== undefined;
 
 /**
- * The maximum uncompressed size of an entry, in bytes. It is far larger than any entry that Conn3x writes, and guards
- * against small files that expand to gigabytes.
+ * The maximum uncompressed size of an entry, in bytes. It guards against zip bombs and is far larger than any entry
+ * that Conn3x writes.
  */
 const maxEntrySize = 256 * 2 ** 20;
 

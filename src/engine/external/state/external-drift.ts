@@ -142,8 +142,8 @@ async function readStoredInstances(
 }
 
 /**
- * Returns the selected stored instances, and a predicate for selected instances that are missing from the state.
- * Addresses are compared after `moved` blocks have been applied.
+ * Filters the instances in the state by options such as `-limit` and `-step`. Also returns a predicate that applies the
+ * same filter to instances that are not in the state. Addresses are compared after applying `moved` blocks.
  */
 function selectStoredInstances(
   stored: readonly EngineStateInstance[],
@@ -207,7 +207,7 @@ function buildRefreshedInstance(
     login: undefined,
     marks: [...readSensitivePaths(stored.sensitivePaths), ...findSensitivePaths(type, before)],
     movedFrom: undefined,
-    // An instance that the engine did not request also counts as unread.
+    // Flag the instance as unchecked if its refresh failed or the engine never refreshed it.
     unread: log.wasUnread(typeName, before) || (read === undefined && subject.role !== "handler"),
     ...(log.wasUnread(typeName, before) ? { unreached: true } : {}),
     changed: false,

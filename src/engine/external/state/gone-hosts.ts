@@ -1,6 +1,6 @@
 /**
- * @module Implements `on_host_gone` for external engines. The setting controls the instances of a host that was removed
- * from its circuit and is unreachable.
+ * @module Implements `on_host_gone` for OpenTofu and Terraform. This setting controls how Conn3x handles the remaining
+ * resources of a host that was removed from the configuration and is no longer reachable.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { unmarkDeep } from "../../../values/marks.ts";

@@ -32,7 +32,7 @@ export interface StoredAddress {
   readonly key: InstanceKey;
 }
 
-/** The configured login that replaces the login of a stored object. */
+/** The SSH settings from the configuration, which override the possibly outdated settings in the state. */
 export interface StoredLogin {
   /** The configured `ssh` block, without marks. */
   readonly login: Value;
@@ -102,12 +102,18 @@ export function createMoveResolver(
   return (address) => currentAddresses.get(instanceAddress(address.resource, address.key)) ?? address;
 }
 
-/** A function that receives all stored instances and returns a resolver for the login of each one. */
+/**
+ * A factory that takes all instances in the state and returns a function that looks up the SSH settings for refreshing
+ * each one.
+ */
 export type ReadLoginResolver = (
   stored: readonly EngineStateInstance[],
 ) => (one: EngineStateInstance, object: Value) => StoredLogin | undefined;
 
-/** Creates the login resolver for reads, which applies `moved` blocks before it looks up the configured login. */
+/**
+ * Creates the lookup for the SSH settings that a refresh uses. It applies `moved` blocks first, so that renamed
+ * instances are found in the configuration.
+ */
 export const createReadLoginResolver =
   (loaded: LoadedConfiguration, isDestroy: boolean): ReadLoginResolver =>
   (stored) => {

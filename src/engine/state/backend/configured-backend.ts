@@ -84,14 +84,15 @@ export function createBackend(
 }
 
 /**
- * Returns the backend for a state path from the configuration. Locking, and therefore writing, fails if the path is
- * outside the directories that the configuration may write to.
+ * Returns the local backend for a configured state path. If the path is outside the directories that Conn3x may write
+ * to, acquiring the lock fails, which prevents any write.
  */
 function localBackend(path: string): StateBackend {
   const backend = fileBackend(path);
   const unreadable = checkStatePath(path, "read");
   if (unreadable !== undefined) return createFailingBackend(unreadable);
-  // Stored objects are not validated like the configuration, yet a refresh passes them to scripts on hosts.
+  // Reject a state file in an untrusted checkout. It could be malicious, because state values are not validated and a
+  // refresh passes them to scripts on hosts.
   if (isCheckoutUntrusted() && [path, backend.journal].some((file) => existsSync(file)))
     return createFailingBackend(untrustedStateError(path));
   const problem = checkStatePath(path, "write");

@@ -175,8 +175,8 @@ const hasAuthorizationHeader = ({ headers }: HttpTransport): boolean =>
   Object.keys(headers).some((name) => /^authorization$/i.test(name));
 
 /**
- * Returns the Authorization header for the credentials in a URL. As in OpenTofu, they apply only to that URL and not to
- * the backend's other addresses.
+ * Returns the Authorization header for a URL of the form `https://user:password@host`. As in OpenTofu, credentials in
+ * `address` are not reused for `lock_address` or `unlock_address`.
  */
 const authHeaderFromUrl = ({ username, password }: URL): Readonly<Record<string, string>> =>
   username === "" ? {} : basicAuthHeader(decodeURIComponent(username), decodeURIComponent(password));

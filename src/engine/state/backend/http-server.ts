@@ -62,7 +62,8 @@ function createHttpServer(settings: HttpSettings): StateServer {
         ...withBodyHeaders(Buffer.from(JSON.stringify(info))),
       };
       const response = await send(settings, request, requestFailures.lock);
-      // If the first response was lost, the retry conflicts with this run's own lock, which counts as success.
+      // A retried LOCK request can conflict with our own lock if the first response was lost. Check the holder's ID,
+      // and treat that case as success.
       const isHeld = response.status === 409 || response.status === 423;
       const holder = isHeld ? parseLockInfo(response.body.toString("utf8")) : undefined;
       if (isHeld && holder?.ID !== info.ID) return { held: describeLockHolder(holder, lock.address) };

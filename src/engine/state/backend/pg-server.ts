@@ -73,8 +73,8 @@ function createPgServer(settings: PgSettings, name: string): StateServer {
       return tableLock?.own === true ? taken(creation) : held(creation);
     }
     const id = String(row.id);
-    // The creation lock is needed only to insert the row. If another session holds it, that session may still be
-    // creating the state.
+    // Release the advisory lock that guards the creation of the state row, because the row already exists. If another
+    // session holds that lock, it may still be creating the state.
     if (row.creation === true) await unlock(creation, title);
     if (row.own === true && row.creation === true) return taken(id);
     if (row.own === true) await unlock(id, title);

@@ -24,7 +24,8 @@ export function checkStateRestrictions(
         range: block.header,
       });
   }
-  // An override file is reported and not parsed, but it may configure encryption or another backend.
+  // Refuse to use the state if an override file exists. Conn3x does not parse such files, and one could configure
+  // encryption or a different backend.
   return configuration.diagnostics.find(({ range }) => range !== undefined && isOverride(range.file.name));
 }
 

@@ -171,10 +171,10 @@ async function releaseLocks(
 }
 
 /**
- * Hashes the content of a state. A server may reformat a state or reorder its members, and OpenTofu increments the serial
- * when it stores the same state again, so neither affects the hash.
+ * Hashes the content of a state, ignoring formatting, JSON key order and the serial. A server may reformat the JSON,
+ * and OpenTofu increments the serial even if the content is unchanged.
  *
- * @returns hexadecimal digits, or `none` if there is no text
+ * @returns a hexadecimal hash, or `none` if the state is missing or empty
  */
 function contentHash(text: string | undefined): string {
   if (text === undefined || text.trim() === "") return "none";

@@ -81,7 +81,7 @@ export type ReadJournalResult =
       /** The creates and updates that started but never finished. */
       readonly begun: UnfinishedChanges;
     }
-  /** The journal extends a different state than the one that is stored. */
+  /** The journal was written for a different version of the state, so it cannot be replayed. */
   | { readonly kind: "misfit"; readonly base: JournalBase }
   | {
       readonly kind: "damaged";
@@ -114,7 +114,8 @@ export function readJournal(text: string, hash: string): ReadJournalResult {
     begun.note(entry);
     if (i >= (start ?? 0) && changesState(entry)) entries.push(entry);
   }
-  // Unfinished changes do not modify the state, so they remain valid even if another program has written it since.
+  // Reject the journal only if it has completed changes to replay. Markers of unfinished creates and updates do not
+  // modify the state, so they stay valid even if another program has rewritten it.
   if (start === undefined && entries.length > 0) return { kind: "misfit", base };
   return { kind: "fits", base, entries, begun };
 }
@@ -132,8 +133,8 @@ export function applyEntries(state: State, entries: readonly JournalEntry[]): vo
 }
 
 /**
- * Returns the index of the first line that the state with this hash does not include, or undefined if the journal
- * extends a different state.
+ * Returns the index of the first journal line that has not been merged into the state with the given hash. Returns
+ * undefined if the journal was written for a different state.
  */
 function findReplayStart(hash: string, base: JournalBase, lines: readonly string[]): number | undefined {
   const folded = foldedLine(hash).trimEnd();
@@ -212,8 +213,8 @@ function parse(text: string): unknown {
 }
 
 /**
- * Returns the error for a journal that cannot be read to its end. None of its entries are used, because those after the
- * damage may undo those before it.
+ * Returns the error for a journal with a corrupt line. The valid lines before it are not replayed either, because later
+ * entries may have superseded them.
  */
 export function corruptJournalError(
   { journal }: Pick<StateBackend, "journal">,
