@@ -68,7 +68,7 @@ function startConfiguredSession(
   settings: AnalyzerSettings,
 ): AnalysisSession {
   const { name, analyzer, block } = opened;
-  const { own, timeout } = settings;
+  const { ruleSettings: own, timeout } = settings;
   const active = new Map<string, ActiveRule>();
   for (const rule of runnable) {
     const severity = settings.severity[rule.id] ?? rule.severity ?? "error";

@@ -21,7 +21,7 @@ export interface AnalyzerSettings {
   /** The timeout for each request, in seconds. */
   readonly timeout: number;
   /** The analyzer-specific settings, which are passed to the rules. */
-  readonly own: JsonObject;
+  readonly ruleSettings: JsonObject;
 }
 
 /** The timeout for loading an analyzer, and the default timeout for each request, in seconds. */
@@ -64,7 +64,7 @@ export function parseAnalyzerSettings(
     throw new AnalyzerError(
       'The "timeout" setting must be a number of seconds that is greater than 0 and at most 86400.',
     );
-  return { severity, exceptions, undecided, timeout, own };
+  return { severity, exceptions, undecided, timeout, ruleSettings: own };
 }
 
 function settingToJson(name: string, value: Value): unknown {

@@ -63,7 +63,7 @@ export async function planAndApply(
 }
 
 async function apply({ run, plan, view }: PlannedRun): Promise<ExitCode> {
-  view.acting(plan);
+  view.startApply(plan);
   // A plan without changes is also applied, so that the refreshed state is saved.
   const outcome = await run.apply();
   view.report(outcome.diagnostics);

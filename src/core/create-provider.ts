@@ -128,9 +128,9 @@ export function createProvider({
     const { planned, prior, config, sensitivePaths } = request;
     const { schema } = getKind(request.type);
     const requestSecrets = [
-      ...secrets.learn(schema, isNull(planned) ? prior : planned, sensitivePaths),
+      ...secrets.register(schema, isNull(planned) ? prior : planned, sensitivePaths),
       // Write-only values appear only in the configuration.
-      ...secrets.learn(schema, config),
+      ...secrets.register(schema, config),
     ];
     return (response: ApplyResponse): ApplyResponse => {
       const advised = withBecomeAdvice(context.configured.now, request, response);
@@ -144,37 +144,37 @@ export function createProvider({
     schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
     problems,
     validateProviderConfig: (config) =>
-      secrets.hide(validateBlock(providerBlock, config, []), secrets.learn(providerBlock, config)),
+      secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
     configure(config) {
       const settings = getFields(config);
-      secrets.learn(providerBlock, config);
+      secrets.register(providerBlock, config);
       context.configured.now = createProviderSettings(settings?.get("ssh"), settings?.get("circuit_logins"));
       return [];
     },
     validateResourceConfig(type, config) {
       const kind = getKind(type);
-      return secrets.hide(validateResource(kind, config), secrets.learn(kind.schema, config));
+      return secrets.hide(validateResource(kind, config), secrets.register(kind.schema, config));
     },
     validateDataConfig(type, config) {
       const source = dataSources.get(type)!;
-      return secrets.hide(validateResource(source, config), secrets.learn(source.schema, config));
+      return secrets.hide(validateResource(source, config), secrets.register(source.schema, config));
     },
     async readData(request) {
       const source = dataSources.get(request.type)!;
-      const requestSecrets = secrets.learn(source.schema, request.config, request.sensitivePaths);
+      const requestSecrets = secrets.register(source.schema, request.config, request.sensitivePaths);
       return maskSecrets(await readData(context, source, request), requestSecrets);
     },
     upgradeState: (type, version, json) => upgradeState(type, getKind(type).schema, version, json),
     async readResource(request) {
       const { schema } = getKind(request.type);
-      const requestSecrets = secrets.learn(schema, request.current, request.sensitivePaths);
+      const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);
       return maskSecrets(await readResource(context, request), requestSecrets);
     },
     async planResource(request) {
       const { schema } = getKind(request.type);
       const requestSecrets = [
-        ...secrets.learn(schema, request.config, request.sensitivePaths),
-        ...secrets.learn(schema, request.prior),
+        ...secrets.register(schema, request.config, request.sensitivePaths),
+        ...secrets.register(schema, request.prior),
       ];
       return maskSecrets(await planResource(context, request), requestSecrets);
     },
@@ -202,7 +202,7 @@ export function createProvider({
     },
     async importResource(type, id, login) {
       const ssh = getKind(type).schema.blocks.ssh;
-      const requestSecrets = ssh === undefined || login === undefined ? [] : secrets.learn(ssh, login);
+      const requestSecrets = ssh === undefined || login === undefined ? [] : secrets.register(ssh, login);
       return maskSecrets(await importResource(context, type, id, login), requestSecrets);
     },
     stop() {

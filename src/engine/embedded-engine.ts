@@ -171,7 +171,7 @@ function validate({ configuration, variables: supplied }: ValidateRequest): read
   return [...found, ...[...blocks.values()].map(unsupportedBlockWarning)];
 }
 
-const unsupportedBlockWarning = ({ range, why }: UnsupportedBlock): Diagnostic =>
+const unsupportedBlockWarning = ({ range, reason: why }: UnsupportedBlock): Diagnostic =>
   warningDiagnostic(
     "external-engine-required",
     "External engine required",

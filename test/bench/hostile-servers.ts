@@ -37,7 +37,7 @@ async function measureAttack(attacker: Attacker, healthy: Login): Promise<void> 
     requests.map((request, i) => request(pools[i]!.session(hostile.login))),
   );
   const other = pools[0]!.session(healthy);
-  for (let i = 0; i < 5; i++) await other.ask(script`echo ${i}`);
+  for (let i = 0; i < 5; i++) await other.query(script`echo ${i}`);
   checkBudget("  five queries of another host", secondsSince(start), 5, "s");
   await outcomes;
   checkBudget("  all requests end", secondsSince(start), 3 * phaseTimeout + 2, "s");

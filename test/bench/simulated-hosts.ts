@@ -38,7 +38,7 @@ export function simulatedHosts(
     return {
       login,
       counters: { flushes: 0, requests: 0, channels: 0 },
-      async ask({ text }) {
+      async query({ text }) {
         questions++;
         if (text.includes("/etc/machine-id")) return successResult(`machine ,${login.address},net\n`);
         return successResult(
@@ -47,7 +47,7 @@ export function simulatedHosts(
             .join(""),
         );
       },
-      act: () => Promise.reject(new Error("Simulated hosts cannot run scripts.")),
+      mutate: () => Promise.reject(new Error("Simulated hosts cannot run scripts.")),
       run: () => Promise.reject(new Error("Simulated hosts cannot run commands.")),
       access: noAccess,
       leftRunning: async () => undefined,

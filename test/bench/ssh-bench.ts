@@ -25,14 +25,14 @@ interface Step {
 }
 
 const allSteps: readonly Step[] = [
-  { name: "login and first query", work: (session) => session.ask(script`true`) },
+  { name: "login and first query", work: (session) => session.query(script`true`) },
   {
     name: "no-op of 20 objects",
     work: (session) =>
       Promise.all(
         Array.from({ length: 20 }, (_, i) => {
           const path = `/etc/apt/../passwd${"/".repeat(i % 2)}`.replace(/\/$/, "");
-          return session.ask(script`: ${i}; stat -c '%a %U %G' ${path}; sha256sum <${path}`);
+          return session.query(script`: ${i}; stat -c '%a %U %G' ${path}; sha256sum <${path}`);
         }),
       ),
   },
@@ -186,7 +186,7 @@ async function manySessions(count: number): Promise<void> {
           .session(
             resolveLogin({ ...login, sshConfigFile: "none", connectTimeout: 120, commandTimeout: 1000 + i }),
           )
-          .ask(script`echo ${i}`),
+          .query(script`echo ${i}`),
       ),
     );
     const grown = (process.memoryUsage().rss - before) / megabyte;

@@ -139,14 +139,14 @@ describe("in the provider", () => {
       ...pool,
       session(login) {
         const session = pool.session(login);
-        const ask: typeof session.ask = async (script) => {
+        const ask: typeof session.query = async (script) => {
           if (script.text.includes(join(root, "b"))) {
             arrived();
             await isHeldUp;
           }
-          return session.ask(script);
+          return session.query(script);
         };
-        return { ...session, login, ask };
+        return { ...session, login, query: ask };
       },
     };
     const by = createProvider({ sessions: slowly });

@@ -462,7 +462,7 @@ function createDisconnectingPool(pattern: RegExp): SessionPool {
         lost = pattern.test(script.text);
         return carry(script);
       };
-      return { ...session, ask: losing(session.ask), act: losing(session.act) };
+      return { ...session, query: losing(session.query), mutate: losing(session.mutate) };
     },
   };
 }

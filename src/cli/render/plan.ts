@@ -136,7 +136,7 @@ function renderNoChanges(plan: Plan, colors: Colors): string {
   if (read.length === 0)
     return `${heading} The state matches the configuration. No host was read, so drift was not checked.${coverage}\n`;
   const matching =
-    missing.partly.length === 0
+    missing.partlyUnread.length === 0
       ? "The hosts that were read match the configuration."
       : "The objects that were read match the configuration.";
   return `${heading} ${matching}\n\n${compared}${describeUnreadHosts(missing, all.size)}\n`;

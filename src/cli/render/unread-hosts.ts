@@ -13,17 +13,17 @@ import { formatNameList } from "./change-description.ts";
 /** The sorted names of the hosts that were not completely read. */
 export interface UnreadHosts {
   /** The hosts on which no managed object was read. */
-  readonly entirely: readonly string[];
+  readonly fullyUnread: readonly string[];
   /** The hosts on which only some managed objects were read. */
-  readonly partly: readonly string[];
+  readonly partlyUnread: readonly string[];
 }
 
 export function findUnreadHosts(changes: readonly PlannedChange[]): UnreadHosts {
   const read = collectHosts(changes.filter(isRead));
   const unread = [...collectHosts(changes.filter((change) => change.unread))].sort(compareText);
   return {
-    entirely: unread.filter((host) => !read.has(host)),
-    partly: unread.filter((host) => read.has(host)),
+    fullyUnread: unread.filter((host) => !read.has(host)),
+    partlyUnread: unread.filter((host) => read.has(host)),
   };
 }
 
@@ -32,7 +32,7 @@ export function findUnreadHosts(changes: readonly PlannedChange[]): UnreadHosts 
  * by host.
  */
 export function selectComparedChanges(changes: readonly PlannedChange[]): readonly PlannedChange[] {
-  const absent = new Set(findUnreadHosts(changes).entirely);
+  const absent = new Set(findUnreadHosts(changes).fullyUnread);
   return changes.filter(({ unread, host = "" }) => !unread && !absent.has(host));
 }
 
@@ -74,7 +74,7 @@ function findUnreadAfterApply(
  */
 export function describeUnreadAfterApply(plan: Pick<Plan, "changes">, outcome: ApplyOutcome): string {
   const wholly = [...collectHosts(findUnreadAfterApply(plan, outcome))].sort(compareText);
-  return describeUnreadHosts({ entirely: wholly, partly: [] }, collectHosts(plan.changes).size);
+  return describeUnreadHosts({ fullyUnread: wholly, partlyUnread: [] }, collectHosts(plan.changes).size);
 }
 
 /**
@@ -94,7 +94,10 @@ function isObservableType(type: string): boolean {
 }
 
 /** Returns a sentence such as ` 1 of 2 hosts was not read: web2.`, or an empty string if all hosts were read. */
-export function describeUnreadHosts({ entirely: wholly, partly: inPart }: UnreadHosts, all: number): string {
+export function describeUnreadHosts(
+  { fullyUnread: wholly, partlyUnread: inPart }: UnreadHosts,
+  all: number,
+): string {
   return (
     formatUnreadSentence(wholly, all, "not read") + formatUnreadSentence(inPart, all, "only partly read")
   );

@@ -11,7 +11,7 @@ export interface LiveDisplay {
   readonly terminal: Terminal;
   readonly events: EventSink;
   /** Sets the plan whose progress is displayed. */
-  act(plan: Plan): void;
+  setPlan(plan: Plan): void;
   /** Stops redrawing and erases the progress lines. */
   close(): void;
 }
@@ -25,7 +25,7 @@ const eraseLines = (lines: number): string => (lines === 0 ? "" : `\r\x1b[${line
 
 /** Opens the live progress display. It draws nothing if standard output is not a terminal. */
 export function openLiveDisplay(terminal: Terminal): LiveDisplay {
-  const plain: LiveDisplay = { terminal, events: () => {}, act: () => {}, close: () => {} };
+  const plain: LiveDisplay = { terminal, events: () => {}, setPlan: () => {}, close: () => {} };
   return terminal.live ? startDrawing(terminal) : plain;
 }
 
@@ -66,7 +66,7 @@ function startDrawing(terminal: Terminal): LiveDisplay {
       },
     },
     events: (event) => model.event(event),
-    act: (plan) => model.startApply(plan),
+    setPlan: (plan) => model.startApply(plan),
     close: () => {
       clearInterval(timer);
       clear();

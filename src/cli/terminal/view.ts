@@ -39,7 +39,7 @@ export interface View {
   readonly terminal: Terminal;
   planned(plan: Plan): void;
   /** Notifies the view that the apply is starting. */
-  acting(plan: Plan): void;
+  startApply(plan: Plan): void;
   applied(plan: Plan, outcome: ApplyOutcome): void;
   /** Stops the timers that display progress. */
   close(): void;
@@ -104,9 +104,9 @@ function openTextView({ terminal: plain, options }: ViewContext, publish: Publis
         }),
       );
     },
-    acting(plan) {
+    startApply(plan) {
       if (planHasChanges(plan)) terminal.out("\n");
-      live.act(plan);
+      live.setPlan(plan);
       progress = { ...progress, instances: plan.changes };
       if (getPlanFormat(options) === "circuits")
         for (const change of plan.changes) effects.set(change.address, classifyEffect(change));
@@ -157,7 +157,7 @@ function openJsonView({ terminal, engine }: ViewContext): View {
       if (line !== undefined) terminal.json(line);
     },
     planned: (plan) => terminal.json(lines.plan(plan)),
-    acting: () => {},
+    startApply: () => {},
     applied: (plan, outcome) => terminal.json(lines.outcome(plan, outcome)),
     close: still.close,
   };

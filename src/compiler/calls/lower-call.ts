@@ -120,7 +120,7 @@ function buildWhenValue(
   // string is not a boolean, so it causes an error only if a step actually uses it.
   const failed = build.string(failedWhenPlaceholder({ circuit: circuit.name, name: call.name }));
   const value = mayNeedResources(condition, circuit.isCalled)
-    ? build.meant(condition, build.call("try", condition, failed))
+    ? build.dualForm(condition, build.call("try", condition, failed))
     : condition;
   return buildMapByHost(build.path("local", hostsLocalName(circuit.name)), value, build);
 }

@@ -48,7 +48,7 @@ export interface Builder {
    * Builds an expression with two equivalent forms. The embedded engine evaluates the first, and the emitters print the
    * second.
    */
-  meant(meaning: Expression, written: Expression): Expression;
+  dualForm(meaning: Expression, written: Expression): Expression;
   attribute(name: string, expression: Expression): Attribute;
   block(type: string, items: readonly (Attribute | Block)[]): Block;
   body(items: readonly (Attribute | Block)[]): Body;
@@ -95,7 +95,7 @@ export function buildAt(origin: SourceRange): Builder {
     parentheses: (inner) => ({ kind: "parentheses", inner, ...at }),
     forObject: (parts) => forExpression(at, parts, parts.key),
     forTuple: (parts) => forExpression(at, parts, undefined),
-    meant: (meaning, written) => ({ kind: "meant", meaning, written, ...at }),
+    dualForm: (meaning, written) => ({ kind: "meant", meaning, written, ...at }),
     attribute: (name, expression) => ({ kind: "attribute", name, nameRange: at, expression, ...at }),
     block: (type, items) => unlabelledBlock(at, type, body(items)),
     body,

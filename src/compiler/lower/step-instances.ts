@@ -59,10 +59,10 @@ export function buildInstancesOnHost(
   const key = build.path("k");
   if (step.runOnce) {
     const own = build.call("replace", key, build.string("/^[^/]*[/]/"), build.string(""));
-    return build.meant(buildRunOnceLookup(resource, build), build.forObject({ ...parts, key: own }));
+    return build.dualForm(buildRunOnceLookup(resource, build), build.forObject({ ...parts, key: own }));
   }
   const host = scope.hostName(build);
-  return build.meant(
+  return build.dualForm(
     buildHostLookup(resource, host, build),
     build.forObject({
       ...parts,
@@ -138,9 +138,9 @@ export function buildStepTriggers(
   const fullKey = build.template(host, "/", build.path("k"));
   const direct = buildCollectionTriggers(buildHostLookup(resource, host, build), fullKey, undefined, build);
   return {
-    revisions: build.meant(direct.revisions, written.revisions),
-    applied: build.meant(direct.applied, written.applied),
-    present: build.meant(direct.present, written.present),
+    revisions: build.dualForm(direct.revisions, written.revisions),
+    applied: build.dualForm(direct.applied, written.applied),
+    present: build.dualForm(direct.present, written.present),
   };
 }
 

@@ -77,7 +77,7 @@ async function confirmOverNewLogin(
 /** Rolls back an unconfirmed change, and returns a sentence that describes the outcome. */
 async function rollBack(session: Session, id: string, seconds: number): Promise<string> {
   try {
-    const { status, stderr } = await session.act(rollBackChange(id), { purpose: "roll back the change" });
+    const { status, stderr } = await session.mutate(rollBackChange(id), { purpose: "roll back the change" });
     return status === 0
       ? "The change was rolled back."
       : `The rollback failed: ${stderr.toString("utf8").trim()}`;

@@ -82,7 +82,7 @@ export async function converge(work: StepApply, before: ReadResult<unknown>): Pr
     : first;
   if (operations.length === 0 && found.state === "present" && work.kind.program === undefined)
     return unchangedResult(work, want, found.facts);
-  const { answers: responses, after } = await performAndRead(work, want, operations);
+  const { responses, after } = await performAndRead(work, want, operations);
   return verifiedResult(work, want, responses, after);
 }
 
@@ -172,7 +172,7 @@ export const verifiedResult = (
  * command may have side effects.
  */
 const isReadOnly = (operation: Operation): boolean =>
-  operation.do === "wait" && operation.question.type !== "command";
+  operation.do === "wait" && operation.probe.type !== "command";
 
 /**
  * Runs the operations and reads the object again. If the host processes both in order, the read shares a round trip
@@ -182,10 +182,10 @@ async function performAndRead(
   work: StepApply,
   want: PlainObject,
   operations: readonly Operation[],
-): Promise<{ readonly answers: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
+): Promise<{ readonly responses: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
   const { context, session, kind, progress } = work;
   const read = () => readAfterApply(work, want);
-  if (operations.length === 0) return { answers: [], after: await read() };
+  if (operations.length === 0) return { responses: [], after: await read() };
   let early: Promise<ReadResult<unknown>> | undefined;
   beginWriting(context, session);
   const act = () =>
@@ -199,7 +199,7 @@ async function performAndRead(
   const responses = await (operations.every(isReadOnly)
     ? act()
     : context.restarts.track(getHostIdentity(session), undefined, act));
-  return { answers: responses, after: await (early ?? read()) };
+  return { responses: responses, after: await (early ?? read()) };
 }
 
 /**

@@ -112,7 +112,7 @@ describe("performOperations", () => {
     const put: Operation = { do: "put", path: "/f", content: Buffer.from("s3cr3t"), follow: true };
     const wait: Operation = {
       do: "wait",
-      question: { type: "command", script: "app ready" },
+      probe: { type: "command", script: "app ready" },
       interval: 1,
       timeout: 0,
       purpose: "the command to succeed",

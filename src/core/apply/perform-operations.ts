@@ -201,7 +201,7 @@ async function runScript(
   try {
     const written = logOptions(isQuiet, purpose);
     const work =
-      request === undefined ? session.act(script, written, link) : session.run({ ...request, written });
+      request === undefined ? session.mutate(script, written, link) : session.run({ ...request, written });
     if (request === undefined) onQueued?.();
     const response = await work;
     if (response.status !== 0) {

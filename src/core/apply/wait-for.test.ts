@@ -8,7 +8,7 @@ import { waitFor } from "./wait-for.ts";
 
 const operation = (more: Partial<WaitOperation> = {}): WaitOperation => ({
   do: "wait",
-  question: { type: "script", script: script`test -e /srv/ready` },
+  probe: { type: "script", script: script`test -e /srv/ready` },
   interval: 0.01,
   timeout: 5,
   purpose: "/srv/ready to exist",
@@ -81,7 +81,7 @@ describe("waitFor", () => {
     const timeoutDetail = async (response: { status: number; stdout?: string; stderr?: string }) => {
       const work = waitFor(
         scriptedSession([response]),
-        operation({ question, timeout: 0 }),
+        operation({ probe: question, timeout: 0 }),
         fakeWaitOptions(),
       );
       return ((await work.catch((error: unknown) => error)) as Failure).diagnostic.detail;
@@ -136,12 +136,8 @@ describe("waitFor", () => {
       return session.run(request);
     };
     const question = { type: "command", script: "app ready" } as const;
-    await waitFor({ ...session, run }, operation({ question, timeout: 7 }), fakeWaitOptions());
-    await waitFor(
-      { ...session, run },
-      operation({ question: { ...question, timeout: 2 } }),
-      fakeWaitOptions(),
-    );
+    await waitFor({ ...session, run }, operation({ probe: question, timeout: 7 }), fakeWaitOptions());
+    await waitFor({ ...session, run }, operation({ probe: { ...question, timeout: 2 } }), fakeWaitOptions());
     expect(timeouts).toEqual([7, 7, 2]);
   });
 
@@ -181,11 +177,7 @@ describe("waitFor", () => {
 
   test("runs a user's command on a separate channel", async () => {
     const session = scriptedSession();
-    await waitFor(
-      session,
-      operation({ question: { type: "command", script: "app ready" } }),
-      fakeWaitOptions(),
-    );
+    await waitFor(session, operation({ probe: { type: "command", script: "app ready" } }), fakeWaitOptions());
     expect(session.log).toEqual(["run app ready"]);
   });
 

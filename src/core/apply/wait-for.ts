@@ -59,7 +59,7 @@ export async function waitFor(
  */
 async function pollOnce(
   session: Session,
-  { question, purpose, reconnect = false }: WaitOperation,
+  { probe: question, purpose, reconnect = false }: WaitOperation,
   deadline: number,
   isQuiet: boolean,
   stopping: AbortSignal | undefined,
@@ -153,7 +153,7 @@ function describeLastResult(last: CommandResponse | HostError | undefined, isCom
 
 function timeoutError(
   { login }: Session,
-  { purpose, timeout, advice, question }: WaitOperation,
+  { purpose, timeout, advice, probe: question }: WaitOperation,
   last: CommandResponse | HostError | undefined,
 ) {
   const reported = describeLastResult(last, question.type === "command");

@@ -36,11 +36,11 @@ test("recognises an object under an alias of its path", () => {
   objects.recordWrite("h", file, object("/run/a", "new"));
   const old = object("/var/run/a", "old");
   expect(objects.isWrittenByAnother("h", file, old)).toBe(false);
-  names.learn("h", { "/var/run/a": "/run/a" });
+  names.record("h", { "/var/run/a": "/run/a" });
   expect(objects.isWrittenByAnother("h", file, old)).toBe(true);
   expect(objects.isWrittenByAnother("g", file, old)).toBe(false);
   const line = kinds.get("conn3x_line") as AnyStepKind;
-  names.learn("h", { "/var/run/l": "/run/l" });
+  names.record("h", { "/var/run/l": "/run/l" });
   objects.recordWrite("h", line, object("/run/l:^a", "new"));
   expect(objects.isWrittenByAnother("h", line, object("/var/run/l:^a", "old"))).toBe(true);
 });

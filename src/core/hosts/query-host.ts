@@ -35,7 +35,7 @@ export function queryHost(
 ): Promise<CommandResponse> {
   if (query.type === "url") return queryUrl(query, stopping);
   if (query.type === "script")
-    return session.ask(
+    return session.query(
       query.script,
       query.hidesResponse ? { ...hiddenFileContents, ...written } : written,
       query.maxResponseBytes,
@@ -65,7 +65,7 @@ export const logOptions = (isQuiet: boolean, purpose: string): LogOptions =>
 /** Probes whether a host cannot be reached at all. A host that refuses the login or presents another key counts as reachable. */
 export async function isUnreachable(sessions: SessionPool, login: Login): Promise<boolean> {
   try {
-    await sessions.session(login).ask(raw(":"), { purpose: "check whether the host is reachable" });
+    await sessions.session(login).query(raw(":"), { purpose: "check whether the host is reachable" });
     return false;
   } catch (error) {
     if (error instanceof HostError) return error.code === "unreachable";

@@ -14,7 +14,7 @@ export async function queryUrl(
   stopping?: AbortSignal,
 ): Promise<CommandResponse> {
   const deadline = AbortSignal.timeout(Math.min(timeout, maxResponseSeconds) * 1000);
-  const { status, answered } = await fetchStatus(
+  const { status, description: answered } = await fetchStatus(
     url,
     stopping ? AbortSignal.any([deadline, stopping]) : deadline,
   );
@@ -29,14 +29,14 @@ export async function queryUrl(
 async function fetchStatus(
   url: string,
   signal: AbortSignal,
-): Promise<{ readonly status?: number; readonly answered: string }> {
+): Promise<{ readonly status?: number; readonly description: string }> {
   try {
     const response = await fetch(url, { redirect: "manual", signal });
     // Only the status is needed, and the body could be endless.
     await response.body?.cancel();
-    return { status: response.status, answered: `the server returned HTTP status ${response.status}` };
+    return { status: response.status, description: `the server returned HTTP status ${response.status}` };
   } catch (error) {
-    return { answered: describeFetchError(error as Error) };
+    return { description: describeFetchError(error as Error) };
   }
 }
 

@@ -40,8 +40,8 @@ function leakingSessions(fails: "status" | "connection"): SessionPool {
   };
   const session: Session = {
     ...scriptedSession(),
-    ask: leak,
-    act: leak,
+    query: leak,
+    mutate: leak,
     run: leak,
     put: async ({ path }) => {
       throw new HostError("invalid", "web1", `${path} did not pass: ${leakedOutput}`);

@@ -23,7 +23,7 @@ export interface SecretMasker {
    * @param paths sensitive paths in addition to those in the schema
    * @returns the secrets that were found, to be passed to {@link hide}
    */
-  learn(schema: BlockSchema, object: Value, paths?: readonly Path[]): readonly string[];
+  register(schema: BlockSchema, object: Value, paths?: readonly Path[]): readonly string[];
   /**
    * Returns the diagnostics with all registered secrets masked.
    * @param own the secrets of the current request, which are masked regardless of their length
@@ -55,7 +55,7 @@ export function createSecretMasker(
   /** The secrets that are not in the redactor yet. They are added lazily because most runs produce no diagnostics. */
   const learned = new Set<string>();
   return {
-    learn(schema, object, paths = []) {
+    register(schema, object, paths = []) {
       const values = paths
         .map((path) => getPath(object, path))
         .filter((value): value is Value => value !== undefined && value.data !== null);

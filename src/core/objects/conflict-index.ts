@@ -37,7 +37,7 @@ export function createConflictIndex(): ConflictIndex {
   return {
     add(holder, config) {
       const key = valueKey(config);
-      const { known, sought } = indexKeys(holder);
+      const { known, lookupKeys: sought } = indexKeys(holder);
       const related = [...new Set(sought.flatMap((one) => [...(entries.get(one) ?? [])]))];
       const others = related.filter((other) => other.config !== key);
       if (others.length === related.length) {
@@ -55,7 +55,7 @@ export function createConflictIndex(): ConflictIndex {
  */
 function indexKeys(holder: PlannedInstance): {
   readonly known: readonly string[];
-  readonly sought: readonly string[];
+  readonly lookupKeys: readonly string[];
 } {
   const claims = getPathClaims(holder);
   const searches = traversesDirectory(holder);
@@ -65,7 +65,7 @@ function indexKeys(holder: PlannedInstance): {
   const searching = hosts.map((host) => `searching ${host}`);
   return {
     known: [...objects, ...all, ...(searches ? searching : [])],
-    sought: [...objects, ...searching, ...(searches ? all : [])],
+    lookupKeys: [...objects, ...searching, ...(searches ? all : [])],
   };
 }
 

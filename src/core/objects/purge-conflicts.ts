@@ -24,7 +24,7 @@ interface TraversedDirectory {
   readonly setting: string;
   /** Whether the `keep` or `exclude` list has any entries. */
   readonly hasExceptions: boolean;
-  readonly spares: (path: string) => boolean;
+  readonly isExcluded: (path: string) => boolean;
 }
 
 /** Checks whether an instance purges or recursively changes the contents of its directory. */
@@ -41,7 +41,7 @@ export function findPurgeConflicts(claims: readonly PathClaim[]): readonly Diagn
   if (purged.length === 0) return [];
   const byHost = groupBy(claims, ({ host }) => host);
   return purged.flatMap((directory) => {
-    const { claim, spares } = directory;
+    const { claim, isExcluded: spares } = directory;
     const here = byHost.get(claim.host) ?? [];
     const rival = here.find(
       (other) => other.fills && other.path === claim.path && other.holder !== claim.holder,
@@ -89,7 +89,7 @@ function getTraversedDirectories(claim: PathClaim): readonly TraversedDirectory[
       by,
       setting,
       hasExceptions: toStrings(keep).length > 0,
-      spares: (path) => isKept(path) || isExcluded(path.slice(claim.written.length + 1)),
+      isExcluded: (path) => isKept(path) || isExcluded(path.slice(claim.written.length + 1)),
     },
   ];
 }

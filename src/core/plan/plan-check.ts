@@ -204,7 +204,7 @@ async function checkPrivilegeEscalation(context: Context, session: Session): Pro
   if (!session.login.become || context.becomeChecked.has(session)) return emptyCheckResult;
   context.becomeChecked.add(session);
   try {
-    await session.ask(raw(":"), { purpose: "check privilege escalation" });
+    await session.query(raw(":"), { purpose: "check privilege escalation" });
     return emptyCheckResult;
   } catch (error) {
     return handleHostError(context, session, error);

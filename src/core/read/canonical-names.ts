@@ -9,7 +9,7 @@ import type { PlainObject } from "../../values/plain.ts";
 
 /** The canonical object names that each host has reported. */
 export interface CanonicalNames {
-  learn(host: string, names: RealNames | undefined): void;
+  record(host: string, names: RealNames | undefined): void;
   /** Returns all canonical names for a host, keyed by the names that were queried. */
   of(host: string): RealNames;
   /** Returns the canonical form of a name on a host, or the name itself if no canonical form is known. */
@@ -20,7 +20,7 @@ export function createCanonicalNames(): CanonicalNames {
   const byHost = new Map<string, Record<string, string>>();
   const of = (host: string): RealNames => byHost.get(host) ?? {};
   return {
-    learn(host, names) {
+    record(host, names) {
       if (names !== undefined) byHost.set(host, Object.assign(byHost.get(host) ?? {}, names));
     },
     of,

@@ -54,7 +54,7 @@ interface QueryBatch {
   readonly types: Set<string>;
   /** The subjects to query, keyed by their JSON text to remove duplicates. */
   readonly subjects: Map<string, Plain>;
-  readonly answer: Promise<ReadonlyMap<string, ReadResult<unknown>>>;
+  readonly results: Promise<ReadonlyMap<string, ReadResult<unknown>>>;
 }
 
 /**
@@ -83,7 +83,7 @@ export function createFactReader(names: CanonicalNames = createCanonicalNames())
         acts || facts.split === undefined
           ? await ask(session, type, lookup(facts, subject), acts ? `${type} acts` : type, acts)
           : await runSplitQuery(facts.split(subject), (part) => ask(session, type, part, part.query, false));
-      names.learn(getHostIdentity(session), found.realNames);
+      names.record(getHostIdentity(session), found.realNames);
       // Canonical IDs are not recorded for the whole host, because a database and a user may have the same ID.
       return runFollowUpQuery(session, kind, object, withHostIds(kind.id, object, found), look);
     },
@@ -122,7 +122,7 @@ function createQueryBatcher() {
     const text = JSON.stringify(subject);
     batch.types.add(type);
     batch.subjects.set(text, subject);
-    return (await batch.answer).get(text) as ReadResult<F>;
+    return (await batch.results).get(text) as ReadResult<F>;
   };
 }
 
@@ -218,7 +218,7 @@ async function sendQuery(
   const script = facts.buildScript(subjects, acts);
   if (script.text === "") return emptyResponse;
   if (facts.ownChannel === undefined)
-    return session.ask(
+    return session.query(
       script,
       { purpose, ...(facts.hidesResponse && hiddenFileContents) },
       facts.maxResponseBytes?.(subjects.length),

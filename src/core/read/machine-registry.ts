@@ -88,7 +88,7 @@ export function createMachineRegistry(): MachineRegistry {
 
 async function queryIdentity(session: Session): Promise<MachineIdentity> {
   await new Promise<void>((resolve) => setImmediate(resolve));
-  const { stdout } = await session.ask(identityScript, { purpose: "identify the machine" });
+  const { stdout } = await session.query(identityScript, { purpose: "identify the machine" });
   const found = /^machine (.*),(.*),(.*)$/m.exec(stdout.toString("utf8"));
   const [, machine = "", boot = "", network = ""] = found ?? [];
   return {

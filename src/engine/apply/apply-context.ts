@@ -38,7 +38,7 @@ export interface ApplyOptions {
 export interface ApplyContext extends ApplyOptions {
   readonly values: PhaseValues;
   readonly scopes: ScopeFactory;
-  readonly isolation: FailureTracker;
+  readonly failureTracker: FailureTracker;
   readonly counter: OutcomeCounter;
   /** The re-evaluated expansions of resources whose `for_each` contained unknown values during planning. */
   readonly expansions: Map<string, Expansion>;
@@ -132,7 +132,7 @@ export function skipIfBlocked(
   instance: PlannedInstance,
   after: Iterable<string>,
 ): boolean {
-  const { isolation, events, counter } = context;
+  const { failureTracker: isolation, events, counter } = context;
   // The delete phase of this replacement failed or was skipped, and that has already been reported.
   if (isolation.isFailedOrSkipped(instance)) return true;
   const because = getStopReason(context) ?? isolation.getSkipReason(instance, after);
@@ -228,7 +228,7 @@ export function failInstance(
   const all = locateDiagnostics(instance, diagnostics);
   const first = all.find(({ severity }) => severity === "error");
   const reason = first === undefined ? "failed" : failureReason(first);
-  context.isolation.recordFailure(instance, `${instance.subject.address} failed`);
+  context.failureTracker.recordFailure(instance, `${instance.subject.address} failed`);
   context.counter.recordFailure(instance, reason);
   reportAll(context, all);
 }
@@ -241,7 +241,7 @@ export function ignoreFailure(
   instance: PlannedInstance,
   diagnostics: readonly Diagnostic[],
 ): void {
-  context.isolation.recordIgnoredFailure(instance, `${instance.subject.address} failed`);
+  context.failureTracker.recordIgnoredFailure(instance, `${instance.subject.address} failed`);
   reportAll(
     context,
     locateDiagnostics(

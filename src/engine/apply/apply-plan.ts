@@ -120,7 +120,7 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
     values,
     scopes,
     counter,
-    isolation: new FailureTracker(
+    failureTracker: new FailureTracker(
       [...decided.deletes, ...decided.others],
       listStopOnFailureCircuits(decided),
     ),
@@ -176,7 +176,7 @@ async function blockChangedHosts(context: ApplyContext, batch: string): Promise<
   if (getStopReason(context) !== undefined) return;
   for (const { instance, diagnostics } of failures) {
     failInstance(context, instance, diagnostics);
-    context.isolation.blockHost(
+    context.failureTracker.blockHost(
       instance,
       `${instance.subject.address} changed on the host after the plan was created`,
     );
@@ -345,7 +345,7 @@ async function readInstance(context: ApplyContext, instance: PlannedInstance): P
  * @returns whether the batch may start
  */
 async function startHostBatch(
-  { isolation, signal }: ApplyContext,
+  { failureTracker: isolation, signal }: ApplyContext,
   { circuit, maxFailures, pause }: HostSchedule,
   batch: number,
 ): Promise<boolean> {

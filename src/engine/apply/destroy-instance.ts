@@ -44,7 +44,7 @@ async function destroyObject(
   instance: PlannedInstance,
   deposed: string | undefined,
 ): Promise<void> {
-  const { store, isolation } = context;
+  const { store, failureTracker: isolation } = context;
   const { resource, key, existing, decision, subject } = instance;
   const emitEnd = emitApplyStart(context, instance, "delete", deposed);
   const isForgotten = context.decided.forgotten.has(objectName(instance));

@@ -251,12 +251,14 @@ function loadResources(
   >();
   for (const module of modules) {
     const callers = listCallers(module);
-    const callWaits = callers.flatMap(({ module: from, call }) => index.waitedFor(from, call.dependsOn));
+    const callWaits = callers.flatMap(({ module: from, call }) =>
+      index.resolveDependsOn(from, call.dependsOn),
+    );
     for (const resource of module.configuration.resources) {
       const shared = known.get(resource);
       if (shared === undefined) continue;
       const referred = findResourceReferences(resource, shared, module, index);
-      const waits = [...index.waitedFor(module, resource.dependsOn), ...callWaits];
+      const waits = [...index.resolveDependsOn(module, resource.dependsOn), ...callWaits];
       const after = [...new Set([...waits, ...referred.references])];
       const named = qualifyResource(withCallSettings(resource, callers), module);
       partial.set(named.address, { ...shared, ...referred, resource: named, module, after });

@@ -10,7 +10,7 @@ export interface UnsupportedBlock {
   /** The source range of the block's header. The object is shared between all calls of the same module. */
   readonly range: SourceRange;
   /** A sentence that explains which feature the embedded engine lacks. */
-  readonly why: string;
+  readonly reason: string;
 }
 
 /**
@@ -25,13 +25,13 @@ export function findUnsupportedBlocks(
   const found: UnsupportedBlock[] = foreign.map(({ block, why }) => ({ range: block.header, why }));
   if (backend !== undefined && !isSupportedBackend(backend.type)) {
     const why = `The embedded engine does not support the ${quoted(backend.type)} backend.`;
-    found.push({ range: backend.range, why });
+    found.push({ range: backend.range, reason: why });
   }
   if (isCalled)
     for (const { header } of providers)
       found.push({
         range: header,
-        why: "The embedded engine allows provider blocks only in the root module.",
+        reason: "The embedded engine allows provider blocks only in the root module.",
       });
   return found;
 }
@@ -41,7 +41,7 @@ export const checkUnsupportedBlocks = (
   configuration: Configuration,
   isCalled: boolean,
 ): readonly Diagnostic[] =>
-  findUnsupportedBlocks(configuration, isCalled).map(({ range, why }) =>
+  findUnsupportedBlocks(configuration, isCalled).map(({ range, reason: why }) =>
     errorDiagnostic("external-engine-required", "External engine required", `${why} Use -engine=tofu.`, {
       range,
     }),

@@ -164,8 +164,8 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
     return {
       login: resolveLogin(login),
       counters: { flushes: 0, requests: 0, channels: 0 },
-      ask: (command) => respond(() => execute(address, command.text)),
-      act: (command) => respond(() => execute(address, command.text), command.text),
+      query: (command) => respond(() => execute(address, command.text)),
+      mutate: (command) => respond(() => execute(address, command.text), command.text),
       // Only service actions use a separate channel here. Their units have names like `unit0`, and monitoring a unit is
       // a no-op.
       run: (command) => {

@@ -45,7 +45,7 @@ function readTimeoutError({ host }: Login, first?: HostError): HostError {
 export interface HostSession extends Session {
   reset(): Promise<void>;
   /** Closes the connection if no request is pending, and returns whether it did. The next request reconnects. */
-  rest(): Promise<boolean>;
+  closeIfIdle(): Promise<boolean>;
   /** Closes all connections and rejects pending requests with code `closed`. */
   close(): Promise<void>;
 }
@@ -93,7 +93,7 @@ export function createHostSession(
     unstarted(requests) {
       const late = requests.filter(({ reads }) => reads && time.isExhausted());
       for (const request of late) request.reject(readTimeoutError(login));
-      queue.again(requests.filter((request) => !late.includes(request)));
+      queue.requeue(requests.filter((request) => !late.includes(request)));
     },
     flooded(error) {
       fatalError = error;
@@ -105,7 +105,7 @@ export function createHostSession(
     counters.flushes++;
     counters.requests += requests;
   });
-  const leftovers = createOrphanTracker(run, ({ text }) => queue.ask(text));
+  const leftovers = createOrphanTracker(run, ({ text }) => queue.query(text));
   const closedError = (): HostError =>
     new HostError("closed", login.host, `The session with ${login.host} was closed`);
   const assertOpen = (): void => {
@@ -177,7 +177,7 @@ export function createHostSession(
     login,
     counters,
     access: link.access,
-    async ask(script, _written, most) {
+    async query(script, _written, most) {
       assertOpen();
       assertReadTimeLeft();
       assertNoNul(script.text);
@@ -188,10 +188,10 @@ export function createHostSession(
         throw isLate ? readTimeoutError(login, error) : error;
       }
     },
-    async act(script, _written, pipelineSlot) {
+    async mutate(script, _written, pipelineSlot) {
       assertOpen();
       assertNoNul(script.text);
-      return queue.act(script.text, pipelineSlot);
+      return queue.mutate(script.text, pipelineSlot);
     },
     run(request) {
       const environment = request.ours ? "facts" : "host";
@@ -207,21 +207,21 @@ export function createHostSession(
       // User-supplied commands never run in the fact shell.
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
-      const work = ownChannel ? runOnOwnChannel(job, "facts") : queue.act(job.script, request.link);
+      const work = ownChannel ? runOnOwnChannel(job, "facts") : queue.mutate(job.script, request.link);
       if (!ownChannel) onQueued?.();
       const result = await work;
       if (result.status !== 0) throw putError(login, request, result);
     },
     async putNew(files, pipelineSlot) {
       assertOpen();
-      return parsePutResult(login, files, await queue.act(createPutNewJob(login, files), pipelineSlot));
+      return parsePutResult(login, files, await queue.mutate(createPutNewJob(login, files), pipelineSlot));
     },
     async reset() {
       time.reset();
       fatalError = undefined;
       await link.end();
     },
-    async rest() {
+    async closeIfIdle() {
       if (pendingRequests > 0 || closed) return false;
       await link.end();
       return true;
@@ -235,8 +235,8 @@ export function createHostSession(
   };
   return {
     ...session,
-    ask: trackBusy(session.ask),
-    act: trackBusy(session.act),
+    query: trackBusy(session.query),
+    mutate: trackBusy(session.mutate),
     run: trackBusy(session.run),
     leftRunning: trackBusy(session.leftRunning),
     put: trackBusy(session.put),

@@ -25,8 +25,8 @@ export function withRefusalAdvice(session: HostSession, advice: string): HostSes
   };
   return {
     ...session,
-    ask: (...request) => addAdvice(session.ask(...request)),
-    act: (...request) => addAdvice(session.act(...request)),
+    query: (...request) => addAdvice(session.query(...request)),
+    mutate: (...request) => addAdvice(session.mutate(...request)),
     run: (...request) => addAdvice(session.run(...request)),
     put: (...request) => addAdvice(session.put(...request)),
     putNew: (...request) => addAdvice(session.putNew(...request)),

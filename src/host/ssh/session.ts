@@ -49,7 +49,7 @@ export interface RunRequest {
    */
   readonly afterInput?: number;
   /**
-   * Whether the script is built into Conn3x and runs in the same controlled environment as {@link Session.ask}. By
+   * Whether the script is built into Conn3x and runs in the same controlled environment as {@link Session.query}. By
    * default, it runs in the host's normal environment and in the user's home directory.
    */
   readonly ours?: boolean;
@@ -82,7 +82,7 @@ export interface StreamedContent {
 export interface FilePut extends PutRequest {
   readonly content: Buffer | StreamedContent;
   /**
-   * The request's position in a pipeline (see {@link Session.act}). It requires inline content and no validation
+   * The request's position in a pipeline (see {@link Session.mutate}). It requires inline content and no validation
    * command.
    */
   readonly link?: PipelineSlot;
@@ -119,17 +119,17 @@ export interface Session {
    * @throws HostError if the host is unreachable, the connection is lost, the response is too large, or the read budget
    *   is exhausted
    */
-  ask(script: Script, written?: LogOptions, maxBytes?: number): Promise<CommandResult>;
+  query(script: Script, written?: LogOptions, maxBytes?: number): Promise<CommandResult>;
   /**
-   * Runs a built-in script that changes the host, in the same environment as {@link ask}. The script is never
+   * Runs a built-in script that changes the host, in the same environment as {@link query}. The script is never
    * deduplicated, and later requests run after it.
    * @param link a pipeline position. The script then only runs if all earlier requests in the pipeline have succeeded.
-   * @throws HostError in the same cases as {@link ask}, or PipelineAbortedError if the script was skipped
+   * @throws HostError in the same cases as {@link query}, or PipelineAbortedError if the script was skipped
    */
-  act(script: Script, written?: LogOptions, link?: PipelineSlot): Promise<CommandResult>;
+  mutate(script: Script, written?: LogOptions, link?: PipelineSlot): Promise<CommandResult>;
   /**
    * Runs a command on a separate channel.
-   * @throws HostError in the same cases as {@link ask}, or with code `timeout` if the command exceeds its timeout
+   * @throws HostError in the same cases as {@link query}, or with code `timeout` if the command exceeds its timeout
    */
   run(request: RunRequest): Promise<CommandResult>;
   /**
@@ -137,7 +137,7 @@ export interface Session {
    * command is orphaned if an earlier run started it or if this run lost its connection. For shared work, commands of
    * other projects count too. Commands are matched by {@link RunRequest.work}, and are only found on hosts with
    * `/proc`.
-   * @throws HostError in the same cases as {@link ask}
+   * @throws HostError in the same cases as {@link query}
    */
   leftRunning(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
   /**
@@ -145,15 +145,15 @@ export interface Session {
    * sets the owner and mode, and renames it over the target.
    * @param onQueued called synchronously if the write is queued in the fact shell, which guarantees that later requests
    *   run after it. It is not called if the file uses a separate channel.
-   * @throws HostError in the same cases as {@link ask}, with code `write` if the write fails (full disk, read-only file
+   * @throws HostError in the same cases as {@link query}, with code `write` if the write fails (full disk, read-only file
    *   system, missing permission), or with code `invalid` if validation fails
    */
   put(request: FilePut, onQueued?: () => void): Promise<void>;
   /**
    * Writes several new files in order and stops at the first failure. It needs one request and fewer processes than
    * repeated calls to {@link put}.
-   * @param link a pipeline position, as for {@link act}
-   * @throws HostError in the same cases as {@link act}, or with code `write` if the script was killed on the host
+   * @param link a pipeline position, as for {@link mutate}
+   * @throws HostError in the same cases as {@link mutate}, or with code `write` if the script was killed on the host
    */
   putNew(files: readonly NewFilePut[], link?: PipelineSlot): Promise<PutResult>;
   /**

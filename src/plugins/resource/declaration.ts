@@ -25,7 +25,7 @@ import { intactAttributes, intactName } from "./write-only.ts";
 
 export interface KindDeclaration {
   readonly schema: ResourceSchema;
-  readonly own: DeclaredAttributes;
+  readonly attributes: DeclaredAttributes;
   readonly id: Identifier;
   /** The names of the attributes that are passed to the Query and Parse methods. */
   readonly queried: readonly string[];
@@ -58,7 +58,7 @@ export function parseDeclaration(response: GetSchemaResponse): KindDeclaration {
     fillPath(schema, { pattern }, (name) => object[name])?.join("") ?? pattern;
   return {
     schema,
-    own,
+    attributes: own,
     id: { from: identities, of: createPatternFiller(response.id) },
     queried: namesOf(({ identity, queried }) => identity || queried),
     ...(response.lock !== "" && { exclusive: createPatternFiller(response.lock) }),

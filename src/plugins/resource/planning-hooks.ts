@@ -24,7 +24,7 @@ import { actions, service } from "./service.ts";
 
 export function createPlanningHooks(
   call: PluginCaller,
-  { schema, own, has }: KindDeclaration,
+  { schema, attributes: own, has }: KindDeclaration,
 ): Pick<ProgramKind, "check" | "plan" | "changed" | "planCheck"> {
   const decodeDiagnostics = ({ diagnostics }: DiagnosticsResponse) =>
     diagnostics.map((one) => decodeDiagnostic(own, one));

@@ -21,7 +21,7 @@ export function createProgramKind(program: string, send: Send): Kind {
   const name = getPluginKindName(program);
   const call = createCaller(program, send);
   const declaration = call(service.getSchema, {}, parseDeclaration);
-  const { schema, id, own, exclusive } = declaration;
+  const { schema, id, attributes: own, exclusive } = declaration;
   const reading = createReadHooks(call, declaration);
   const kind: ProgramKind = {
     role: "step",

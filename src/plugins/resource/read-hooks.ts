@@ -27,7 +27,7 @@ export type ProgramKind = StepKind<string, WireValue>;
 const completionMarker = "conn3x-query-complete";
 
 export function createReadHooks(call: PluginCaller, declaration: KindDeclaration) {
-  const { schema, own, has } = declaration;
+  const { schema, attributes: own, has } = declaration;
   const observed = (factsJson: string, object: PlainObject) =>
     call(service.observe, { factsJson, object: encodeObject(schema, object) }, ({ foreign, observedJson }) =>
       foreign ? undefined : mergeObservedValues(own, object, parseAttributes(observedJson, own, "observed")),

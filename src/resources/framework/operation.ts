@@ -117,7 +117,7 @@ export interface CommandOperation {
 /** Repeats a request from the controller until it returns the status 0. */
 export interface WaitOperation {
   readonly do: "wait";
-  readonly question: Probe;
+  readonly probe: Probe;
   /** The delay in seconds between a response and the next request. */
   readonly interval: number;
   /** The time in seconds after which the wait fails. */

@@ -9,7 +9,7 @@ export { safetyCheckFunctions } from "../../host/shell/walk/held.ts";
 export {
   requireNoSquattedParent,
   squattedReason,
-  squattedTest,
+  squattingCheckFunctions,
 } from "../../host/shell/walk/squatted-test.ts";
 export { enterDirectory, enterParentDirectory, enterEntryFunction } from "./directories/enter.ts";
 export { temporaryNamePattern, forEachEntry, forEachPinnedEntry } from "./directories/for-each-entry.ts";

@@ -58,7 +58,7 @@ function guardWrites(pool: SessionPool, allows: () => boolean): SessionPool {
     allows() ? send() : Promise.reject(new HostError("closed", "host", "the run was killed", ""));
   const guarded = (session: Session): Session =>
     withOverrides(session, {
-      act: (...request) => guard(() => session.act(...request)),
+      mutate: (...request) => guard(() => session.mutate(...request)),
       put: (...request) => guard(() => session.put(...request)),
       run: (request) => (request.reads ? session.run(request) : guard(() => session.run(request))),
       access: withOverrides(session.access, {

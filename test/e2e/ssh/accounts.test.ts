@@ -23,7 +23,7 @@ function connect(user: string, changes: LoginOverrides): Session {
   return pool.session(resolveLogin({ ...base, ...changes, address: host().address }));
 }
 const queryUser = async (session: Session): Promise<string> =>
-  (await session.ask(raw("id -un"))).stdout.toString().trim();
+  (await session.query(raw("id -un"))).stdout.toString().trim();
 const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),

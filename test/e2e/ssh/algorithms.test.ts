@@ -37,7 +37,7 @@ async function login(changes: Partial<Login> = {}): Promise<string> {
   const base = { host: host().name, user: "deploy", privateKeyFile: lab.lab.keyFile, agent: false } as const;
   const settings = { ...base, hostKeyChecking: "off", sshConfigFile: "none", retries: 0 } as const;
   const session = pool.session(resolveLogin({ ...settings, ...changes, address: host().address }));
-  return (await session.ask(raw("id -un"))).stdout.toString().trim();
+  return (await session.query(raw("id -un"))).stdout.toString().trim();
 }
 const failure = (changes: Partial<Login> = {}): Promise<HostError> =>
   login(changes).then(

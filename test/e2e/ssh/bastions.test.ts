@@ -41,7 +41,7 @@ function login(changes: LoginOverrides): Login {
 async function queryConnection(settings: Login): Promise<string[]> {
   const pool = createSessionPool();
   pools.push(pool);
-  const { stdout } = await pool.session(settings).ask(script`echo $SSH_CONNECTION $(id -un)`);
+  const { stdout } = await pool.session(settings).query(script`echo $SSH_CONNECTION $(id -un)`);
   return stdout.toString().trim().split(" ");
 }
 
@@ -103,7 +103,7 @@ describeLab("a bastion", () => {
     const sessions = ["deploy", "plain", "root"].map((user) =>
       pool.session(login({ user, bastions: [{ ...bastions[0]!, user: "deploy" }] })),
     );
-    await Promise.all(sessions.map((session) => session.ask(script`true`)));
+    await Promise.all(sessions.map((session) => session.query(script`true`)));
     expect(await sessionsOnBastion()).toBe(before + 1);
     await pool.close();
     await expect.poll(sessionsOnBastion).toBe(before);
@@ -164,12 +164,12 @@ describeLab("a bastion", () => {
     const pool = createSessionPool();
     pools.push(pool);
     const session = pool.session(login({ bastions: [{ address: bastion().address }] }));
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const running = expectFailure(session.run({ script: "sleep 10" }));
     await new Promise((later) => setTimeout(later, 300));
     await bastion().must("pkill -9 -f '^sshd: deploy'; true");
     expect(await running).toMatchObject({ code: "lost", started: true });
-    expect((await session.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await session.query(script`echo again`)).stdout.toString()).toBe("again\n");
   });
 });
 

@@ -67,7 +67,7 @@ afterEach(async () => {
  * again.
  */
 async function expectSessionWorks(session: Session, user = "root"): Promise<void> {
-  expect(decodeResult(await session.ask(raw("id -un; echo err >&2; exit 4")))).toEqual([
+  expect(decodeResult(await session.query(raw("id -un; echo err >&2; exit 4")))).toEqual([
     4,
     `${user}\n`,
     "err\n",
@@ -80,7 +80,9 @@ async function expectSessionWorks(session: Session, user = "root"): Promise<void
   expect([run.status, run.stdout.toString("latin1")]).toEqual([0, `in\0\xff${user}\n`]);
   const content = Buffer.from(Array.from({ length: 200_000 }, (_, i) => (i * 7) % 256));
   await session.put({ path: "/tmp/put-there", content, follow: true });
-  const back = await session.ask(raw("cat /tmp/put-there; stat -c %U /tmp/put-there >&2; rm /tmp/put-there"));
+  const back = await session.query(
+    raw("cat /tmp/put-there; stat -c %U /tmp/put-there >&2; rm /tmp/put-there"),
+  );
   expect(back.stdout.equals(content)).toBe(true);
   expect(back.stderr.toString()).toBe(`${user}\n`);
 }
@@ -125,7 +127,7 @@ describeLab("sudo with a password", () => {
     async (line) => {
       await sudoers(line, "plain ALL=(ALL) ALL");
       await host().must("journalctl --rotate; journalctl --vacuum-time=1s; true");
-      const error = await expectFailure(connect({ becomePassword: "open barley" }).ask(script`true`));
+      const error = await expectFailure(connect({ becomePassword: "open barley" }).query(script`true`));
       expect(error).toMatchObject({ code: "become_refused", started: false, hostDown: true });
       expect(error.message).toContain("rejected the become_password for plain");
       expect(JSON.stringify(error) + error.message + error.advice).not.toContain("barley");
@@ -140,7 +142,7 @@ describeLab("sudo with a password", () => {
     await host().must("mv /usr/bin/sudo /usr/bin/sudo.away");
     try {
       await host().must("printf '#!/bin/sh\\nexec sleep 30\\n' >/usr/bin/sudo; chmod 755 /usr/bin/sudo");
-      const error = await expectFailure(connect({ connectTimeout: 2 }).ask(script`true`));
+      const error = await expectFailure(connect({ connectTimeout: 2 }).query(script`true`));
       expect(error).toMatchObject({ code: "unreachable", hostDown: true, started: false });
       expect(error.message).toMatch(/^sudo on .* did not start \/bin\/sh within 2 s$/);
     } finally {
@@ -150,18 +152,18 @@ describeLab("sudo with a password", () => {
 
   test("reports a user whom sudoers does not allow", async () => {
     await sudoers("# nothing");
-    const unknown = await expectFailure(connect().ask(script`true`));
+    const unknown = await expectFailure(connect().query(script`true`));
     expect(unknown).toMatchObject({ code: "become_refused" });
     expect(unknown.message).toContain("not in sudoers");
     await sudoers("plain ALL=(ALL) /usr/bin/apt-get");
-    const other = await expectFailure(connect().ask(script`true`));
+    const other = await expectFailure(connect().query(script`true`));
     expect(other.message).toContain("only other commands");
   });
 
   test("reports a missing become_password", async () => {
     await sudoers("plain ALL=(ALL) ALL");
     const { becomePassword: _none, ...login } = connect().login;
-    const error = await expectFailure(pools[0]!.session(login).ask(script`true`));
+    const error = await expectFailure(pools[0]!.session(login).query(script`true`));
     expect(error.message).toContain("a password is required");
     expect(error.advice).toContain("become_password");
   });
@@ -179,7 +181,7 @@ describeLab("sudo with requiretty", () => {
     await expectSessionWorks(session());
     const all = Buffer.from(Array.from({ length: 256 }, (_, i) => i));
     const own = session();
-    const facts = await own.ask(
+    const facts = await own.query(
       raw("printf 'a\\r\\n\\003\\004\\021\\023\\0b'; printf 'e\\r\\n\\n' >&2; exit 3"),
     );
     expect(decodeResult(facts)).toEqual([3, "a\r\n\x03\x04\x11\x13\0b", "e\r\n\n"]);
@@ -192,7 +194,7 @@ describeLab("sudo with requiretty", () => {
     await host().must(`printf '%s\\n' '#!/bin/bash' 'read() { sleep 0.3; builtin read "$@"; }' '[ "$1" = -c ] || exec dash "$@"' 'eval "$2"' >/bin/slow-bash
 chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     try {
-      expect(decodeResult(await session().ask(script`echo here`))).toEqual([0, "here\n", ""]);
+      expect(decodeResult(await session().query(script`echo here`))).toEqual([0, "here\n", ""]);
     } finally {
       await host().must("ln -sf dash /bin/sh");
     }
@@ -206,7 +208,7 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     const own = session();
     for (const timeout of [{}, { timeout: 20 }])
       expect(decodeResult(await own.run({ script: asPlain.text, ...timeout }))).toEqual([3, "plain\n", ""]);
-    expect(decodeResult(await own.ask(asPlain))).toEqual([3, "plain\n", ""]);
+    expect(decodeResult(await own.query(asPlain))).toEqual([3, "plain\n", ""]);
   });
 
   test("reports that a command's stdout and stderr are merged", async () => {
@@ -220,7 +222,7 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
     const own = session();
     const answers = await Promise.all([1, 2, 3].map((i) => own.run({ script: `echo ${i}` })));
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(["1\n", "2\n", "3\n"]);
-    const facts = await Promise.all([1, 2, 3].map((i) => own.ask(script`echo ${i}; echo ${-i} >&2`)));
+    const facts = await Promise.all([1, 2, 3].map((i) => own.query(script`echo ${i}; echo ${-i} >&2`)));
     expect(facts.map(decodeResult)).toEqual([1, 2, 3].map((i) => [0, `${i}\n`, `-${i}\n`]));
     await expect(own.run({ script: "sleep 20", timeout: 1 })).rejects.toMatchObject({ code: "timeout" });
   });
@@ -256,15 +258,15 @@ describeLab("doas", () => {
 
   test("reports a wrong password, a missing password and an unauthorized user", async () => {
     await doas("permit plain");
-    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
+    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).query(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused" });
     expect(wrong.message).toContain(`doas on ${host().name} rejected the become_password for plain`);
     expect(wrong.message + wrong.advice).not.toContain("barley");
     const { becomePassword: _none, ...login } = connect(more).login;
-    const missing = await expectFailure(pools.at(-1)!.session(login).ask(script`true`));
+    const missing = await expectFailure(pools.at(-1)!.session(login).query(script`true`));
     expect(missing.message).toContain("a password is required");
     await doas("permit deploy");
-    expect(await expectFailure(connect(more).ask(script`true`))).toMatchObject({ code: "become_refused" });
+    expect(await expectFailure(connect(more).query(script`true`))).toMatchObject({ code: "become_refused" });
   });
 });
 
@@ -289,12 +291,12 @@ describeLab("su", () => {
   });
 
   test("reports a wrong password and a missing password", async () => {
-    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).ask(script`true`));
+    const wrong = await expectFailure(connect({ ...more, becomePassword: "open barley" }).query(script`true`));
     expect(wrong).toMatchObject({ code: "become_refused", started: false });
     expect(wrong.message).toContain("rejected the become_password");
     expect(wrong.message + wrong.advice).not.toContain("barley");
     const { becomePassword: _none, ...login } = connect(more).login;
-    const missing = await expectFailure(pools.at(-1)!.session(login).ask(script`true`));
+    const missing = await expectFailure(pools.at(-1)!.session(login).query(script`true`));
     expect(missing.message).toBe(`su on ${host().name} requires a password for plain`);
   });
 

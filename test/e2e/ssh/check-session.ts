@@ -23,7 +23,7 @@ export async function checkSession(session: Session, host: LabHost): Promise<voi
       "printf %s 'quotes '\\'' \" \\ $HOME'",
       "kill -9 $(sh -c 'echo $PPID')",
       "i=0; while [ $i -lt 2000 ]; do echo 'a line that is repeated a good many times'; i=$((i+1)); done",
-    ].map(async (source) => decodeResult(await session.ask(raw(source)))),
+    ].map(async (source) => decodeResult(await session.query(raw(source)))),
   );
   expect(facts.slice(0, 4)).toEqual([
     [3, "a\0b", "\xff"],
@@ -59,7 +59,7 @@ export async function checkSession(session: Session, host: LabHost): Promise<voi
   for (const content of contents) {
     const path = '/tmp/a new (one)/x/it\'s "a" file\n';
     await session.put({ path, content, follow: true, parents: true });
-    const back = await session.ask(
+    const back = await session.query(
       script`cat ${path}; rm ${path}; cd /tmp; rmdir 'a new (one)/x' 'a new (one)'; ls -A /tmp | grep conn3x`,
     );
     expect(back.stdout.equals(content)).toBe(true);

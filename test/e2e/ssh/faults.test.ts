@@ -47,18 +47,18 @@ describeLab("a frozen sshd", () => {
 
   test("fails the login at the connect timeout", async () => {
     await host().freeze();
-    const work = expectFailure(connect({ connectTimeout: 2 }).ask(script`true`));
+    const work = expectFailure(connect({ connectTimeout: 2 }).query(script`true`));
     expect((await work).message).toContain("within 2 s");
     expect(await work).toMatchObject({ code: "unreachable", hostDown: true, started: false });
   });
 
   test("is detected by keep-alive messages during queries, commands and uploads", async () => {
     const session = connect({ keepalive: 1 });
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const running = expectFailure(session.run({ script: "sleep 20" }));
     await pause(500);
     await host().freeze();
-    const asked = expectFailure(session.ask(script`echo fact`));
+    const asked = expectFailure(session.query(script`echo fact`));
     const writing = expectFailure(
       session.put({ path: "/root/f", content: Buffer.alloc(300_000), follow: true }),
     );
@@ -68,12 +68,12 @@ describeLab("a frozen sshd", () => {
     expect(errors.map(({ code }) => code)).toEqual(["lost", "lost", "lost"]);
     expect(errors.map(({ started }) => started)).toEqual([true, true, false]);
     await host().thaw();
-    expect((await session.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await session.query(script`echo again`)).stdout.toString()).toBe("again\n");
   });
 
   test("does not lead to a claim that a timed-out command was stopped", async () => {
     const session = connect({ keepalive: 30 });
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const running = expectFailure(session.run({ script: "sleep 20", timeout: 1 }));
     await pause(500);
     await host().freeze();
@@ -85,8 +85,8 @@ describeLab("a frozen sshd", () => {
 
   test("does not delay the end of a run", async () => {
     const session = connect();
-    await session.ask(script`true`);
-    const asked = expectFailure(session.ask(script`sleep 5`));
+    await session.query(script`true`);
+    const asked = expectFailure(session.query(script`sleep 5`));
     await pause(200);
     await host().freeze();
     await pools[0]!.close();
@@ -96,8 +96,8 @@ describeLab("a frozen sshd", () => {
   test("does not block other hosts", async () => {
     const other = lab.hosts[1];
     await host().freeze();
-    const frozen = expectFailure(connect({ connectTimeout: 5 }).ask(script`true`));
-    const work = connect({ address: other.address, host: other.name }).ask(script`true`);
+    const frozen = expectFailure(connect({ connectTimeout: 5 }).query(script`true`));
+    const work = connect({ address: other.address, host: other.name }).query(script`true`);
     expect(await findFirstSettled({ frozen, work })).toBe("work");
     expect((await work).status).toBe(0);
     expect(await frozen).toMatchObject({ code: "unreachable" });
@@ -109,15 +109,15 @@ describeLab("a disconnected host", () => {
 
   test("is detected by keep-alive messages and is usable again once it is back", async () => {
     const session = connect({ keepalive: 1, connectTimeout: 3 });
-    await session.ask(script`true`);
+    await session.query(script`true`);
     await host().cut();
-    const work = expectFailure(session.ask(script`true`));
+    const work = expectFailure(session.query(script`true`));
     expect((await work).message).toContain("keep-alive messages for 4 s");
     expect(await work).toMatchObject({ code: "lost" });
-    expect(await expectFailure(session.ask(script`true`))).toMatchObject({ code: "unreachable" });
+    expect(await expectFailure(session.query(script`true`))).toMatchObject({ code: "unreachable" });
     await host().mend();
     await session.reset!();
-    expect((await session.ask(script`echo back`)).stdout.toString()).toBe("back\n");
+    expect((await session.query(script`echo back`)).stdout.toString()).toBe("back\n");
   });
 });
 
@@ -126,15 +126,15 @@ describeLab("a killed connection", () => {
 
   test("fails running requests as already started, and the next request reconnects", async () => {
     const session = connect();
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const work = [
-      expectFailure(session.ask(script`sleep 3`)),
+      expectFailure(session.query(script`sleep 3`)),
       expectFailure(session.run({ script: "sleep 3" })),
     ];
     await pause(500);
     await killSessions();
     for (const error of await Promise.all(work)) expect(error).toMatchObject({ code: "lost", started: true });
-    expect((await session.ask(script`id -un`)).stdout.toString()).toBe("root\n");
+    expect((await session.query(script`id -un`)).stdout.toString()).toBe("root\n");
   });
 
   test("leaves the old file intact and no temporary file after a partial upload", async () => {
@@ -142,7 +142,7 @@ describeLab("a killed connection", () => {
     const relay = await stallingRelay(host(), 1_000_000);
     onTestFinished(relay.close);
     const session = connect({ address: relay.address, port: relay.port, hostKey: host().hostKey });
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const work = expectFailure(
       session.put({ path: "/srv/cut/f", content: Buffer.alloc(4_000_000, 1), follow: true }),
     );
@@ -156,10 +156,10 @@ describeLab("a killed connection", () => {
 describeLab("a reboot", () => {
   test("drops the connection, and the session works again after a reset", async () => {
     const session = connect();
-    const before = (await session.ask(script`cat /proc/sys/kernel/random/boot_id`)).stdout.toString();
+    const before = (await session.query(script`cat /proc/sys/kernel/random/boot_id`)).stdout.toString();
     await host().reboot();
     await session.reset!();
-    expect((await session.ask(script`cat /proc/sys/kernel/random/boot_id`)).stdout.toString()).not.toBe(
+    expect((await session.query(script`cat /proc/sys/kernel/random/boot_id`)).stdout.toString()).not.toBe(
       before,
     );
   });
@@ -177,7 +177,7 @@ describeLab("a restrictive sshd", () => {
     await sshd(`MaxSessions ${limit}\n`);
     const session = connect();
     const answers = await Promise.all([
-      session.ask(script`echo fact`),
+      session.query(script`echo fact`),
       ...[1, 2, 3, 4, 5].map((i) => session.run({ script: `sleep 0.2; echo ${i}` })),
     ]);
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual([
@@ -188,13 +188,13 @@ describeLab("a restrictive sshd", () => {
       "4\n",
       "5\n",
     ]);
-    expect((await session.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await session.query(script`echo again`)).stdout.toString()).toBe("again\n");
   });
 
   test("runs 15 concurrent commands with the default limits", async () => {
     await sshd("");
     const session = connect();
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const numbers = Array.from({ length: 15 }, (_, i) => i);
     const answers = await Promise.all(numbers.map((i) => session.run({ script: `sleep 0.5; echo ${i}` })));
     expect(answers.map(({ stdout }) => stdout.toString())).toEqual(numbers.map((i) => `${i}\n`));
@@ -202,7 +202,7 @@ describeLab("a restrictive sshd", () => {
 
   test("retries connections that MaxStartups drops", async () => {
     await sshd("MaxStartups 1:100:1\n");
-    const names = await Promise.all([1, 2, 3, 4].map(() => connect().ask(script`id -un`)));
+    const names = await Promise.all([1, 2, 3, 4].map(() => connect().query(script`id -un`)));
     expect(names.map(({ stdout }) => stdout.toString())).toEqual(Array(4).fill("root\n"));
   });
 
@@ -210,11 +210,11 @@ describeLab("a restrictive sshd", () => {
     const key = "/etc/ssh/ssh_host_ed25519_key";
     await host().must("rm -f /etc/ssh/other_key; ssh-keygen -q -t rsa -N '' -f /etc/ssh/other_key");
     await sshd(`HostKey /etc/ssh/other_key\nHostKey ${key}\n`);
-    expect((await connect().ask(script`echo in`)).stdout.toString()).toBe("in\n");
+    expect((await connect().query(script`echo in`)).stdout.toString()).toBe("in\n");
     await host().must(`cp -p ${key} /root/kept; rm ${key}; ssh-keygen -q -t ed25519 -N '' -f ${key}`);
     await sshd("");
     try {
-      const error = await expectFailure(connect().ask(script`true`));
+      const error = await expectFailure(connect().query(script`true`));
       expect(error).toMatchObject({ code: "host_key_changed", hostDown: true });
       const print = (await host().must(`ssh-keygen -lf ${key}`)).split(" ")[1]!;
       expect(error.message).toContain(print);
@@ -241,9 +241,11 @@ describeLab("a restrictive sshd", () => {
   ])("authenticates after a banner with %s", async (_name, settings) => {
     await host().must("echo 'deploy:open sesame' | chpasswd; echo 'Authorised users only' >/etc/issue.ssh");
     await sshd(`Banner /etc/issue.ssh\nUsePAM yes\n${settings}`);
-    expect((await connect({ password: "open sesame" }).ask(script`echo in`)).stdout.toString()).toBe("in\n");
+    expect((await connect({ password: "open sesame" }).query(script`echo in`)).stdout.toString()).toBe(
+      "in\n",
+    );
     const error = await expectFailure(
-      connect({ password: "open barley", connectTimeout: 20 }).ask(script`true`),
+      connect({ password: "open barley", connectTimeout: 20 }).query(script`true`),
     );
     expect(error).toMatchObject({ code: "login_refused" });
     expect(error.message + error.advice).not.toContain("barley");
@@ -251,7 +253,7 @@ describeLab("a restrictive sshd", () => {
 
   test("reports a ForceCommand", async () => {
     await sshd('Match User plain\n  ForceCommand echo "forced: $SSH_ORIGINAL_COMMAND"\n');
-    const error = await expectFailure(connect({ user: "plain", become: false }).ask(script`true`));
+    const error = await expectFailure(connect({ user: "plain", become: false }).query(script`true`));
     expect(error).toMatchObject({ code: "no_shell", message: expect.stringContaining("forced") });
   });
 
@@ -263,7 +265,7 @@ describeLab("a restrictive sshd", () => {
     const { privateKeyFile: _named, ...login } = connect().login;
     const pool = createSessionPool();
     pools.push(pool);
-    const error = await expectFailure(pool.session({ ...login, privateKey }).ask(script`true`));
+    const error = await expectFailure(pool.session({ ...login, privateKey }).query(script`true`));
     expect(error).toMatchObject({ code: "login_refused", hostDown: true });
     expect(error.advice).toContain(print);
     expect(error.advice).toMatch(/accepts: .*publickey/);
@@ -374,7 +376,7 @@ describeLab("process arguments", () => {
     const secret = `secret-${process.pid}`;
     const watch = host().exec("i=0; while [ $i -lt 60 ]; do ps -eo args; i=$((i+1)); done");
     await Promise.all([
-      session.ask(raw(`sleep 0.2; : ${secret}`)),
+      session.query(raw(`sleep 0.2; : ${secret}`)),
       session.run({ script: `sleep 0.3; : ${secret}`, stdin: Buffer.from(secret), timeout: 9 }),
       session.put({ path: "/root/s", content: Buffer.from(secret.repeat(10_000)), follow: true }),
       session.put({ path: "/root/t", content: Buffer.from(secret), follow: true }),

@@ -60,7 +60,7 @@ async function loginError(scenario: Scenario, settings: Partial<Login> = {}): Pr
   const pool = createSessionPool();
   const login = resolveLogin({ address: scenario.address ?? "web", sshConfigFile: config, ...settings });
   try {
-    await pool.session(login).ask(raw("true"));
+    await pool.session(login).query(raw("true"));
     return undefined;
   } catch (error) {
     return error as HostError;

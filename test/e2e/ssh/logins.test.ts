@@ -34,7 +34,7 @@ function connect(changes: LoginOverrides = {}): Session {
   );
 }
 const queryUser = async (session: Session): Promise<string> =>
-  (await session.ask(raw("id -un"))).stdout.toString().trim();
+  (await session.query(raw("id -un"))).stdout.toString().trim();
 const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),
@@ -278,7 +278,7 @@ describeLab("the system's ssh", () => {
     const session = connect({ ...openssh, become: true });
     const content = Buffer.from(Array.from({ length: 3_000_000 }, (_, i) => (i * 31) % 256));
     await session.put({ path: "/tmp/put-there", content, follow: true });
-    const back = await session.ask(script`cat /tmp/put-there`);
+    const back = await session.query(script`cat /tmp/put-there`);
     expect(back.stdout.equals(content)).toBe(true);
     const numbers = Array.from({ length: 15 }, (_, i) => i);
     const answers = await Promise.all(numbers.map((i) => session.run({ script: `sleep 0.2; echo ${i}` })));
@@ -292,7 +292,7 @@ describeLab("the system's ssh", () => {
       code: "login_refused",
     });
     const session = connect(openssh);
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const running = expectFailure(session.run({ script: "sleep 20" }));
     await new Promise((later) => setTimeout(later, 1500));
     await host().must("pkill -9 -f '^sshd: deploy'; true");
@@ -300,7 +300,7 @@ describeLab("the system's ssh", () => {
     expect(await queryUser(session)).toBe("deploy");
     await sshd("MaxSessions 1\n");
     const few = connect(openssh);
-    const both = await Promise.all([few.ask(script`echo 1`), few.run({ script: "echo 2" })]);
+    const both = await Promise.all([few.query(script`echo 1`), few.run({ script: "echo 2" })]);
     expect(both.map(({ stdout }) => stdout.toString())).toEqual(["1\n", "2\n"]);
     await sshd("");
   });

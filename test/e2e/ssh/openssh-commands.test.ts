@@ -47,7 +47,7 @@ function connect(changes: LoginOverrides): Session {
 }
 /** Returns the connection as the host reports it: `CLIENT CLIENT-PORT SERVER SERVER-PORT USER`. */
 const queryConnection = async (session: Session): Promise<string[]> =>
-  (await session.ask(raw("echo $SSH_CONNECTION $(id -un)"))).stdout.toString().trim().split(" ");
+  (await session.query(raw("echo $SSH_CONNECTION $(id -un)"))).stdout.toString().trim().split(" ");
 const expectFailure = (work: Promise<unknown>): Promise<HostError> =>
   work.then(
     () => expect.fail("this should have failed"),

@@ -48,7 +48,7 @@ describeLab("a host that exchanges keys after every megabyte", () => {
       const facts = async (): Promise<number> => {
         let count = 0;
         for (; !over; count++) {
-          const { stdout } = await session.ask(raw(`seq ${count} ${count + 20_000}`));
+          const { stdout } = await session.query(raw(`seq ${count} ${count + 20_000}`));
           expect(stdout.toString().split("\n", 1)[0]).toBe(String(count));
           expect(stdout.toString()).toMatch(new RegExp(`\n${count + 20_000}\n$`));
         }

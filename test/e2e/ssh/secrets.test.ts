@@ -104,7 +104,7 @@ describeLab("secrets", () => {
       const pool = createSessionPool();
       try {
         const session = pool.session(resolveLogin({ ...base, ...login, address: host().address }));
-        const fact = await session.ask(raw(`: ${secrets.fact}; id -un`));
+        const fact = await session.query(raw(`: ${secrets.fact}; id -un`));
         expect(fact.stdout.toString()).toBe("root\n");
         await session.run({ script: `: ${secrets.script}; cat`, stdin: Buffer.from(secrets.stdin) });
         const failed = await session.run({ script: `sleep 0.1; : ${secrets.script}; exit 3`, timeout: 9 });

@@ -46,7 +46,7 @@ describeLab("login shells", () => {
       await host().must(`usermod -s ${shell} deploy`);
       await checkSession(connect(), host());
       const root = connect({ become: true });
-      expect(decodeResult(await root.ask(raw("id -un; echo $HOME")))).toEqual([0, "root\n/root\n", ""]);
+      expect(decodeResult(await root.query(raw("id -un; echo $HOME")))).toEqual([0, "root\n/root\n", ""]);
       await checkSession(root, host());
     },
   );
@@ -54,7 +54,7 @@ describeLab("login shells", () => {
   test("reports the host's message if the account has no login shell", async () => {
     await host().must("usermod -s /usr/sbin/nologin deploy");
     const error = await connect()
-      .ask(script`true`)
+      .query(script`true`)
       .catch((e: HostError) => e);
     expect(error).toMatchObject({
       code: "no_shell",
@@ -81,7 +81,7 @@ describeLab("a BusyBox-only userland", () => {
       '#!/bin/sh\nPATH=/opt/bb; export PATH\nexec /bin/sh "$@"\n',
     );
     const session = connect();
-    expect((await session.ask(raw("command -v mv"))).stdout.toString()).toBe("/opt/bb/mv\n");
+    expect((await session.query(raw("command -v mv"))).stdout.toString()).toBe("/opt/bb/mv\n");
     await checkSession(session, host());
     const dir = "/home/deploy/links";
     await host().must(
@@ -118,7 +118,7 @@ describeLab("start-up files that print output", () => {
   test.each(Object.keys(noise))("are tolerated in bash: %s", async (name) => {
     await host().must(`cat >${loginHome}/.bashrc`, `${noise[name]}\n`);
     const session = connect();
-    expect(decodeResult(await session.ask(script`echo in`))).toEqual([0, "in\n", ""]);
+    expect(decodeResult(await session.query(script`echo in`))).toEqual([0, "in\n", ""]);
     expect(decodeResult(await session.run({ script: "cat", stdin: Buffer.from("x") }))).toEqual([0, "x", ""]);
   });
 
@@ -132,14 +132,14 @@ describeLab("start-up files that print output", () => {
       "echo Welcome; printf half\n",
     );
     const session = connect();
-    expect(decodeResult(await session.ask(script`echo in`))).toEqual([0, "in\n", ""]);
+    expect(decodeResult(await session.query(script`echo in`))).toEqual([0, "in\n", ""]);
     expect(decodeResult(await session.run({ script: "cat", stdin: Buffer.from("x") }))).toEqual([0, "x", ""]);
   });
 
   test("receive no data if they read standard input, and cause an error that quotes their output", async () => {
     await host().must(`cat >${loginHome}/.bashrc`, "echo 'Your code:'; cat >/tmp/eaten\n");
     const session = connect({ connectTimeout: 3 });
-    const error = await session.ask(script`true`).catch((e: HostError) => e);
+    const error = await session.query(script`true`).catch((e: HostError) => e);
     expect(error).toMatchObject({ code: "no_shell", message: expect.stringContaining("Your code:") });
     await host().must("pkill -u deploy cat; true");
     expect(await host().must("cat /tmp/eaten")).toBe("");
@@ -153,7 +153,7 @@ describeLab("locale and umask", () => {
     await host().must("printf 'LC_ALL=de_DE.UTF-8\\nLANGUAGE=de\\n' >/etc/environment");
     for (const become of [false, true]) {
       const session = connect({ become });
-      const fact = await session.ask(raw('echo "$LC_ALL|${LANGUAGE-unset}"; sh -c \'echo "$LC_ALL"\''));
+      const fact = await session.query(raw('echo "$LC_ALL|${LANGUAGE-unset}"; sh -c \'echo "$LC_ALL"\''));
       expect(decodeResult(fact)).toEqual([0, "C|unset\nC\n", ""]);
       expect((await session.run({ script: 'echo "$LC_ALL"' })).stdout.toString()).toBe("de_DE.UTF-8\n");
       expect((await session.run({ script: 'echo "$LC_ALL"', timeout: 9 })).stdout.toString()).toBe(
@@ -169,14 +169,14 @@ describeLab("locale and umask", () => {
     const large = Buffer.alloc(200_000, 7);
     await session.put({ path: "/home/deploy/small", content: Buffer.from("x"), follow: true });
     await session.put({ path: "/home/deploy/large", content: large, follow: true });
-    await session.ask(script`mkdir -p /home/deploy/a/b`);
+    await session.query(script`mkdir -p /home/deploy/a/b`);
     expect(await host().must("cd /home/deploy; stat -c '%a %U' small large a a/b")).toBe(
       "644 deploy\n644 deploy\n755 deploy\n755 deploy\n",
     );
   });
 
   test("system tools are found without sudo and without its secure_path", async () => {
-    expect((await connect().ask(raw("command -v sysctl; command -v usermod"))).stdout.toString()).toBe(
+    expect((await connect().query(raw("command -v sysctl; command -v usermod"))).stdout.toString()).toBe(
       "/usr/sbin/sysctl\n/usr/sbin/usermod\n",
     );
   });
@@ -188,7 +188,7 @@ describeLab("sudo", () => {
   afterAll(() => host().must("rm -f /etc/sudoers.d/zz-test"));
   const refusal = (user: string): Promise<HostError> =>
     connect({ user, become: true })
-      .ask(script`true`)
+      .query(script`true`)
       .then(
         () => expect.fail("sudo should have refused"),
         (e: HostError) => e,
@@ -216,7 +216,7 @@ describeLab("sudo", () => {
   test("becomes an unprivileged user and sets that user's HOME", async () => {
     await sudoers("Defaults:deploy !requiretty");
     const session = connect({ become: true, becomeUser: "plain" });
-    expect(decodeResult(await session.ask(raw("id -un; echo $HOME")))).toEqual([
+    expect(decodeResult(await session.query(raw("id -un; echo $HOME")))).toEqual([
       0,
       "plain\n/home/plain\n",
       "",

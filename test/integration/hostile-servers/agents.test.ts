@@ -53,7 +53,7 @@ test.concurrent.each(Object.keys(agents))("ignores an agent that %s", async (nam
   const ask = (more: object): Promise<unknown> =>
     pool
       .session(resolveLogin({ ...login, agent: true, sshConfigFile: config, ...more }))
-      .ask(script`echo in`)
+      .query(script`echo in`)
       .catch((error: unknown) => error);
   // The login succeeds if it has its own key, and is refused otherwise.
   expect(await ask({ privateKey })).toMatchObject({ status: 0 });

@@ -43,7 +43,7 @@ export const phaseTimeout = 3;
 
 /** A query, a command and an upload. */
 export const requests: readonly ((session: Session) => Promise<unknown>)[] = [
-  (session) => session.ask(script`echo in`),
+  (session) => session.query(script`echo in`),
   (session) => session.run({ script: "echo in", timeout: phaseTimeout }),
   (session) => session.put({ path: "/nowhere/at/all", content: Buffer.alloc(100_000), follow: false }),
 ];

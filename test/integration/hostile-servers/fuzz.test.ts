@@ -66,8 +66,8 @@ test(`survives ${rounds} rounds of corrupted responses (seed ${seed})`, {
 
 function request(session: Session, kind: number): Promise<unknown> {
   if (kind === 0) return session.run({ script: "echo in", reads: true, timeout: 1 });
-  if (kind === 1) return Promise.all([1, 2, 3].map((i) => session.ask(script`echo ${i}`)));
-  return session.ask(script`echo in`);
+  if (kind === 1) return Promise.all([1, 2, 3].map((i) => session.query(script`echo ${i}`)));
+  return session.query(script`echo in`);
 }
 
 /**
@@ -96,7 +96,7 @@ async function awaitOutcome(work: Promise<unknown>, round: number): Promise<Host
 async function watch(session: Session, goesOn: () => boolean): Promise<number> {
   let answers = 0;
   while (goesOn()) {
-    expect((await session.ask(script`echo ${answers}`)).stdout.toString()).toBe(`${answers}\n`);
+    expect((await session.query(script`echo ${answers}`)).stdout.toString()).toBe(`${answers}\n`);
     answers++;
     await new Promise((later) => setTimeout(later, 100));
   }

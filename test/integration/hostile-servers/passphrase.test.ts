@@ -25,7 +25,7 @@ test.each([
       passphrase: "of-the-key",
       ...(password === undefined ? {} : { password }),
     };
-    await expect(pool.session(given).ask(script`echo in`)).rejects.toMatchObject({ code: "login_refused" });
+    await expect(pool.session(given).query(script`echo in`)).rejects.toMatchObject({ code: "login_refused" });
     await pool.close();
     await close();
     expect(answers).not.toContain("of-the-key");
@@ -50,7 +50,7 @@ test.each(["ProxyJump", "proxy_command"])(
     const pool = createSessionPool();
     onTestFinished(() => pool.close());
     const session = pool.session(resolveLogin({ ...given, transport: "openssh" }));
-    await expect(session.ask(script`echo in`)).rejects.toThrow();
+    await expect(session.query(script`echo in`)).rejects.toThrow();
     expect(new Set(answers)).toEqual(new Set([""]));
   },
 );

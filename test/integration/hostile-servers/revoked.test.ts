@@ -47,7 +47,7 @@ test.each([
     const known = `UserKnownHostsFile ${file}.known\nStrictHostKeyChecking ${checking}\n`;
     writeFileSync(config, `RevokedHostKeys ${file}\n${known}`);
     const pool = createSessionPool();
-    const answer = pool.session({ ...login, sshConfigFile: config }).ask(script`echo in`);
+    const answer = pool.session({ ...login, sshConfigFile: config }).query(script`echo in`);
     const said = await answer.then(
       ({ stdout }) => String(stdout),
       ({ code: error }) => error,

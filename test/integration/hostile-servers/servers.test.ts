@@ -40,7 +40,8 @@ async function expectAttackContained(attacker: Attacker): Promise<void> {
     );
     // The healthy host must keep responding during the attack.
     const other = pools[0]!.session(resolveLogin({ ...healthy.login, host: "healthy" }));
-    for (let i = 0; i < 5; i++) expect((await other.ask(script`echo ${i}`)).stdout.toString()).toBe(`${i}\n`);
+    for (let i = 0; i < 5; i++)
+      expect((await other.query(script`echo ${i}`)).stdout.toString()).toBe(`${i}\n`);
     for (const outcome of await Promise.all(outcomes)) {
       if (attacker.mayAnswer && !(outcome instanceof Error)) continue;
       expect(outcome).toBeInstanceOf(HostError);

@@ -22,7 +22,7 @@ async function expectQueryFailure(login: Login): Promise<HostError> {
   const pool = createSessionPool({ reading: limit });
   const error = await pool
     .session(login)
-    .ask(script`echo in`)
+    .query(script`echo in`)
     .catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(HostError);
   expect((error as HostError).host).toBe(login.host);
@@ -102,7 +102,7 @@ describe("fails a local command that", () => {
     await expect(session.run({ script: command, reads: true })).rejects.toMatchObject({ code });
     await pool.close();
     const other = createSessionPool({ reading });
-    await expect(other.session(local).ask(script`eval ${command}`)).rejects.toMatchObject({ code });
+    await expect(other.session(local).query(script`eval ${command}`)).rejects.toMatchObject({ code });
     await other.close();
   });
 });

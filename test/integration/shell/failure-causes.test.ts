@@ -98,8 +98,8 @@ function localSession(edit: (script: string) => string): Session {
   const session = scriptedSession();
   return {
     ...session,
-    ask: ({ text }) => run(text),
-    act: ({ text }) => run(text),
+    query: ({ text }) => run(text),
+    mutate: ({ text }) => run(text),
     run: ({ script }) => run(script),
     async put(request) {
       const answer = await run(createPutJob(session.login, request).script);

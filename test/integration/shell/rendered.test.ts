@@ -88,13 +88,13 @@ afterAll(() => pool.close());
 function createRecordingProvider(texts: Set<string>) {
   const record = (session: Session): Session => ({
     ...session,
-    ask(script, ...rest) {
+    query(script, ...rest) {
       texts.add(script.text);
-      return session.ask(script, ...rest);
+      return session.query(script, ...rest);
     },
-    act(script, ...rest) {
+    mutate(script, ...rest) {
       texts.add(script.text);
-      return session.act(script, ...rest);
+      return session.mutate(script, ...rest);
     },
     run(request) {
       texts.add(request.script);
@@ -141,7 +141,7 @@ async function renderHooks(kind: Kind, object: PlainObject): Promise<unknown> {
   const subjects = [kind.facts.subject(object)];
   const query = kind.facts.buildScript(subjects, false);
   const rendered = [query, kind.facts.buildScript(subjects, true), kind.operate(object, { state: "absent" })];
-  const { stdout } = await queryHost.session.ask(query);
+  const { stdout } = await queryHost.session.query(query);
   try {
     const [found] = kind.facts.parse(stdout, subjects);
     if (found?.state !== "present") return rendered;

@@ -30,7 +30,8 @@ const text = ({ status, stdout, stderr }: CommandResult): [number, string, strin
   stdout.toString("latin1"),
   stderr.toString("latin1"),
 ];
-const ask = async (source: string): Promise<[number, string, string]> => text(await session.ask(raw(source)));
+const ask = async (source: string): Promise<[number, string, string]> =>
+  text(await session.query(raw(source)));
 
 describe("a query", () => {
   it("returns the exit status and the exact bytes of stdout and stderr", async () => {
@@ -112,10 +113,10 @@ describe("concurrent queries", () => {
     const testSession = own.session(resolveLogin(host.login));
     const file = join(host.root, "asked");
     const answers = await Promise.all([
-      testSession.ask(script`echo same >>${file}; echo same`),
-      testSession.ask(script`echo other`),
-      testSession.ask(script`echo same >>${file}; echo same`),
-      Promise.resolve().then(() => testSession.ask(script`echo later in the tick`)),
+      testSession.query(script`echo same >>${file}; echo same`),
+      testSession.query(script`echo other`),
+      testSession.query(script`echo same >>${file}; echo same`),
+      Promise.resolve().then(() => testSession.query(script`echo later in the tick`)),
     ]);
     expect(answers.map((answer) => answer.stdout.toString())).toEqual([
       "same\n",
@@ -125,7 +126,7 @@ describe("concurrent queries", () => {
     ]);
     expect(await readFile(file, "utf8")).toBe("same\n");
     expect(testSession.counters).toEqual({ flushes: 1, requests: 3, channels: 1 });
-    await testSession.ask(script`echo same >>${file}; echo same`);
+    await testSession.query(script`echo same >>${file}; echo same`);
     expect(await readFile(file, "utf8")).toBe("same\nsame\n");
     expect(testSession.counters).toEqual({ flushes: 2, requests: 4, channels: 1 });
     await own.close();
@@ -144,7 +145,7 @@ describe("concurrent queries", () => {
     const [a, b] = ["a", "b"].map((label) => own.session(resolveLogin({ ...host.login, host: label })));
     expect(a).toBe(b);
     expect(host.connections()).toBe(before);
-    await Promise.all([a!.ask(script`true`), b!.ask(script`false`)]);
+    await Promise.all([a!.query(script`true`), b!.query(script`false`)]);
     expect(host.connections()).toBe(before + 1);
     await own.close();
     await expect.poll(() => host.connections()).toBe(before);
@@ -155,7 +156,7 @@ describe("a long-running request", () => {
   it("is not subject to the command timeout if it is a query", async () => {
     const own = createSessionPool();
     const testSession = own.session(resolveLogin({ ...host.login, commandTimeout: 1 }));
-    expect(await testSession.ask(script`sleep 1.5; echo done`)).toMatchObject({ status: 0 });
+    expect(await testSession.query(script`sleep 1.5; echo done`)).toMatchObject({ status: 0 });
     await own.close();
   });
 
@@ -163,30 +164,30 @@ describe("a long-running request", () => {
     const own = createSessionPool({ reading: 1 });
     const testSession = own.session(resolveLogin(host.login));
     const [first, second, third] = await Promise.allSettled([
-      testSession.ask(script`echo first`),
-      testSession.ask(script`sleep 2`),
-      testSession.ask(script`echo third`),
+      testSession.query(script`echo first`),
+      testSession.query(script`sleep 2`),
+      testSession.query(script`echo third`),
     ]);
     expect(first).toMatchObject({ status: "fulfilled" });
     for (const one of [second, third])
       expect(one).toMatchObject({ status: "rejected", reason: { code: "unreachable", hostDown: true } });
-    const query = testSession.ask(script`echo more`);
+    const query = testSession.query(script`echo more`);
     const command = testSession.run({ script: "true", reads: true });
     expect(await settlesImmediately(Promise.allSettled([query, command]))).toBe(true);
     await expect(query).rejects.toThrow(/did not respond in time/);
     await expect(command).rejects.toThrow(/did not respond in time/);
-    expect((await testSession.act(script`echo done`)).stdout.toString()).toBe("done\n");
+    expect((await testSession.mutate(script`echo done`)).stdout.toString()).toBe("done\n");
     await testSession.reset();
-    expect((await testSession.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await testSession.query(script`echo again`)).stdout.toString()).toBe("again\n");
     await own.close();
   });
 
   it("shares the read timeout with all other reads since the last change", async () => {
     const own = createSessionPool({ reading: 2 });
     const testSession = own.session(resolveLogin(host.login));
-    await testSession.ask(script`sleep 1.2`);
-    await testSession.act(script`true`);
-    await testSession.ask(script`sleep 1.2`);
+    await testSession.query(script`sleep 1.2`);
+    await testSession.mutate(script`true`);
+    await testSession.query(script`sleep 1.2`);
     await expect(testSession.run({ script: "sleep 1.2", reads: true })).rejects.toMatchObject({
       code: "unreachable",
     });
@@ -203,9 +204,9 @@ describe("a long-running request", () => {
     const testSession = own.session(resolveLogin(host.login));
     const ran = join(host.root, "ran");
     const [first, second, third] = await Promise.allSettled([
-      testSession.ask(script`echo first`),
-      testSession.act(script`sleep 2`),
-      testSession.ask(script`echo third >>${ran}; echo third`),
+      testSession.query(script`echo first`),
+      testSession.mutate(script`sleep 2`),
+      testSession.query(script`echo third >>${ran}; echo third`),
     ]);
     expect(first).toMatchObject({ status: "fulfilled" });
     expect(second).toMatchObject({ status: "rejected", reason: { code: "timeout", started: true } });
@@ -240,8 +241,8 @@ describe("the timeout of a single query", () => {
   ])("aborts a query that %s, and fails the queued queries", async (_, text) => {
     await limited(async (testSession) => {
       const [first, second] = await Promise.allSettled([
-        testSession.ask(raw(text)),
-        testSession.ask(script`echo second`),
+        testSession.query(raw(text)),
+        testSession.query(script`echo second`),
       ]);
       for (const one of [first, second]) {
         const reason = { code: "unreachable", hostDown: true };
@@ -253,7 +254,7 @@ describe("the timeout of a single query", () => {
 
   it("does not abort or truncate a query that declares itself slow", async () => {
     const answer = await limited((testSession) =>
-      testSession.ask(
+      testSession.query(
         lines([
           raw("printf 'a\\0b'"),
           reportSlowRead,
@@ -267,7 +268,7 @@ describe("the timeout of a single query", () => {
 
   it("does not abort a large response on a slow network", async () => {
     const answer = await limited((testSession) =>
-      testSession.ask(raw("for i in 1 2 3 4 5 6; do head -c 500000 /dev/zero; sleep 0.2; done")),
+      testSession.query(raw("for i in 1 2 3 4 5 6; do head -c 500000 /dev/zero; sleep 0.2; done")),
     );
     expect([answer.status, answer.stdout.length]).toEqual([0, 3_000_000]);
   });

@@ -43,7 +43,7 @@ it("returns a correct result or a HostError in time for every request, despite r
       const expectText = async (answer: Promise<{ stdout: Buffer }>, text: string): Promise<void> =>
         expect((await answer).stdout.toString()).toBe(text);
       for (const [i, what] of steps.entries()) {
-        if (what === "ask") add(expectText(session.ask(raw(`echo fact ${i}; echo e >&2`)), `fact ${i}\n`));
+        if (what === "ask") add(expectText(session.query(raw(`echo fact ${i}; echo e >&2`)), `fact ${i}\n`));
         if (what === "run")
           add(expectText(session.run({ script: "cat", stdin: Buffer.from(`run ${i}`) }), `run ${i}`));
         if (what === "put small" || what === "put large") {
@@ -51,7 +51,7 @@ it("returns a correct result or a HostError in time for every request, despite r
           contents.add(content);
           add(session.put({ path, content: Buffer.from(content), follow: true }));
         }
-        if (what === "kill shell") add(session.ask(raw(`kill -9 $$ # ${i}`)));
+        if (what === "kill shell") add(session.query(raw(`kill -9 $$ # ${i}`)));
         if (what === "reset") add(session.reset!());
         if (what === "cut") proxy.cut();
         if (what === "freeze") {
@@ -69,7 +69,7 @@ it("returns a correct result or a HostError in time for every request, despite r
         if (error !== undefined) expect(error).toBeInstanceOf(HostError);
       await session.reset!();
       proxy.thaw();
-      expect((await session.ask(raw("echo still here"))).stdout.toString()).toBe("still here\n");
+      expect((await session.query(raw("echo still here"))).stdout.toString()).toBe("still here\n");
       await pool.close();
       await proxy.close();
       // Writes must be atomic, and an interrupted write must remove its temporary file.

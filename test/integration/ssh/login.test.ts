@@ -45,7 +45,7 @@ async function attempt(changes: { [K in keyof Login]?: Login[K] | undefined }): 
       ...changes,
       address: "127.0.0.1",
     });
-    return (await pool.session(login).ask(script`echo in`)).stdout.toString();
+    return (await pool.session(login).query(script`echo in`)).stdout.toString();
   } finally {
     await pool.close();
   }
@@ -333,7 +333,9 @@ describe("unresponsive hosts", () => {
   it("aborts a connection attempt when the pool is closed", async () => {
     await withPort(undefined, async (port) => {
       const pool = createSessionPool();
-      const asked = pool.session(resolveLogin({ ...host.login, port, connectTimeout: 60 })).ask(script`true`);
+      const asked = pool
+        .session(resolveLogin({ ...host.login, port, connectTimeout: 60 }))
+        .query(script`true`);
       const caught = asked.catch((error: HostError) => error);
       await new Promise((later) => setTimeout(later, 50));
       await pool.close();

@@ -28,23 +28,23 @@ describe("a lost connection", () => {
   it("fails pending requests, and the next query reconnects", async () => {
     const own = createSessionPool();
     const session = own.session(resolveLogin({ ...host.login, port: proxy.port }));
-    await session.ask(script`true`);
-    const waiting = [outcome(session.ask(script`sleep 2`)), outcome(session.run({ script: "sleep 2" }))];
+    await session.query(script`true`);
+    const waiting = [outcome(session.query(script`sleep 2`)), outcome(session.run({ script: "sleep 2" }))];
     await new Promise((later) => setTimeout(later, 300));
     proxy.cut();
     for (const error of await Promise.all(waiting)) {
       expect(error).toMatchObject({ code: "lost", started: true, hostDown: true });
     }
-    expect((await session.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await session.query(script`echo again`)).stdout.toString()).toBe("again\n");
     await own.close();
   });
 
   it("is detected by keep-alive messages if the host is frozen", async () => {
     const own = createSessionPool();
     const session = own.session(resolveLogin({ ...host.login, port: proxy.port, keepalive: 0.2 }));
-    await session.ask(script`true`);
+    await session.query(script`true`);
     proxy.freeze();
-    const error = await outcome(session.ask(script`true`));
+    const error = await outcome(session.query(script`true`));
     expect(error).toMatchObject({ code: "lost", message: expect.stringContaining("keep-alive") });
     proxy.thaw();
     await own.close();
@@ -53,16 +53,16 @@ describe("a lost connection", () => {
   it("does not delay closing the pool if the host is frozen", async () => {
     const own = createSessionPool();
     const session = own.session(resolveLogin({ ...host.login, port: proxy.port }));
-    await session.ask(script`true`);
+    await session.query(script`true`);
     const running = outcome(session.run({ script: "sleep 3" }));
     await new Promise((later) => setTimeout(later, 200));
     proxy.freeze();
-    const waiting = outcome(session.ask(script`true`));
+    const waiting = outcome(session.query(script`true`));
     await new Promise((later) => setTimeout(later, 20));
     await own.close();
     expect(await waiting).toMatchObject({ code: "closed", started: true });
     expect(await running).toMatchObject({ code: "closed", started: true });
-    expect(await outcome(session.ask(script`true`))).toMatchObject({ code: "closed", started: false });
+    expect(await outcome(session.query(script`true`))).toMatchObject({ code: "closed", started: false });
     proxy.thaw();
   });
 
@@ -70,8 +70,8 @@ describe("a lost connection", () => {
     const own = createSessionPool();
     const session = own.session(resolveLogin(host.login));
     const [killed, next] = await Promise.all([
-      outcome(session.ask(script`kill -9 $$`)),
-      outcome(session.ask(script`echo next`)),
+      outcome(session.query(script`kill -9 $$`)),
+      outcome(session.query(script`echo next`)),
     ]);
     expect(killed).toMatchObject({ code: "lost", started: true });
     expect(next).toMatchObject({ status: 0, stdout: Buffer.from("next\n") });

@@ -45,7 +45,7 @@ describe.skipIf(spawnSync("ssh", ["-V"]).error !== undefined)("with the system's
     const host = await opensshHost();
     const pool = createSessionPool();
     const session = pool.session({ ...host.login, connectTimeout: 20 });
-    expect((await session.ask(script`echo in`)).stdout.toString()).toBe("in\n");
+    expect((await session.query(script`echo in`)).stdout.toString()).toBe("in\n");
     const run = await session.run({ script: "cat; exit 3", stdin: Buffer.from("x\0y") });
     expect([run.status, run.stdout.toString()]).toEqual([3, "x\0y"]);
     await pool.close();

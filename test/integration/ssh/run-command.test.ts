@@ -160,7 +160,7 @@ describe("channels", () => {
     const small = await startDemoHost({ maxSessions: 3 });
     const own = createSessionPool();
     const testSession = own.session(resolveLogin(small.login));
-    await testSession.ask(script`true`);
+    await testSession.query(script`true`);
     const answers = await Promise.all(
       Array.from({ length: 8 }, (_, i) => testSession.run({ script: `sleep 0.1; echo ${i}` })),
     );
@@ -177,11 +177,11 @@ describe("channels", () => {
     const own = createSessionPool();
     const testSession = own.session(resolveLogin(single.login));
     const [fact, ...runs] = await Promise.all([
-      testSession.ask(script`echo fact`),
+      testSession.query(script`echo fact`),
       ...["a", "b", "c"].map((name) => testSession.run({ script: `echo ${name}` })),
     ]);
     expect([fact, ...runs].map(({ stdout }) => stdout.toString())).toEqual(["fact\n", "a\n", "b\n", "c\n"]);
-    expect((await testSession.ask(script`echo again`)).stdout.toString()).toBe("again\n");
+    expect((await testSession.query(script`echo again`)).stdout.toString()).toBe("again\n");
     await own.close();
     await expect.poll(() => single.connections()).toBe(0);
     await single.close();
@@ -191,7 +191,7 @@ describe("channels", () => {
     const none = await startDemoHost({ maxSessions: 0 });
     const own = createSessionPool();
     const testSession = own.session(resolveLogin(none.login));
-    await expect(testSession.ask(script`true`)).rejects.toMatchObject({ code: "no_shell", started: false });
+    await expect(testSession.query(script`true`)).rejects.toMatchObject({ code: "no_shell", started: false });
     await expect(testSession.run({ script: "true" })).rejects.toMatchObject({
       code: "no_shell",
       started: false,

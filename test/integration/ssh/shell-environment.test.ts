@@ -56,7 +56,7 @@ describe("on a host with an unusual environment", () => {
     );
 
   it.each<[string, () => Promise<{ stdout: Buffer }>]>([
-    ["a query", () => session.ask(script`env; echo "IFS=$(printf %s "$IFS" | od -An -tx1)"`)],
+    ["a query", () => session.query(script`env; echo "IFS=$(printf %s "$IFS" | od -An -tx1)"`)],
     [
       "an internal script on a separate channel",
       () =>
@@ -86,7 +86,7 @@ describe("on a host with an unusual environment", () => {
     mkdirSync(join(host.root, "a x0b"));
     writeFileSync(path, "old");
     await session.put({ path, content: Buffer.from("new"), follow: true, backup: true });
-    expect((await session.ask(script`cat ${path}; ls ${host.root}/a*/`)).stdout.toString()).toMatch(
+    expect((await session.query(script`cat ${path}; ls ${host.root}/a*/`)).stdout.toString()).toMatch(
       /^newf\nf\.[\dT-]+Z-[0-9a-f]{16}~\n$/,
     );
   });

@@ -26,7 +26,7 @@ describe("an unusual login shell", () => {
     try {
       return await own
         .session(resolveLogin({ ...odd.login, connectTimeout }))
-        .ask(script`echo in`)
+        .query(script`echo in`)
         .catch((error: HostError) => error);
     } finally {
       await own.close();
@@ -77,7 +77,7 @@ describe("become", () => {
       });
       const asked = own.session(login);
       const [answer, command] = await Promise.allSettled([
-        asked.ask(script`echo in`),
+        asked.query(script`echo in`),
         asked.run({ script: "echo in" }),
       ]);
       expect(command.status).toBe(answer.status);
@@ -125,7 +125,7 @@ describe("become", () => {
   it("rejects a become user with shell metacharacters, which the login shell would interpret", async () => {
     const own = createSessionPool();
     const login = resolveLogin({ ...host.login, become: true, becomeUser: "x; touch /tmp/y" });
-    await expect(own.session(login).ask(script`true`)).rejects.toMatchObject({ code: "login_settings" });
+    await expect(own.session(login).query(script`true`)).rejects.toMatchObject({ code: "login_settings" });
     await own.close();
   });
 });

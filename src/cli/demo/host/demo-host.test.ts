@@ -23,7 +23,7 @@ afterAll(async () => {
 
 /** Runs a command on the demo host and returns its exit status and output. */
 async function sh(command: string): Promise<[number, string]> {
-  const { status, stdout, stderr } = await session.ask(raw(command));
+  const { status, stdout, stderr } = await session.query(raw(command));
   return [status, stdout.toString() + stderr.toString()];
 }
 

@@ -59,7 +59,7 @@ function takeUnblocked(
   context: ApplyContext,
   instances: readonly PlannedInstance[],
 ): readonly PlannedInstance[] {
-  const { isolation } = context;
+  const { failureTracker: isolation } = context;
   const end = instances.findIndex(
     (one) =>
       isolation.isFailedOrSkipped(one) ||

@@ -78,7 +78,7 @@ function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSche
     const scope = scopes.scope({}, undefined, module);
     const { locals } = module.configuration;
     return {
-      ...checkHosts({ hosts, locals, scope, given: given.scope({}, undefined, module), ssh }),
+      ...checkHosts({ hosts, locals, scope, rawScope: given.scope({}, undefined, module), ssh }),
       scope,
     };
   };

@@ -40,7 +40,7 @@ export interface HostsToCheck {
   readonly locals: ReadonlyMap<string, NamedExpression>;
   readonly scope: Scope;
   /** A scope in which variables have their raw values, before type conversion discards undeclared attributes. */
-  readonly given: Scope;
+  readonly rawScope: Scope;
   /** The schema of the `ssh` block. */
   readonly ssh: BlockSchema;
 }
@@ -55,7 +55,7 @@ export interface CheckedHosts {
 }
 
 /** Evaluates a circuit's `hosts` expression and validates the name and settings of every host. */
-export function checkHosts({ hosts, locals, scope, given, ssh }: HostsToCheck): CheckedHosts {
+export function checkHosts({ hosts, locals, scope, rawScope: given, ssh }: HostsToCheck): CheckedHosts {
   const { value, diagnostics } = evaluate(hosts, scope);
   // The compiler only inspects the source text, so it cannot detect a value that a function marks as sensitive.
   if (isMarked(value, "sensitive"))

@@ -33,7 +33,7 @@ export interface ReferenceIndex {
    */
   valuesOf(module: ModuleInstance, expressions: readonly Expression[]): readonly string[];
   /** Resolves the entries of a `depends_on` list in a module to resource addresses. */
-  waitedFor(module: ModuleInstance, dependsOn: readonly string[]): readonly string[];
+  resolveDependsOn(module: ModuleInstance, dependsOn: readonly string[]): readonly string[];
 }
 
 /**
@@ -80,7 +80,9 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
     const callWaits = listCallers(module).flatMap(({ module: from, call }) =>
       call.member === undefined ? waitedFor(from, call.dependsOn) : [],
     );
-    for (const { name, range, expressions, seenFrom, dependsOn } of listValueDeclarations(module)) {
+    for (const { name, range, expressions, scopeModule: seenFrom, dependsOn } of listValueDeclarations(
+      module,
+    )) {
       const found = expressions.map((expression) => classifyReferences(expression, seenFrom));
       direct.set(
         name,
@@ -98,7 +100,7 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
   const isEmpty = (name: string) => (all.get(name)?.size ?? 0) === 0;
   return {
     isFixed: (name) => isEmpty(name) && isEmpty(validationNodeName(name)),
-    waitedFor,
+    resolveDependsOn: waitedFor,
     resourcesOf: createResourceFinder(all),
     valuesOf: createResourceFinder(propagateResources(read, direct, names)),
   };
@@ -148,7 +150,7 @@ interface ValueDeclaration {
   readonly name: string;
   readonly expressions: readonly Expression[];
   /** The module in whose scope the expressions are evaluated. */
-  readonly seenFrom: ModuleInstance;
+  readonly scopeModule: ModuleInstance;
   readonly dependsOn: readonly string[];
   readonly range: SourceRange;
 }
@@ -159,7 +161,7 @@ function* listValueDeclarations(module: ModuleInstance): Iterable<ValueDeclarati
     yield {
       name: qualifiedValueName(module, "local", name),
       expressions: [expression],
-      seenFrom: module,
+      scopeModule: module,
       dependsOn: [],
       range,
     };
@@ -167,7 +169,7 @@ function* listValueDeclarations(module: ModuleInstance): Iterable<ValueDeclarati
     yield {
       name: qualifiedValueName(module, "output", name),
       expressions: [expression],
-      seenFrom: module,
+      scopeModule: module,
       dependsOn: dependsOn ?? [],
       range,
     };
@@ -176,7 +178,7 @@ function* listValueDeclarations(module: ModuleInstance): Iterable<ValueDeclarati
     yield {
       name: qualifiedValueName(module, "var", name),
       expressions: [expression],
-      seenFrom: caller.module,
+      scopeModule: caller.module,
       dependsOn: [],
       range: expression,
     };
@@ -184,7 +186,7 @@ function* listValueDeclarations(module: ModuleInstance): Iterable<ValueDeclarati
     yield {
       name: validationNodeName(qualifiedValueName(module, "var", name)),
       expressions: validations.flatMap(({ condition, message }) => [condition, message]),
-      seenFrom: module,
+      scopeModule: module,
       dependsOn: [],
       range,
     };

@@ -88,7 +88,7 @@ export function createBodyDecoder(
     ([name, attribute]) =>
       [
         name,
-        createAttributeReader(name, attribute, written.get(name), { owner, fate: usage, problems }),
+        createAttributeReader(name, attribute, written.get(name), { owner, usage: usage, problems }),
       ] as const,
   );
   for (const [name, block] of Object.entries(schema.blocks)) {
@@ -122,7 +122,7 @@ const hasDynamicType = ({ attributes, blocks }: BlockSchema): boolean =>
 
 interface AttributeContext {
   readonly owner: SourceRange;
-  readonly fate: ObjectUsage;
+  readonly usage: ObjectUsage;
   /** Receives the structural errors, which do not depend on the attribute's value. */
   readonly problems: Diagnostic[];
 }
@@ -131,7 +131,7 @@ function createAttributeReader(
   name: string,
   schema: AttributeSchema,
   attribute: Attribute | undefined,
-  { owner, fate: usage, problems }: AttributeContext,
+  { owner, usage, problems }: AttributeContext,
 ): ValueReader {
   if (attribute === undefined) {
     if (schema.required) problems.push(missingAttribute(name, owner));

@@ -16,9 +16,10 @@ export const findPlanConflicts = (
   changes: readonly PlannedChange[],
   log: ProviderLog,
   loaded: Pick<LoadedConfiguration, "resources">,
-): readonly Diagnostic[] => findConflicts(changes.flatMap((change) => toHolders(change, log, loaded)));
+): readonly Diagnostic[] =>
+  findConflicts(changes.flatMap((change) => toPlannedInstances(change, log, loaded)));
 
-function toHolders(
+function toPlannedInstances(
   change: PlannedChange,
   log: ProviderLog,
   { resources }: Pick<LoadedConfiguration, "resources">,

@@ -6,7 +6,7 @@ import { raw, type Script, script } from "../script.ts";
 import squattedTestLibrary from "./squatted-test.sh";
 
 /** Defines `c3x_is_squatted PARENT OBJECT`. It must follow `walkFunctions`. */
-export const squattedTest: Script = raw(squattedTestLibrary);
+export const squattingCheckFunctions: Script = raw(squattedTestLibrary);
 
 /**
  * Returns the explanation for a squatted object, which is one that another user may have created in advance. In a

@@ -56,13 +56,13 @@ export function createRenewableLink(
       {
         ...events,
         // The script proves that the new login works, so it must never fall back on the old one.
-        unstarted: (requests) => (link === next ? events.unstarted(requests) : probe.again(requests)),
+        unstarted: (requests) => (link === next ? events.unstarted(requests) : probe.requeue(requests)),
       },
     );
     const probe = createRequestQueue(next.facts, () => {});
     candidates.add(next);
     try {
-      const result = await probe.act(script);
+      const result = await probe.mutate(script);
       if (result.status !== 0) return result;
       if (move !== undefined) server.moved = move;
       await switchTo(next);

@@ -42,7 +42,7 @@ export interface FactShellEvents {
    * @param unstarted the requests that definitely did not start and can be sent to a new shell
    * @param terminalWanted whether the new shell needs a terminal
    */
-  over(unstarted: readonly FactRequest[], terminalWanted?: boolean): void;
+  ended(unstarted: readonly FactRequest[], terminalWanted?: boolean): void;
   /** Called when the host has sent too much output. No further requests may be sent to it. */
   flooded(error: HostError): void;
 }
@@ -117,7 +117,7 @@ export async function openFactShell(
     const message = `A request to ${login.host} took longer than ${allowed}`;
     first!.reject(new HostError("timeout", login.host, message, "", true));
     // The remaining requests are safe to resend, because the old shell exits when it cannot write a BEGIN mark.
-    events.over(rest);
+    events.ended(rest);
   };
   /** Rejects all pending requests with the same error, and records for each whether it may have started. */
   const failAll = (error: HostError, mayHaveBegun: (id: number) => boolean): void => {
@@ -126,12 +126,12 @@ export async function openFactShell(
     finish().forEach((request, i) => {
       request.reject(withStarted(error, mayHaveBegun(ids[i]!)));
     });
-    events.over([]);
+    events.ended([]);
   };
 
   const results = createResultCollector({
     expects: (id) => waiting.has(id),
-    begun: (id) => begun.add(id),
+    started: (id) => begun.add(id),
     isSlow() {
       const [first] = waiting.values();
       if (isSlow || !first?.reads) return;
@@ -184,14 +184,14 @@ export async function openFactShell(
         const requests = [...waiting];
         finish();
         for (const [id, request] of requests) if (begun.has(id)) request.reject(withStarted(ended, true));
-        events.over(requests.filter(([id]) => !begun.has(id)).map(([, request]) => request));
+        events.ended(requests.filter(([id]) => !begun.has(id)).map(([, request]) => request));
       },
     },
   );
   const writeRequests = createRequestWriter(shell.token, terminal);
   shell.up.catch((error: HostError) => {
     if (over) return;
-    if (error instanceof TerminalRequiredError) events.over(finish(), true);
+    if (error instanceof TerminalRequiredError) events.ended(finish(), true);
     else failAll(error, () => false);
   });
 
@@ -201,7 +201,7 @@ export async function openFactShell(
         for (const request of requests) request.reject(withStarted(failure, false));
         return;
       }
-      if (over) return events.over(requests);
+      if (over) return events.ended(requests);
       const text = writeRequests(requests, nextId);
       for (const request of requests) {
         waiting.set(nextId++, request);

@@ -22,7 +22,7 @@ function queue() {
 }
 
 test("sends identical queued queries once unless a change is queued between them", async () => {
-  const { askOnce, act, flushes } = queue();
+  const { askOnce, mutate: act, flushes } = queue();
   const results = await Promise.all([
     askOnce("look"),
     askOnce("look"),
@@ -35,13 +35,13 @@ test("sends identical queued queries once unless a change is queued between them
 });
 
 test("never deduplicates changes", async () => {
-  const { act, flushes } = queue();
+  const { mutate: act, flushes } = queue();
   await Promise.all([act("do"), act("do")]);
   expect(flushes).toEqual([["do", "do"]]);
 });
 
 test("includes requests from the next event loop tick in the same write", async () => {
-  const { act, askOnce, flushes } = queue();
+  const { mutate: act, askOnce, flushes } = queue();
   const next = new Promise((resolve) => setImmediate(resolve)).then(() => askOnce("look"));
   await Promise.all([act("do"), next]);
   expect(flushes).toEqual([["do", "look"]]);

@@ -10,13 +10,13 @@ import type { PipelineSlot } from "./request-pipeline.ts";
 
 export interface RequestQueue {
   /** Queues a read-only script for the next write. */
-  ask(script: string): Promise<CommandResult>;
+  query(script: string): Promise<CommandResult>;
   /** Queues a script that changes the host. Later queries are not deduplicated against earlier ones. */
-  act(script: string, link?: PipelineSlot): Promise<CommandResult>;
+  mutate(script: string, link?: PipelineSlot): Promise<CommandResult>;
   /** Queues a read-only script, or shares the result of an identical query that has not been sent yet. */
   askOnce(script: string, options?: Pick<FactRequest, "most" | "isTidy">): Promise<CommandResult>;
   /** Returns requests that were sent but never started to the front of the queue. */
-  again(requests: readonly FactRequest[]): void;
+  requeue(requests: readonly FactRequest[]): void;
   /** Rejects all requests that have not been sent yet. */
   fail(error: HostError): void;
 }
@@ -71,8 +71,8 @@ export function createRequestQueue(
     });
 
   return {
-    ask: (script) => add({ script, reads: true }),
-    act(script, link) {
+    query: (script) => add({ script, reads: true }),
+    mutate(script, link) {
       queuedQueries = new Map();
       return add({ script, reads: false, link });
     },
@@ -81,7 +81,7 @@ export function createRequestQueue(
       queuedQueries.set(script, result);
       return result;
     },
-    again(requests) {
+    requeue(requests) {
       queued = [...requests, ...queued];
       schedule();
     },

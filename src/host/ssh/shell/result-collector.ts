@@ -13,7 +13,7 @@ export interface ResultEvents {
   /** Checks whether the request `id` is still pending. Marks for other IDs are ignored. */
   expects(id: number): boolean;
   /** Called when the host has started a request. */
-  begun(id: number): void;
+  started(id: number): void;
   /** Called when the current request announces a potentially slow operation (`slowly` in `src/host/shell`). */
   isSlow?(): void;
   completed(id: number, result: CommandResult): void;
@@ -57,7 +57,7 @@ export function createResultCollector(events: ResultEvents): ResultCollector {
       if (kind === "b") {
         bufferedBytes -= totalLength(early);
         early = [];
-        return events.begun(id);
+        return events.started(id);
       }
       // Duplicate END marks are ignored, and so is a mark on stdout without a status.
       if (stream === "stdout" ? stdout.has(id) || status === undefined : stderr.has(id)) return;

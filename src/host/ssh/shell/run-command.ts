@@ -58,7 +58,7 @@ export async function runCommand(
 
   const results = createResultCollector({
     expects: (id) => id === 1,
-    begun() {
+    started() {
       clearTimeout(timer);
       beganAt = performance.now();
       // The shell has read the whole request, so any further input goes to the command.

@@ -30,14 +30,14 @@ function createTracedSession(
   const session: HostSession = {
     login,
     counters: { flushes: 0, requests: 0, channels: 0 },
-    ask: work,
-    act: work,
+    query: work,
+    mutate: work,
     run: work,
     put: work,
     putNew: work,
     access: noAccess,
     leftRunning: work,
-    rest: async () => false,
+    closeIfIdle: async () => false,
     reset: async () => undefined,
     close: async () => undefined,
   };
@@ -48,9 +48,9 @@ function createTracedSession(
 describe("a traced request", () => {
   test("emits one event when it is sent and one when it completes", async () => {
     const { session, events } = createTracedSession(commandResult("out", "err"));
-    expect(await session.ask(raw("stat /srv"), { purpose: "look" })).toEqual(commandResult("out", "err"));
+    expect(await session.query(raw("stat /srv"), { purpose: "look" })).toEqual(commandResult("out", "err"));
     await session.run({ script: "id", ours: true });
-    await session.act(raw("mkdir /srv"), { purpose: "make" });
+    await session.mutate(raw("mkdir /srv"), { purpose: "make" });
     expect(events).toMatchObject([
       { host: "web1", kind: "asked", id: 1, request: "facts", purpose: "look", text: "stat /srv" },
       { host: "web1", kind: "answered", id: 1, request: "facts", status: 0, stdout: "out", stderr: "err" },
@@ -85,7 +85,7 @@ describe("a traced request", () => {
       script: "echo planted",
       written: { text: "echo (secret)", output: (text) => text.replace("planted", "(secret)") },
     });
-    await session.ask(raw("cat /srv/planted"), hiddenFromLog);
+    await session.query(raw("cat /srv/planted"), hiddenFromLog);
     expect(JSON.stringify(events)).not.toContain("planted");
     expect(events[1]).toMatchObject({ stdout: "(secret) and more" });
   });
@@ -120,7 +120,7 @@ describe("a traced request", () => {
           conceal,
         },
       );
-      await session.ask(raw("cat"));
+      await session.query(raw("cat"));
       const { stdout = "" } = events[1] as { stdout?: string };
       expect(stdout.length).toBeLessThan(17_000);
       expect(stdout).not.toContain("pla");
@@ -137,7 +137,7 @@ test.each([70_000, 40_000])("masks a secret of %i characters in truncated output
     commandResult(`before 🔑${secret} after ${"y".repeat(100_000)}`),
     { conceal },
   );
-  await session.ask(raw("cat"));
+  await session.query(raw("cat"));
   const { stdout = "" } = events.find(({ kind }) => kind === "answered") as { stdout?: string };
   expect(stdout).toMatch(/^before 🔑\(secret\)/);
   expect(stdout).not.toMatch(/s\d/);
@@ -161,7 +161,9 @@ describe("a session pool", () => {
     const pool = createSessionPool({ transport: refusing, tracing });
     pool.conceal?.("planted-value");
     const session = pool.session(secret);
-    await expect(session.ask(raw(`: planted-value ${"0a".repeat(32)}`))).rejects.toThrow("planted-password");
+    await expect(session.query(raw(`: planted-value ${"0a".repeat(32)}`))).rejects.toThrow(
+      "planted-password",
+    );
     await pool.close();
     expect(new Set(events.map(({ host }) => host))).toEqual(new Set(["first"]));
     expect(events).toMatchObject([

@@ -84,20 +84,20 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
 
   return {
     ...session,
-    ask: (script, written, most) =>
+    query: (script, written, most) =>
       traceRequest(
         "facts",
         script.text,
         written ?? {},
-        () => session.ask(script, written, most),
+        () => session.query(script, written, most),
         unchangedResult,
       ),
-    act: (script, written, link) =>
+    mutate: (script, written, link) =>
       traceRequest(
         "facts",
         script.text,
         written ?? {},
-        () => session.act(script, written, link),
+        () => session.mutate(script, written, link),
         unchangedResult,
       ),
     run(request) {

@@ -28,7 +28,7 @@ const maxWaitMs = 60_000;
 export interface ConnectionHolder {
   readonly login: Login;
   /** Closes the connection if it is idle, and returns whether it did. */
-  rest(): Promise<boolean>;
+  closeIfIdle(): Promise<boolean>;
 }
 
 export interface ConnectionLimiter {
@@ -56,7 +56,7 @@ export function createConnectionLimiter(transport: Transport, limit: number): Co
   /** Closes one idle connection, if any exists. */
   async function closeIdleConnection(): Promise<void> {
     for (const holder of limiter.holders()) {
-      if (connected.has(holder.login) && (await holder.rest())) return;
+      if (connected.has(holder.login) && (await holder.closeIfIdle())) return;
     }
   }
   async function waitForCapacity(cost: number, signal: AbortSignal): Promise<void> {

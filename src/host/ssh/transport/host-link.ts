@@ -85,7 +85,7 @@ export function createHostLink(
     try {
       return await openFactShell(openPermanent, login, terminal, time, {
         flooded: events.flooded,
-        over(unstarted, terminalWanted) {
+        ended(unstarted, terminalWanted) {
           active.facts = undefined;
           terminal ||= terminalWanted === true;
           if (unstarted.length > 0) events.unstarted(unstarted);

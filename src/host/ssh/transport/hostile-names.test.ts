@@ -79,7 +79,7 @@ describe.each<TransportName>(["ssh2", "openssh"])("the %s transport", (transport
       });
       const error = await pool
         .session(login)
-        .ask(script`true`)
+        .query(script`true`)
         .then(
           () => expect.fail("this should have failed"),
           (failure: HostError) => failure,

@@ -65,7 +65,7 @@ function localConnection(login: Login, shell: string, home: string): Connection 
     async end() {
       if (isEnded) return;
       isEnded = true;
-      for (const channel of channels) channel.lose(closedError(login));
+      for (const channel of channels) channel.reportConnectionLoss(closedError(login));
       ended.resolve(undefined);
     },
   };

@@ -191,7 +191,7 @@ function opensshConnection(
       ended.resolve(ending ? undefined : endError());
       // Its last output may not have arrived yet.
       setTimeout(() => destroyStreams(master), masterExitGraceMs).unref();
-      for (const channel of channels) channel.lose(endError());
+      for (const channel of channels) channel.reportConnectionLoss(endError());
       leave().then(resolve, resolve);
     });
   });
@@ -221,7 +221,7 @@ function opensshConnection(
     async end() {
       if (dead) return;
       ending = true;
-      for (const channel of channels) channel.lose(endError());
+      for (const channel of channels) channel.reportConnectionLoss(endError());
       master.kill("SIGTERM");
       const timer = setTimeout(() => master.kill("SIGKILL"), exitTimeoutMs);
       await exited;

@@ -7,7 +7,7 @@ import type { Channel, ChannelEvents } from "./transport.ts";
 
 export interface ProcessChannel extends Channel {
   /** Closes the channel with an error because its connection has ended. `closed` is reported at most once. */
-  lose(why: HostError): void;
+  reportConnectionLoss(why: HostError): void;
 }
 
 /**
@@ -94,7 +94,7 @@ export function createProcessChannel(
       open = false;
       destroyStreams();
     },
-    lose(why) {
+    reportConnectionLoss(why) {
       close(why);
       destroyStreams();
     },

@@ -19,7 +19,7 @@ export interface ChannelContext {
   /** Closes the connection because the host has violated the protocol. */
   fail(why: string): void;
   /** Records bytes of channel data, so that they do not count as unsolicited traffic. */
-  wanted(bytes: number): void;
+  recordRequestedBytes(bytes: number): void;
 }
 
 /** A channel stream whose events are buffered until a listener is attached. */
@@ -27,7 +27,7 @@ export interface BufferedStream {
   readonly stream: ClientChannel;
   listen(deliver: (event: (events: ChannelEvents) => void) => void): void;
   /** Reports the stream as closed because the connection has ended. */
-  lose(): void;
+  reportConnectionLoss(): void;
 }
 
 /** The error for a host that refuses to allocate a terminal. */
@@ -116,11 +116,11 @@ function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedS
     if (!open.stdout && !open.stderr && !open.channel) closed();
   };
   stream.on("data", (chunk: Buffer) => {
-    context.wanted(chunk.length);
+    context.recordRequestedBytes(chunk.length);
     report((events) => events.stdout(chunk));
   });
   stream.stderr.on("data", (chunk: Buffer) => {
-    context.wanted(chunk.length);
+    context.recordRequestedBytes(chunk.length);
     report((events) => events.stderr(chunk));
   });
   stream.on("exit", (code: number | null, signal?: string) => {
@@ -137,7 +137,7 @@ function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedS
       deliver = to;
       for (const event of early) to(event);
     },
-    lose: closed,
+    reportConnectionLoss: closed,
   };
 }
 

@@ -64,7 +64,7 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
     ended.resolve(ending ? undefined : endError());
     // The delay lets data that has already arrived be delivered first.
     setImmediate(() => {
-      for (const stream of streams) stream.lose();
+      for (const stream of streams) stream.reportConnectionLoss();
       streams.clear();
     });
   };
@@ -92,7 +92,7 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
     endError,
     fail,
     whyDead: () => (isDead ? endError() : undefined),
-    wanted: traffic.wanted,
+    recordRequestedBytes: traffic.recordRequestedBytes,
   };
   return {
     ended: ended.promise,
@@ -164,7 +164,7 @@ function openForward(
         if (hasTinyPacketSize(stream)) context.fail("the host requested a packet size that is too small");
         // The stream is paused so that no data is lost before its reader is attached.
         stream.pause();
-        stream.on("data", (chunk: Buffer) => context.wanted(chunk.length));
+        stream.on("data", (chunk: Buffer) => context.recordRequestedBytes(chunk.length));
         resolve(stream);
       });
     } catch {

@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 
 export interface TrafficMonitor {
   /** Records bytes of requested data, so that they do not count as unsolicited. */
-  wanted(bytes: number): void;
+  recordRequestedBytes(bytes: number): void;
 }
 
 /** The maximum amount of unsolicited data that a host may send. */
@@ -44,7 +44,7 @@ export function watchTraffic(socket: Duplex, onExcess: (why: string) => void): T
       excess("the host stopped reading the data that Conn3x sent");
   });
   return {
-    wanted(bytes) {
+    recordRequestedBytes(bytes) {
       wanted += bytes;
     },
   };

@@ -28,7 +28,7 @@ describe("operate", () => {
       { do: "script", own: true, endsConnection: true },
       { do: "wait", reconnect: true, timeout: 600 },
     ]);
-    expect((operations[1] as WaitOperation).question).toMatchObject({
+    expect((operations[1] as WaitOperation).probe).toMatchObject({
       script: { text: expect.stringContaining(`[ "$b" = ${id} ]`) },
     });
   });

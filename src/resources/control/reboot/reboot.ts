@@ -143,7 +143,7 @@ else setsid sh -c 'sleep 1; reboot || shutdown -r now' </dev/null >/dev/null 2>&
  */
 const waitForNewBoot = (before: string, timeout: number): Operation => ({
   do: "wait",
-  question: {
+  probe: {
     type: "script",
     script: script`b=$(cat /proc/sys/kernel/random/boot_id) || exit 1
 if [ "$b" = ${before} ]; then echo 'the boot ID has not changed' >&2; exit 1; fi

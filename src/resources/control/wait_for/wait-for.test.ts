@@ -55,7 +55,7 @@ describe("operate", () => {
   });
 
   test("sends the user's command as a command probe, not as an internal script", () => {
-    expect(waitOperation({ command: "app ready" }).question).toEqual({
+    expect(waitOperation({ command: "app ready" }).probe).toEqual({
       type: "command",
       script: "app ready",
     });
@@ -79,7 +79,7 @@ describe("probe run in a local shell", () => {
     rmSync(root, { recursive: true, force: true });
   });
   const isConditionMet = (settings: PlainObject) => {
-    const { question } = waitOperation(settings);
+    const { probe: question } = waitOperation(settings);
     if (question.type === "url") throw new Error("not for a shell");
     const text = question.type === "command" ? question.script : question.script.text;
     return spawnSync("/bin/sh", ["-c", text]).status === 0;

@@ -84,7 +84,7 @@ function describeTarget({ port, path, http }: DesiredWait): string {
 function buildWaitOperation(desired: DesiredWait): Operation {
   return {
     do: "wait",
-    question: buildProbe(desired),
+    probe: buildProbe(desired),
     interval: desired.interval ?? waitDefaults.interval,
     timeout: desired.timeout ?? waitDefaults.timeout,
     purpose: describeCondition(desired, desired.state === "absent"),

@@ -16,7 +16,7 @@ import {
   raw,
   removeExtraSlashes,
   script,
-  squattedTest,
+  squattingCheckFunctions,
   sweepParentDirectories,
   tidy,
   toRealNames,
@@ -84,7 +84,7 @@ export const linkQuery: FactQuery<
       lines([
         ...(acts ? [sweepParentDirectories(links.map(([path]) => path))] : []),
         walkFunctions,
-        squattedTest,
+        squattingCheckFunctions,
         raw(linksLibrary),
         ...groupByDirectory(links).map(
           ([directory, at]) =>

@@ -9,7 +9,7 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { registerFragment } from "../../../host/shell/shared-fragments.ts";
-import { squattedTest } from "../../../host/shell/walk/squatted-test.ts";
+import { squattingCheckFunctions } from "../../../host/shell/walk/squatted-test.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import inspectPathLibrary from "./inspect-path.sh";
 import surveyLibrary from "./path-survey.sh";
@@ -40,7 +40,9 @@ function listAncestors(paths: readonly string[]): readonly string[] {
 }
 
 /** Defines `c3x_inspect_path PATH`, whose output `inspect-path.sh` describes. It must follow `walk` and `held`. */
-export const inspectPathFunction: Script = registerFragment(lines([squattedTest, raw(inspectPathLibrary)]));
+export const inspectPathFunction: Script = registerFragment(
+  lines([squattingCheckFunctions, raw(inspectPathLibrary)]),
+);
 
 /** The maximum number of paths per process, which keeps the argument list well below the kernel's limit. */
 export const maxPathsPerProcess = 100;

@@ -6,7 +6,7 @@
  */
 
 import { type Script, script } from "../../../host/shell/script.ts";
-import { squattedReason, squattedTest } from "../../../host/shell/walk/squatted-test.ts";
+import { squattedReason, squattingCheckFunctions } from "../../../host/shell/walk/squatted-test.ts";
 import type { Refusal } from "../operation.ts";
 import type { Sections } from "../sections.ts";
 import type { PathFacts } from "./path-facts.ts";
@@ -22,7 +22,7 @@ export type EntryOwnership = Pick<PathFacts, "squatted" | "parentSquatter" | "ow
  * A script fragment that prints a section with the untrusted owner of the working directory or one of its ancestors, if
  * there is one. It must follow `walk` in a query with sections.
  */
-export const printUntrustedOwner: Script = script`${squattedTest}
+export const printUntrustedOwner: Script = script`${squattingCheckFunctions}
 if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" .)"
 elif [ -n "$c3x_squatted_dir" ]; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" "$c3x_squatted_dir")"; fi`;
 

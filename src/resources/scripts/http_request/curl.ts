@@ -13,7 +13,7 @@ import {
   type Script,
   type Stored,
   script,
-  squattedTest,
+  squattingCheckFunctions,
 } from "../../framework/index.ts";
 import type { HttpRequestSettings } from "./schema.ts";
 
@@ -61,7 +61,7 @@ const requireTrustedPaths = ({ unix_socket: socket, ca_file: authorities, insecu
  * Exits if another user created the headers file in a shared directory such as `/tmp`. That user could choose the token
  * or override the `Host` header.
  */
-const requireTrustedOwner = script`${squattedTest}
+const requireTrustedOwner = script`${squattingCheckFunctions}
 [ -z "$c3x_squatted_dir" ] && ! c3x_is_squatted . "./$c3x_name" || exit`;
 
 /**

@@ -18,7 +18,7 @@ import {
   safetyCheckFunctions,
   script,
   squattedReason,
-  squattedTest,
+  squattingCheckFunctions,
   trustChecks,
 } from "../../framework/index.ts";
 import { downloadToFile, verifyChecksum } from "../download/fetch.ts";
@@ -66,7 +66,7 @@ END {
 
 /** Defines `c3x_merge DIRECTORY`, which moves the entries of a directory into the working directory. */
 const mergeFunctions = script`${renameOver}
-${squattedTest}
+${squattingCheckFunctions}
 c3x_squatted_reason=${squattedReason("owner")}
 ${raw(mergeLibrary)}`;
 

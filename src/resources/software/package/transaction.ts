@@ -13,9 +13,9 @@ import { requireRootScript, tryWithLock } from "./with-lock.ts";
 
 /** The effect of a change on a package that the change does not name. */
 export type PackageEffect =
-  | { readonly does: "install" | "remove" | "clean"; readonly name: string; readonly version: string }
-  | { readonly does: "change"; readonly name: string; readonly from: string; readonly to: string }
-  | { readonly does: "held"; readonly name: string };
+  | { readonly action: "install" | "remove" | "clean"; readonly name: string; readonly version: string }
+  | { readonly action: "change"; readonly name: string; readonly from: string; readonly to: string }
+  | { readonly action: "held"; readonly name: string };
 
 /** The result of simulating a change: either its side effects, or the package manager's reason why it is impossible. */
 export type Simulation = {
@@ -117,11 +117,11 @@ function parseEffect([does, name = "", one = "", two = ""]: readonly string[]): 
     case "install":
     case "remove":
     case "clean":
-      return [{ does, name, version: one }];
+      return [{ action: does, name, version: one }];
     case "change":
-      return [{ does, name, from: one === "-" ? "" : one, to: two }];
+      return [{ action: does, name, from: one === "-" ? "" : one, to: two }];
     case "held":
-      return [{ does, name }];
+      return [{ action: does, name }];
     default:
       return [];
   }
