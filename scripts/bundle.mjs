@@ -161,10 +161,10 @@ export async function buildCli(directory, version) {
     build({
       ...bundleOptions(version),
       entryPoints: {
-        "conn3x-analyzer": "src/analyzers/forms/script-host.ts",
-        "conn3x-typescript": "src/analyzers/forms/typescript-hooks.ts",
+        "conn3x-analyzer": "src/analyzers/loaders/script-host.ts",
+        "conn3x-typescript": "src/analyzers/loaders/typescript-hooks.ts",
         "conn3x-certificate": "src/platform/grpc/certificate.ts",
-        "conn3x-cel": "src/analyzers/forms/cel-library.ts",
+        "conn3x-cel": "src/analyzers/loaders/cel-library.ts",
       },
       outdir: directory,
       outExtension: { ".js": ".cjs" },

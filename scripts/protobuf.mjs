@@ -13,7 +13,7 @@ import { parseArgs } from "node:util";
 
 /** The generated file for each `.proto` file, both relative to the repository. */
 const targets = {
-  "proto/analyzer.proto": "src/analyzers/forms/analyzer.generated.ts",
+  "proto/analyzer.proto": "src/analyzers/loaders/analyzer.generated.ts",
   "proto/resource.proto": "src/plugins/resource/resource.generated.ts",
   "provider/wire/health.proto": "provider/wire/health.generated.ts",
   "provider/wire/tfplugin6.proto": "provider/wire/tfplugin6.generated.ts",

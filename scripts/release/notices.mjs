@@ -9,8 +9,8 @@ export async function bundledLicences() {
   const options = bundleOptions("");
   const entryPoints = [
     "src/cli/cli.ts",
-    "src/analyzers/forms/cel-library.ts",
-    "src/analyzers/forms/typescript-hooks.ts",
+    "src/analyzers/loaders/cel-library.ts",
+    "src/analyzers/loaders/typescript-hooks.ts",
   ];
   const { metafile } = await build({
     ...options,

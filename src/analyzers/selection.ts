@@ -5,10 +5,10 @@ import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { readRegular } from "../platform/files/read-regular.ts";
 import { mayStartPrograms } from "../platform/process/start.ts";
 import { checkPluginsAllowed } from "../plugins/permission.ts";
-import { builtInAnalyzers, loadBuiltInAnalyzer } from "./forms/built-in.ts";
-import { loadCelAnalyzer } from "./forms/cel.ts";
-import { loadScriptAnalyzer } from "./forms/script.ts";
 import { AnalyzerError, type LoadedAnalyzer } from "./loaded-analyzer.ts";
+import { builtInAnalyzers, loadBuiltInAnalyzer } from "./loaders/built-in.ts";
+import { loadCelAnalyzer } from "./loaders/cel.ts";
+import { loadScriptAnalyzer } from "./loaders/script.ts";
 
 /** An analyzer that is selected for a run but not yet loaded. */
 export interface SelectedAnalyzer {
@@ -90,7 +90,7 @@ export async function loadAnalyzer(
   const refused = mayStartPrograms() ? undefined : "-no-exec is set";
   const context = { directory: ".", environment: process.env, refused };
   if (source === undefined)
-    return (await import("./forms/program.ts")).loadProgramAnalyzer(name, context, signal);
+    return (await import("./loaders/program.ts")).loadProgramAnalyzer(name, context, signal);
   const isPolicy = /\.ya?ml$/.test(source);
   if (!isPolicy && !/\.(?:m?ts|[mc]?js)$/.test(source))
     throw new AnalyzerError(

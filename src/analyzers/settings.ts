@@ -5,8 +5,8 @@ import { toPlain } from "../values/plain.ts";
 import type { Value } from "../values/value.ts";
 import { isWhollyKnown } from "../values/walk.ts";
 import type { JsonObject, RuleDescription } from "./analyzer.ts";
-import { checkFields, type FieldValidators, oneOf, optional } from "./forms/validation.ts";
 import { AnalyzerError } from "./loaded-analyzer.ts";
+import { checkFields, type FieldValidators, oneOf, optional } from "./loaders/validation.ts";
 
 export interface AnalyzerSettings {
   /** The severity overrides, keyed by rule ID. */

@@ -21,16 +21,16 @@ import {
   findUndeclared,
   findUndeclaredDependencies,
 } from "./check/references.ts";
-import { type Declarations, declareAll } from "./declare/all.ts";
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import type { KindRegistry } from "./declare/declaration.ts";
+import { type Declarations, declareAll } from "./declare/declare-all.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { buildAt } from "./lower/build.ts";
 import { type LoweredCircuit, lowerCircuit } from "./lower/circuit.ts";
 import { mergeCircuitLogins, withCircuitLogins } from "./lower/provider-logins.ts";
 import type { Backend, Configuration, NamedExpression, SkippedDeclarations } from "./model.ts";
-import { findGaps } from "./source/gaps.ts";
 import type { ParsedSources } from "./source/parse-sources.ts";
+import { findGaps } from "./source/skipped-ranges.ts";
 
 export interface CompileOptions {
   /** The directory as the user specified it. */

@@ -52,7 +52,7 @@ export { hostsLocalName, inheritedHostsLocalName, isHostsLocalName, splitResourc
 // Helpers for programs that write configurations in the JSON syntax.
 export { BlockTree } from "./emit/json-body.ts";
 export { expressionToJson, referenceToJson } from "./emit/json-expression.ts";
-export { getAttributeForm } from "./json/forms.ts";
+export { getAttributeForm } from "./json/attribute-form.ts";
 export { resourceName } from "./names.ts";
 
 // A JSON parser that records source positions, used for variable files.

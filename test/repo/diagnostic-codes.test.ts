@@ -57,7 +57,7 @@ const allowedMatches: Readonly<Record<string, string>> = {
   "src/engine/external/program/engine-commands.ts": "It drops a warning of the engine, which has no code.",
   "src/engine/external/run/json-output-parser.ts": "It drops messages of the engine, which have no codes.",
   "src/engine/plan/unapplied-instances.ts": "It uses the summary as a key to remove duplicates.",
-  "src/host/ssh/auth/offer.ts": "It removes duplicates from a list of notes.",
+  "src/host/ssh/auth/auth-offers.ts": "It removes duplicates from a list of notes.",
   "src/resources/access/firewall_rule/check.ts":
     "It adds a full stop unless the reason ends with a question mark.",
 };

@@ -2,7 +2,7 @@
 import { groupBy } from "../../values/group-by.ts";
 import { asArray } from "../../values/json/json-tree.ts";
 import type { ResourceChange } from "../analyzer.ts";
-import { listOf, nonEmptyString, optional } from "../forms/validation.ts";
+import { listOf, nonEmptyString, optional } from "../loaders/validation.ts";
 import {
   getHostName,
   getServiceName,

@@ -1,5 +1,5 @@
 /** @module The `fleet-share` rule reports plans that change too large a percentage of the hosts. */
-import { optional } from "../forms/validation.ts";
+import { optional } from "../loaders/validation.ts";
 import { getHostName, getKindName } from "./instance.ts";
 import type { BuiltInRule } from "./rule.ts";
 

@@ -1,8 +1,8 @@
 /** @module The `foreign-file` rule reports steps that write a file which another tool manages. */
 
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
-import { optional } from "../forms/validation.ts";
 import { asPlainString } from "../input/redact.ts";
+import { optional } from "../loaders/validation.ts";
 import { fileKinds, getStringSetting, isPresentResource } from "./instance.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 

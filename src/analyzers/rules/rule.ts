@@ -1,6 +1,6 @@
 /** @module Defines the type of built-in rules, from which their reference documentation is generated. */
 import type { Rule } from "../analyzer.ts";
-import type { FieldValidators } from "../forms/validation.ts";
+import type { FieldValidators } from "../loaders/validation.ts";
 
 export interface BuiltInRule extends Rule {
   readonly severity: "error" | "warning";

@@ -1,8 +1,8 @@
 /** @module The `unpinned-package` rule reports packages in `pinned_packages` that are installed without a version. */
 
 import { asArray } from "../../values/json/json-tree.ts";
-import { listOf, nonEmptyString, optional } from "../forms/validation.ts";
 import { asPlainString } from "../input/redact.ts";
+import { listOf, nonEmptyString, optional } from "../loaders/validation.ts";
 import { getStringSetting, isPresentResource, isSet } from "./instance.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 

@@ -1,7 +1,7 @@
 /** @module Analyzes a configuration without reading the state or connecting to hosts. */
 import { openAnalyzers } from "../../analyzers/analyze.ts";
 import { type Analysis, createFailedAnalysis } from "../../analyzers/finding.ts";
-import { builtInAnalyzers } from "../../analyzers/forms/built-in.ts";
+import { builtInAnalyzers } from "../../analyzers/loaders/built-in.ts";
 import type { AnalyzerSelection } from "../../analyzers/selection.ts";
 import type { Configuration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";

@@ -7,9 +7,9 @@ import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
+import type { NamedValues } from "../hosts/infer-shape.ts";
 import { isKnownString } from "../hosts/literal.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
-import type { NamedValues } from "../hosts/shapes.ts";
 import { describeLiteral } from "./literal-values.ts";
 
 /** Functions whose result is always a list. */

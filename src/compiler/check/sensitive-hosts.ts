@@ -6,8 +6,8 @@
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { sensitiveHostsError } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
+import type { NamedValues } from "../hosts/infer-shape.ts";
 import { memoiseLocalAnalysis } from "../hosts/local-analysis.ts";
-import type { NamedValues } from "../hosts/shapes.ts";
 
 /** Reports a `hosts` expression that is known to be sensitive. Returns false if it reported an error. */
 export function checkNotSensitive(hosts: Expression, values: NamedValues, report: Report): boolean {

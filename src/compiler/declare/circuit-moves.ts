@@ -8,7 +8,7 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
-import { mayHaveSkippedMember } from "../source/gaps.ts";
+import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { readBody } from "./body-reader.ts";
 import type { CircuitDeclaration, CircuitMove, CircuitRename, MemberMove } from "./declaration.ts";
 import { checkNoLabels, formatFileAndLine } from "./labels.ts";

@@ -5,7 +5,7 @@
  */
 import type { Attribute, Block, Body } from "../../lang/hcl/tree.ts";
 import type { Json } from "../../values/json/json-tree.ts";
-import { getAttributeForm } from "../json/forms.ts";
+import { getAttributeForm } from "../json/attribute-form.ts";
 import { expressionToJson, referenceToJson, staticValueToJson } from "./json-expression.ts";
 
 /** A tree that groups blocks by type and labels, as the JSON syntax requires. */

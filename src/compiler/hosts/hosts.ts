@@ -24,8 +24,8 @@ import {
   readHostObject,
   reportForHost,
 } from "./host-definition.ts";
+import { inferElementShape, inferForValueShape, inferShape, type NamedValues } from "./infer-shape.ts";
 import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal.ts";
-import { inferElementShape, inferForValueShape, inferShape, type NamedValues } from "./shapes.ts";
 import type { ValueShape } from "./type-shapes.ts";
 
 /** The normalised hosts expression of a circuit, and the information about the hosts that is known at compile time. */

@@ -12,9 +12,9 @@ import type { Attribute, Block, Body, Label } from "../../lang/hcl/tree.ts";
 import { invalidExpressionAt } from "../../lang/hcl/tree.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { buildAt } from "../lower/build.ts";
+import { getAttributeForm } from "./attribute-form.ts";
 import { type BlockLayout, getBlockLayout, topLevelLayout } from "./block-layout.ts";
 import { expressionFromJson } from "./expression.ts";
-import { getAttributeForm } from "./forms.ts";
 import { parseJson } from "./parse.ts";
 import type { JsonMember, JsonNode, JsonString } from "./tree.ts";
 

@@ -10,7 +10,7 @@ import { parseExpression, parseTemplate } from "../../lang/hcl/parse/parse.ts";
 import type { Expression, ObjectItem, Template } from "../../lang/hcl/tree.ts";
 import { isIdentifier } from "../../values/strings.ts";
 import { buildAt } from "../lower/build.ts";
-import type { AttributeForm } from "./forms.ts";
+import type { AttributeForm } from "./attribute-form.ts";
 import type { JsonNode, JsonString } from "./tree.ts";
 
 export function expressionFromJson(node: JsonNode, form: AttributeForm, report: Report): Expression {

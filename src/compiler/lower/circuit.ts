@@ -23,12 +23,12 @@ import {
   type StepOrCall,
 } from "../declare/declaration.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
+import { inferShape, type NamedValues } from "../hosts/infer-shape.ts";
 import { checkCircuitLogin } from "../hosts/login.ts";
 import { planSecrets } from "../hosts/secrets.ts";
-import { inferShape, type NamedValues } from "../hosts/shapes.ts";
 import type { Circuit, CircuitMember, ModuleCall, NamedExpression, Resource } from "../model.ts";
 import { hostsLocalName } from "../names.ts";
-import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/gaps.ts";
+import { mayHaveSkippedMember, mayHaveSkippedMembers } from "../source/skipped-ranges.ts";
 import { buildAt } from "./build.ts";
 import {
   type Circuits,

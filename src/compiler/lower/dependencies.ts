@@ -8,7 +8,7 @@ import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrCall } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 import { resourceName } from "../names.ts";
-import { mayHaveSkippedMember } from "../source/gaps.ts";
+import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { orderMembers } from "./member-order.ts";
 import { type EarlierMembers, indexEarlierMembers } from "./scope.ts";
 

@@ -12,7 +12,7 @@ import { checkStepKey } from "../check/step-keys.ts";
 import type { StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal.ts";
 import { resourceName } from "../names.ts";
-import { mayHaveSkippedMember } from "../source/gaps.ts";
+import { mayHaveSkippedMember } from "../source/skipped-ranges.ts";
 import { type Builder, buildAt } from "./build.ts";
 import { type Replacer, rewriteBody, rewriteExpression } from "./rewrite.ts";
 import type { Scope, UnavailableName } from "./scope.ts";

@@ -13,8 +13,8 @@ import { raw } from "../../host/shell/script.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { HostCheck, Kind, LocalFiles, Requirement } from "../../resources/framework/kind.ts";
-import { reportUnmetRequirement } from "../../resources/framework/needs/check-requirement.ts";
-import { type RequirementFacts, requirementsQuery } from "../../resources/framework/needs/facts.ts";
+import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
+import { type RequirementFacts, requirementsQuery } from "../../resources/framework/requirements/facts.ts";
 import {
   ensureUnsafePathReported,
   selectPlanDiagnostics,

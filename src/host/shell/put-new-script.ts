@@ -14,7 +14,7 @@ import type { PutRequest } from "./put-request.ts";
 import { hashContent, hasSelinux, newFileMode, octal, putCommands, putFunctions } from "./put-script.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { sweep, temporaryName } from "./temporary-files.ts";
-import { enterParent } from "./walk/go.ts";
+import { enterParent } from "./walk/safe-walk.ts";
 
 export interface NewFile extends Omit<PutRequest, "validate"> {
   readonly content: Buffer;

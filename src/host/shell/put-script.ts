@@ -21,9 +21,9 @@ import type { Script } from "./script.ts";
 import { lines, raw, script } from "./script.ts";
 import { registerFragment } from "./shared-fragments.ts";
 import { sweep, sweepFunction, temporaryName } from "./temporary-files.ts";
-import { enterParent, walkFunctions } from "./walk/go.ts";
-import { safetyCheckFunctions } from "./walk/held.ts";
-import { requireNoSquattedParent } from "./walk/squatted-test.ts";
+import { enterParent, walkFunctions } from "./walk/safe-walk.ts";
+import { safetyCheckFunctions } from "./walk/safety-checks.ts";
+import { requireNoSquattedParent } from "./walk/squatting-check.ts";
 
 /** The exit status for a write that the script refused. Standard error contains the reason. */
 export const refusedStatus = 71;

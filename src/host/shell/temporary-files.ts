@@ -11,7 +11,7 @@ import { removeExtraSlashes } from "../../values/host-path.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { registerFragment } from "./shared-fragments.ts";
 import sweepLibrary from "./temporary-files.sh";
-import { walkFunctions } from "./walk/go.ts";
+import { walkFunctions } from "./walk/safe-walk.ts";
 
 /** Returns the hash of a target path, which is part of the names of all its temporary files. */
 export const temporaryFamily = (path: string): string =>

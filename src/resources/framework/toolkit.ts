@@ -4,13 +4,13 @@
  */
 
 // Paths, directories and their protection against other users.
-export { exitOnRefusal, enterParent, walkFunctions } from "../../host/shell/walk/go.ts";
-export { safetyCheckFunctions } from "../../host/shell/walk/held.ts";
+export { exitOnRefusal, enterParent, walkFunctions } from "../../host/shell/walk/safe-walk.ts";
+export { safetyCheckFunctions } from "../../host/shell/walk/safety-checks.ts";
 export {
   requireNoSquattedParent,
   squattedReason,
   squattingCheckFunctions,
-} from "../../host/shell/walk/squatted-test.ts";
+} from "../../host/shell/walk/squatting-check.ts";
 export { enterDirectory, enterParentDirectory, enterEntryFunction } from "./directories/enter.ts";
 export { temporaryNamePattern, forEachEntry, forEachPinnedEntry } from "./directories/for-each-entry.ts";
 export {
@@ -136,7 +136,7 @@ export {
 } from "./text/lines.ts";
 export { parseTextFile, printTextFileFunction } from "./text/read-dynamic-path.ts";
 export { defineTextQuery, defineTextFileQuery } from "./text/read.ts";
-export { planRenderedText, renderedFileHooks, renderedText } from "./text/rendered.ts";
+export { planRenderedText, renderedFileHooks, renderedText } from "./text/rendered-file.ts";
 export { editBatch, predictFile } from "./text/edit-batch.ts";
 export {
   asTextFile,
@@ -192,7 +192,7 @@ export {
   isDesiredAbsent,
 } from "./accounts/settings.ts";
 export { runAsUser } from "./run-as-user.ts";
-export { asOptional, spaceCheckThreshold } from "./needs/check-requirement.ts";
+export { asOptional, spaceCheckThreshold } from "./requirements/check-requirement.ts";
 export { programCheckFunctions, missingProgramError } from "./programs.ts";
 
 // Configuration files, systemd and the running system.

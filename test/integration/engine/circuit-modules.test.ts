@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/index.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
-import { classifyEffect } from "../../../src/engine/json/effect.ts";
+import { classifyEffect } from "../../../src/engine/json/change-effect.ts";
 import { startRun } from "../../../src/engine/run.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";

@@ -26,7 +26,7 @@ import { scriptedSession } from "../../../src/core/testing/session.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";
 import { lines, type Script } from "../../../src/host/shell/script.ts";
-import { walkFunctions } from "../../../src/host/shell/walk/go.ts";
+import { walkFunctions } from "../../../src/host/shell/walk/safe-walk.ts";
 import { createPutJob, putError } from "../../../src/host/ssh/files/put-file.ts";
 import type { Session } from "../../../src/host/ssh/index.ts";
 import { enterDirectory } from "../../../src/resources/framework/directories/enter.ts";

@@ -13,8 +13,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { lines, type Script, script } from "../../../src/host/shell/script.ts";
-import { walkFunctions } from "../../../src/host/shell/walk/go.ts";
-import { safetyCheckFunctions } from "../../../src/host/shell/walk/held.ts";
+import { walkFunctions } from "../../../src/host/shell/walk/safe-walk.ts";
+import { safetyCheckFunctions } from "../../../src/host/shell/walk/safety-checks.ts";
 
 const shells = [["/bin/sh"], ["/bin/bash", "--posix"], ["busybox", "sh"]].filter(
   ([program]) => spawnSync("sh", ["-c", `command -v ${program}`]).status === 0,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { classifyEffect } from "../../../engine/json/effect.ts";
+import { classifyEffect } from "../../../engine/json/change-effect.ts";
 import { boolValue } from "../../../values/value.ts";
 import { change } from "../testing/plan-builders.ts";
 

@@ -10,7 +10,7 @@ import { toPlain } from "../../../values/plain.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { createProviderLog } from "../provider/provider-log.ts";
-import { capturedEngines, capturedPlan } from "../testing/captured.ts";
+import { capturedEngines, capturedPlan } from "../testing/captured-output.ts";
 import { buildPlan } from "./build-plan.ts";
 import { loadKnownConfiguration } from "./known-configuration.ts";
 import { createSubjectResolver } from "./subjects.ts";

@@ -4,7 +4,12 @@ import { toPlain } from "../../../values/plain.ts";
 import type { Event } from "../../event.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { createProviderLog, type ProviderLog } from "../provider/provider-log.ts";
-import { type CapturedEngine, capturedApply, capturedEngines, capturedPlan } from "../testing/captured.ts";
+import {
+  type CapturedEngine,
+  capturedApply,
+  capturedEngines,
+  capturedPlan,
+} from "../testing/captured-output.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
 
 function replayOutcome(

@@ -17,10 +17,10 @@ import { narrowPlan, type Plan } from "../../plan.ts";
 import type { Run } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
-import { findPlanConflicts } from "../plan/contradictions.ts";
 import { loadEngineInventory } from "../plan/engine-inventory.ts";
 import { type KnownConfiguration, lazyKnownConfiguration } from "../plan/known-configuration.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
+import { findPlanConflicts } from "../plan/plan-conflicts.ts";
 import {
   checkUnselectedRemovals,
   listUnselectedInstances,

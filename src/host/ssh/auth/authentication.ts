@@ -9,7 +9,7 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import type { HostError } from "../host-error.ts";
 import { LockedKeyError } from "../host-error.ts";
 import { type CachedAgent, canAgentProvideKey, createCachedAgent, isOneOfKeys } from "./agent-keys.ts";
-import { type AuthOffer, keyOffers, maxNotes, type OfferStage, passwordOffers } from "./offer.ts";
+import { type AuthOffer, keyOffers, maxNotes, type OfferStage, passwordOffers } from "./auth-offers.ts";
 import {
   findCertificateFiles,
   loadConfiguredKey,

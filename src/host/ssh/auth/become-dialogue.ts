@@ -7,7 +7,7 @@
 import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
-import type { Stream } from "../shell/marks.ts";
+import type { Stream } from "../shell/mark-reader.ts";
 import type { Environment } from "../shell/shell-lines.ts";
 
 /** The exchange with sudo, doas or su on one channel, up to the start of the become user's shell. */

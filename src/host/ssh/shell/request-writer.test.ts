@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
-import { walkFunctions } from "../../shell/walk/go.ts";
+import { walkFunctions } from "../../shell/walk/safe-walk.ts";
 import { createRequestPipeline } from "./request-pipeline.ts";
 import { createRequestWriter, type ShellRequest } from "./request-writer.ts";
 

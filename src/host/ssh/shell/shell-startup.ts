@@ -7,8 +7,8 @@ import { deferred, toTimerDelay } from "../concurrency.ts";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
-import type { ShellEvents, Stream } from "./marks.ts";
-import { createMarkReader } from "./marks.ts";
+import type { ShellEvents, Stream } from "./mark-reader.ts";
+import { createMarkReader } from "./mark-reader.ts";
 import { bootstrapLine, type Environment } from "./shell-lines.ts";
 import { shellStartError } from "./shell-start-errors.ts";
 

@@ -7,7 +7,7 @@ import { randomBytes } from "node:crypto";
 import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { Channel, ChannelEvents } from "../transport/transport.ts";
-import type { ShellEvents, Stream } from "./marks.ts";
+import type { ShellEvents, Stream } from "./mark-reader.ts";
 import type { Environment } from "./shell-lines.ts";
 import { isPlainUser, prologue } from "./shell-lines.ts";
 import { createShellStartup } from "./shell-startup.ts";

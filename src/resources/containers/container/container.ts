@@ -17,7 +17,7 @@ import { defineStep, getFileText, type Planned, type SettingReader } from "../..
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
 import { findImagesByName, readContainer, readSecretEnvironment } from "./observe.ts";
-import { applyContainer, checkPrerequisites, isOutdated, removeContainer } from "./operate.ts";
+import { applyContainer, checkPrerequisites, isOutdated, removeContainer } from "./operations.ts";
 import { planQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
 

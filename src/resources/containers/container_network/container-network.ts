@@ -20,7 +20,11 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { engineSettings } from "../container/engine.ts";
-import { defineRecreatableHooks, driverSettings, type InspectedValues } from "../container/recreatable.ts";
+import {
+  defineRecreatableHooks,
+  driverSettings,
+  type InspectedValues,
+} from "../container/recreatable-hooks.ts";
 
 const normalizeAddress = (text: string): string =>
   text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));

@@ -36,7 +36,7 @@ import {
   protectSystemDatabase,
   refuseOnProblems,
   reportUnlessDropped,
-} from "../shared/dropping.ts";
+} from "../shared/drop-hooks.ts";
 import {
   groupRowsByTag,
   mysql,

@@ -26,7 +26,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { executeSql } from "../shared/client.ts";
-import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/dropping.ts";
+import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/drop-hooks.ts";
 import {
   getAccountHost,
   mysql,

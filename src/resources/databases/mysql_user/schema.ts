@@ -3,7 +3,7 @@
  */
 
 import { bool, number, onRemoveKeepByDefault, string } from "../../framework/index.ts";
-import { droppableState } from "../shared/dropping.ts";
+import { droppableState } from "../shared/drop-hooks.ts";
 import { accountHost, mysqlLogin, mysqlNameValidator } from "../shared/mysql.ts";
 import { passwordSettings } from "../shared/password.ts";
 import { integerValidator, nameValidator, serverDefaultFlags } from "../shared/settings.ts";

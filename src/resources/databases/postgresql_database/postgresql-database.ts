@@ -35,7 +35,7 @@ import {
   protectSystemDatabase,
   refuseOnProblems,
   reportUnlessDropped,
-} from "../shared/dropping.ts";
+} from "../shared/drop-hooks.ts";
 import { subtractNames } from "../shared/privileges.ts";
 import {
   buildConnectCommand,

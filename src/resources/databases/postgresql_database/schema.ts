@@ -3,7 +3,7 @@
  */
 
 import { isSameSet, number, onRemoveKeepByDefault, string, stringList } from "../../framework/index.ts";
-import { droppableState } from "../shared/dropping.ts";
+import { droppableState } from "../shared/drop-hooks.ts";
 import { postgresqlLogin, validateIdentifier } from "../shared/psql.ts";
 import { integerValidator, serverDefaultFlags } from "../shared/settings.ts";
 

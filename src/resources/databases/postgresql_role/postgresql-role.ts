@@ -29,7 +29,7 @@ import {
   type Stored,
 } from "../../framework/index.ts";
 import { executeSql } from "../shared/client.ts";
-import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/dropping.ts";
+import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/drop-hooks.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
 import { subtractNames } from "../shared/privileges.ts";
 import {

@@ -12,7 +12,7 @@ import {
   stringList,
   stringMap,
 } from "../../framework/index.ts";
-import { droppableState } from "../shared/dropping.ts";
+import { droppableState } from "../shared/drop-hooks.ts";
 import { passwordSettings } from "../shared/password.ts";
 import { postgresqlLogin, validateIdentifier } from "../shared/psql.ts";
 import { integerValidator, serverDefaultFlags } from "../shared/settings.ts";

@@ -1,7 +1,7 @@
 /** @module Builds scripts that safely enter a managed directory, so that later commands can use relative names. */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 import enterLibrary from "./enter.sh";
 
 /**

@@ -5,8 +5,8 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
-import { walkFunctions } from "../../../host/shell/walk/go.ts";
-import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
+import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import visitLibrary from "./one-by-one.sh";
 import heldEntriesLibrary from "./one-by-one-held.sh";
 

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { linkQuery } from "../../files/link/facts.ts";
-import needsLibrary from "../needs/facts.sh";
-import { requirementsQuery } from "../needs/facts.ts";
+import needsLibrary from "../requirements/facts.sh";
+import { requirementsQuery } from "../requirements/facts.ts";
 import pathFactsLibrary from "./path-facts.sh";
 import { buildPathsScript } from "./path-facts.ts";
 

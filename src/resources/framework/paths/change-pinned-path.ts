@@ -3,7 +3,7 @@
  * concurrently.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
-import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import { enterEntryFunction, enterParentDirectory } from "../directories/enter.ts";
 
 /**

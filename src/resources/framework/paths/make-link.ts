@@ -2,8 +2,8 @@
 import { renameOver } from "../../../host/shell/rename-over.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
 import { temporaryName } from "../../../host/shell/temporary-files.ts";
-import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
-import { requireNoSquattedParent } from "../../../host/shell/walk/squatted-test.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
+import { requireNoSquattedParent } from "../../../host/shell/walk/squatting-check.ts";
 import type { ScriptOperation } from "../operation.ts";
 
 /** A link to create. */

@@ -9,8 +9,8 @@
 
 import { parseFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { lines, raw, type Script, script, tidy } from "../../../host/shell/script.ts";
-import { walkFunctions } from "../../../host/shell/walk/go.ts";
-import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
+import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import {
   type Query,

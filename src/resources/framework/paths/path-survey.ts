@@ -9,7 +9,7 @@
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { registerFragment } from "../../../host/shell/shared-fragments.ts";
-import { squattingCheckFunctions } from "../../../host/shell/walk/squatted-test.ts";
+import { squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import inspectPathLibrary from "./inspect-path.sh";
 import surveyLibrary from "./path-survey.sh";

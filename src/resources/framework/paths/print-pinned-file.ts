@@ -3,8 +3,8 @@
  * descriptor.
  */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
-import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 
 /**
  * Returns a script that prints a marker followed by the content of a file, and fails if the file is not safe to read.

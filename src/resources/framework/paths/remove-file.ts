@@ -1,6 +1,6 @@
 /** @module Removes a file safely, by using a relative name from inside its parent directory. */
 import { raw, type Script, script } from "../../../host/shell/script.ts";
-import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
 
 export interface RemoveFileOptions {
   /**

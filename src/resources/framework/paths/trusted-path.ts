@@ -4,7 +4,7 @@
  * also uses the files below a directory, use `trusted-tree.ts`.
  */
 import { type Script, script } from "../../../host/shell/script.ts";
-import { enterParent, exitOnRefusal } from "../../../host/shell/walk/go.ts";
+import { enterParent, exitOnRefusal } from "../../../host/shell/walk/safe-walk.ts";
 import { normalizeSlashes } from "./settings.ts";
 
 const runCheckInSubshell = (path: string, check: Script): Script => script`(

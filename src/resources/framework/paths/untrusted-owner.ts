@@ -6,7 +6,7 @@
  */
 
 import { type Script, script } from "../../../host/shell/script.ts";
-import { squattedReason, squattingCheckFunctions } from "../../../host/shell/walk/squatted-test.ts";
+import { squattedReason, squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
 import type { Refusal } from "../operation.ts";
 import type { Sections } from "../sections.ts";
 import type { PathFacts } from "./path-facts.ts";

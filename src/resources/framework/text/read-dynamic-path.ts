@@ -7,8 +7,8 @@
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
-import { walkFunctions } from "../../../host/shell/walk/go.ts";
-import { safetyCheckFunctions } from "../../../host/shell/walk/held.ts";
+import { walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 import { type ReadResult, ResponseError } from "../fact-query.ts";
 import { maxContentBytes } from "../paths/file-contents.ts";
 import { takePaths } from "../paths/path-facts.ts";

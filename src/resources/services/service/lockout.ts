@@ -4,7 +4,7 @@
 
 import { type Diagnostic, lockoutWarning, type PlanContext } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
-import type { ServiceState } from "./operate.ts";
+import type { ServiceState } from "./operations.ts";
 
 const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
 

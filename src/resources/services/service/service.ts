@@ -24,7 +24,7 @@ import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import { explainStoppedService, isDown } from "./last-run.ts";
 import { findSshLockout } from "./lockout.ts";
-import { changeService, checkService, detectServiceStart, stoppedState } from "./operate.ts";
+import { changeService, checkService, detectServiceStart, stoppedState } from "./operations.ts";
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
 
 /**

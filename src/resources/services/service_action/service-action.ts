@@ -31,7 +31,7 @@ import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";
 import { serviceName } from "../service/name.ts";
-import { describeMissingService } from "../service/operate.ts";
+import { describeMissingService } from "../service/operations.ts";
 
 type ActionSettings = typeof actionSettings;
 

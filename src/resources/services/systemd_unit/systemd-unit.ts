@@ -33,7 +33,7 @@ import {
 import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { findSshLockout } from "../service/lockout.ts";
-import { changeService, checkService, detectServiceStart } from "../service/operate.ts";
+import { changeService, checkService, detectServiceStart } from "../service/operations.ts";
 import { isTemplate, type UnitFacts, unitDirectory, unitFacts } from "./facts.ts";
 import {
   checkUnitFiles,

@@ -30,7 +30,7 @@ import {
 import { type PackageFacts, packageDetailsQuery, packageFacts } from "./facts.ts";
 import { getNameSetting, getPackageNames, isRemoval } from "./names.ts";
 import { listPackagesToInstall, observePackages } from "./observe.ts";
-import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operate.ts";
+import { changePackages, deletedSettings, deletePackages, refuseUnreadableHost } from "./operations.ts";
 import {
   describeExternalHolds,
   findExternalHolds,

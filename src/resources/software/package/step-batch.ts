@@ -2,7 +2,7 @@
 import type { BatchHooks, Config, Stored } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { getPackageNames, isRemoval } from "./names.ts";
-import { changePackages } from "./operate.ts";
+import { changePackages } from "./operations.ts";
 import type { PackageSettings } from "./schema.ts";
 
 export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {

@@ -44,7 +44,7 @@ import {
   needsFreshMount,
   plannedEntry,
   removeMount,
-} from "./operate.ts";
+} from "./operations.ts";
 import { areSameOptions, findMisspelledOptions, isBind, observeLiveOptions } from "./options.ts";
 import { type MountSettings, mountSettings } from "./schema.ts";
 

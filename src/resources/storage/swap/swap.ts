@@ -28,7 +28,7 @@ import { formatSize } from "../shared/block-devices.ts";
 import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type SwapFacts, swapFacts } from "./facts.ts";
-import { applySwap, isSwap, parseSwapOptions, removeSwap } from "./operate.ts";
+import { applySwap, isSwap, parseSwapOptions, removeSwap } from "./operations.ts";
 import { type SwapSettings, swapSettings } from "./schema.ts";
 
 export const swapKind = defineStorageStep(

@@ -29,7 +29,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { configPath, type SelinuxFacts, selinuxFacts } from "./facts.ts";
-import { configureSelinux, reachableMode, removeSelinux } from "./operate.ts";
+import { configureSelinux, reachableMode, removeSelinux } from "./operations.ts";
 import { type SelinuxSettings, selinuxSettings } from "./schema.ts";
 
 const isRule = ({ files, port }: { readonly files?: unknown; readonly port?: unknown }): boolean =>

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
 import type { Expression } from "../../lang/hcl/tree.ts";
-import { inferElementShape, inferShape } from "./shapes.ts";
+import { inferElementShape, inferShape } from "./infer-shape.ts";
 
 const parse = (text: string): Expression => {
   const { expression, diagnostics } = parseExpression(new SourceFile("x.tf", text));

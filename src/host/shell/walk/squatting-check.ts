@@ -3,7 +3,7 @@
  */
 
 import { raw, type Script, script } from "../script.ts";
-import squattedTestLibrary from "./squatted-test.sh";
+import squattedTestLibrary from "./squatting-check.sh";
 
 /** Defines `c3x_is_squatted PARENT OBJECT`. It must follow `walkFunctions`. */
 export const squattingCheckFunctions: Script = raw(squattedTestLibrary);

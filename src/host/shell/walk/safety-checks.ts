@@ -4,7 +4,7 @@
 
 import { raw, type Script } from "../script.ts";
 import { registerFragment } from "../shared-fragments.ts";
-import heldLibrary from "./held.sh";
+import heldLibrary from "./safety-checks.sh";
 
 /**
  * Defines `c3x_is_safe_to`, `c3x_with_open_file` and the other functions of `held.sh`. It must follow `walkFunctions`.

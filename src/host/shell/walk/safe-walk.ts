@@ -5,10 +5,10 @@ import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { lines, raw, type Script, script } from "../script.ts";
 import { registerFragment } from "../shared-fragments.ts";
 import ancestorsLibrary from "./ancestors.sh";
-import goLibrary from "./go.sh";
 import newDirectoryLibrary from "./new-directory.sh";
 import printErrorLibrary from "./print-error.sh";
-import { squattedParentCheck } from "./squatted-test.ts";
+import goLibrary from "./safe-walk.sh";
+import { squattedParentCheck } from "./squatting-check.ts";
 
 /**
  * Defines the functions of `go.sh`, `ancestors.sh`, `new-directory.sh` and `print-error.sh`, and {@link squattedParentCheck}.

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { createMarkReader } from "./marks.ts";
+import { createMarkReader } from "./mark-reader.ts";
 
 const token = "conn3x-0011aabb";
 

@@ -24,7 +24,7 @@ import type {
   Variable,
 } from "../model.ts";
 import { resourceName } from "../names.ts";
-import { findSkippedNames, hasGap } from "../source/gaps.ts";
+import { findSkippedNames, hasGap } from "../source/skipped-ranges.ts";
 import { getSourceType } from "../source/source-set.ts";
 import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/unsupported-blocks.ts";
 import { declareAnalyzer } from "./analyzer.ts";

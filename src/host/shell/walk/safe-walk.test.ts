@@ -15,7 +15,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { type Script, script } from "../script.ts";
-import { enterParent, walkFunctions } from "./go.ts";
+import { enterParent, walkFunctions } from "./safe-walk.ts";
 
 const enterDirectory = (path: string): Script =>
   script`c3x_cd ${removeExtraSlashes(path)} || c3x_refuse "$c3x_reason"`;
