@@ -53,7 +53,7 @@ export function parseAnalyzerSettings(
     exceptions = {},
     undecided = "warning",
     timeout = defaultTimeout,
-    ...own
+    ...ruleSettings
   } = Object.fromEntries(entries);
   const byRule = (field: FieldValidators[string]): FieldValidators =>
     Object.fromEntries(rules.map(({ id }) => [id, optional(field)]));
@@ -64,7 +64,7 @@ export function parseAnalyzerSettings(
     throw new AnalyzerError(
       'The "timeout" setting must be a number of seconds that is greater than 0 and at most 86400.',
     );
-  return { severity, exceptions, undecided, timeout, ruleSettings: own };
+  return { severity, exceptions, undecided, timeout, ruleSettings };
 }
 
 function settingToJson(name: string, value: Value): unknown {

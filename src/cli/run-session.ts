@@ -46,13 +46,13 @@ export interface PlanSettings {
 type PlanningOption = SessionOption | FlagSpec<"refresh">;
 
 /**
- * Creates a plan, reports its diagnostics, and calls `act` with the result. Returns 1 without calling `act` if planning
+ * Creates a plan, reports its diagnostics, and calls `callback` with the result. Returns 1 without calling `callback` if planning
  * fails.
  */
 export async function withPlan(
   context: Context<PlanningOption>,
   planning: PlanSettings,
-  act: (planned: PlannedRun) => Promise<ExitCode>,
+  callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const documentContext = {
     ...context,
@@ -62,7 +62,7 @@ export async function withPlan(
   return withDocument(documentContext, async (terminal, publish) => {
     const view = openView({ ...context, terminal }, publish);
     try {
-      return await planWithAnalyzers(context, planning, view, act);
+      return await planWithAnalyzers(context, planning, view, callback);
     } finally {
       view.close();
     }
@@ -74,22 +74,22 @@ async function planWithAnalyzers(
   context: Context<PlanningOption>,
   planning: PlanSettings,
   view: View,
-  act: (planned: PlannedRun) => Promise<ExitCode>,
+  callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { options, engine } = context;
   const read = await readConfiguration(options);
   view.report(read.diagnostics);
-  const run = (settings: PlanSettings, then: typeof act) =>
+  const run = (settings: PlanSettings, then: typeof callback) =>
     planWithSessions(context, toProject(options, read), settings, view, then);
   const analyzing = getActiveAnalyzerOptions(options, read.configuration, planning.mode);
-  if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, act);
+  if (analyzing === undefined) return hasErrors(read.diagnostics) ? 1 : run(planning, callback);
   const { withAnalyzers } = await import("./analysis/with-analyzers.ts");
   return withAnalyzers(
     analyzing,
     { ...read, urnOf: createUrnResolver(engine.workspace()) },
     view,
     (accepts, onPlanned) =>
-      run({ ...planning, onPlanned }, async (planned) => ((await accepts(planned)) ? act(planned) : 1)),
+      run({ ...planning, onPlanned }, async (planned) => ((await accepts(planned)) ? callback(planned) : 1)),
   );
 }
 
@@ -98,7 +98,7 @@ async function planWithSessions(
   project: Project,
   { saved, ...planning }: PlanSettings,
   view: View,
-  act: (planned: PlannedRun) => Promise<ExitCode>,
+  callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { configuration, variables } = project;
   const { terminal, report, events } = view;
@@ -124,14 +124,16 @@ async function planWithSessions(
       events,
     });
     const { interrupts } = connections;
-    return withRunCleanup(run, view, () => handlePlanResult(run, { configuration, view, interrupts }, act));
+    return withRunCleanup(run, view, () =>
+      handlePlanResult(run, { configuration, view, interrupts }, callback),
+    );
   });
 }
 
 async function handlePlanResult(
   run: Run,
   context: Pick<PlannedRun, "configuration" | "view" | "interrupts">,
-  act: (planned: PlannedRun) => Promise<ExitCode>,
+  callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   const { plan } = run;
   if (context.interrupts.signal.aborted) {
@@ -139,7 +141,7 @@ async function handlePlanResult(
     return 1;
   }
   context.view.report([...run.diagnostics, ...(plan?.diagnostics ?? [])]);
-  return plan === undefined ? 1 : act({ run, plan, ...context });
+  return plan === undefined ? 1 : callback({ run, plan, ...context });
 }
 
 /**
@@ -150,14 +152,14 @@ const isErrorUnrelatedToInterrupt = (diagnostic: Diagnostic): boolean =>
   diagnostic.severity === "error" && !isHostLevelDiagnostic(diagnostic);
 
 /**
- * Calls `act` and always closes the run afterwards. Returns 1 if closing fails, for example because the lock cannot be
+ * Calls `callback` and always closes the run afterwards. Returns 1 if closing fails, for example because the lock cannot be
  * released.
  */
-async function withRunCleanup(run: Run, view: View, act: () => Promise<ExitCode>): Promise<ExitCode> {
+async function withRunCleanup(run: Run, view: View, callback: () => Promise<ExitCode>): Promise<ExitCode> {
   let closeDiagnostics: readonly Diagnostic[] = [];
   let code: ExitCode;
   try {
-    code = await act();
+    code = await callback();
   } finally {
     closeDiagnostics = await run.close();
     view.report(closeDiagnostics);

@@ -24,16 +24,16 @@ export interface SessionsOptions {
   readonly pool?: SessionPoolOptions;
 }
 
-/** Creates a session pool and a provider, calls `act`, and closes both afterwards, even if `act` throws. */
+/** Creates a session pool and a provider, calls `callback`, and closes both afterwards, even if `callback` throws. */
 export async function withSessions<T>(
   { terminal, report, pool = {} }: SessionsOptions,
-  act: (open: Sessions) => Promise<T>,
+  callback: (open: Sessions) => Promise<T>,
 ): Promise<T> {
   const sessions = createSessionPool({ ...createWarningHandler(report), ...pool });
   const provider = createProvider({ sessions });
-  const hurry = new AbortController();
+  const forceStop = new AbortController();
   const interrupts = listenForInterrupts(terminal, async () => {
-    hurry.abort();
+    forceStop.abort();
     provider.stop();
     await sessions.close();
   });
@@ -44,7 +44,14 @@ export async function withSessions<T>(
   try {
     const { signal } = interrupts;
     const onDelegated = () => interrupts.enter("waiting");
-    return await act({ sessions, provider, interrupts, signal, hurry: hurry.signal, onDelegated });
+    return await callback({
+      sessions,
+      provider,
+      interrupts,
+      signal,
+      forceSignal: forceStop.signal,
+      onDelegated,
+    });
   } finally {
     interrupts.close();
     await provider.close();

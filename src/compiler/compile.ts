@@ -150,7 +150,7 @@ function mergeDeclarations(
     modules: indexByName(calls, (call) => call.name, "module", report),
     checks: [...indexByName(found.checks, (check) => check.name, "check", report).values()],
     analyzers: [...indexByName(found.analyzers, ({ name }) => name, "analyzer", report).values()],
-    foreign: found.foreign,
+    unsupportedBlocks: found.unsupportedBlocks,
   };
 }
 

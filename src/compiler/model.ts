@@ -19,7 +19,7 @@ export interface Configuration {
   readonly sources: readonly ParsedFile[];
   readonly circuits: readonly Circuit[];
   /**
-   * The compiled and hand-written `conn3x_*` resources, in source order. Resources of other providers are in `foreign`.
+   * The compiled and hand-written `conn3x_*` resources, in source order. Resources of other providers are in `unsupportedBlocks`.
    */
   readonly resources: readonly Resource[];
   readonly variables: ReadonlyMap<string, Variable>;
@@ -40,7 +40,7 @@ export interface Configuration {
   /** The login secrets that circuits add to the provider configuration, keyed by entry names such as `CIRCUIT/HOST`. */
   readonly circuitLogins?: Expression | undefined;
   /** The blocks that the embedded engine does not support, each with the reason. They require `-engine=tofu`. */
-  readonly foreign: readonly { readonly block: Block; readonly why: string }[];
+  readonly unsupportedBlocks: readonly { readonly block: Block; readonly reason: string }[];
   readonly diagnostics: readonly Diagnostic[];
   /** Whether a file could not be read or parsed, so that declarations may be missing from this model. */
   readonly incomplete: boolean;

@@ -46,7 +46,7 @@ export interface Context {
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
   /** Generates a new revision of 16 hexadecimal characters. */
-  readonly mintRevision: () => string;
+  readonly generateRevision: () => string;
   /** The current provider configuration, which `configure` replaces. */
   readonly configured: { now: ProviderSettings };
 }

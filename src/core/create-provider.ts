@@ -63,7 +63,7 @@ export const providerSchema = createProviderSchema(registeredKinds);
 export interface ProviderOptions {
   readonly sessions: SessionPool;
   /** The function that generates revisions. Only tests replace it. */
-  readonly mint?: () => string;
+  readonly createRevision?: () => string;
   /** The available kinds, keyed by resource type. Defaults to all registered kinds. */
   readonly kinds?: ReadonlyMap<string, Kind>;
   /** The changes that an earlier provider has planned in the same run. Empty by default. */
@@ -77,7 +77,7 @@ export interface ProviderOptions {
 /** Creates a provider that reaches hosts through the given session pool and masks secrets in its diagnostics. */
 export function createProvider({
   sessions,
-  mint = generateRevision,
+  createRevision = generateRevision,
   kinds = registeredKinds,
   plannedChanges = createPlannedChanges(),
   problems = [],
@@ -90,7 +90,7 @@ export function createProvider({
   const context: Context = {
     kinds,
     sessions,
-    mintRevision: mint,
+    generateRevision: createRevision,
     facts: isCheckoutUntrusted() ? restrictReads(createFactReader(names)) : createFactReader(names),
     names,
     machines: createMachineRegistry(),
@@ -187,7 +187,7 @@ export function createProvider({
       const finish = prepareApply(request);
       return finish(await applyResource(context, request));
     },
-    series: {
+    stepBatches: {
       familyOf(type, planned) {
         const kind = getKind(type);
         return kind.role === "step" ? kind.batch?.family(plainObject(planned)) : undefined;

@@ -172,7 +172,7 @@ export interface ApplyRequest {
    * The private data of the replaced instance, if a create takes over a host object that the replaced instance did not
    * delete. The new instance inherits the record of whether Conn3x created the object.
    */
-  readonly takesOver?: Uint8Array;
+  readonly inheritedPrivate?: Uint8Array;
   /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
   readonly adopts?: boolean;
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
@@ -292,7 +292,7 @@ export interface Provider {
   findExistingObject(request: ExistingObjectRequest): Promise<ExistingObject>;
   applyResource(request: ApplyRequest): Promise<ApplyResponse>;
   /** The calls for step batches. If they are absent, each instance is applied separately. */
-  readonly series?: StepBatchCalls;
+  readonly stepBatches?: StepBatchCalls;
   /**
    * Imports the existing object that an import ID identifies.
    * @param login the `ssh` block of the target instance, without marks, if it is known to the engine

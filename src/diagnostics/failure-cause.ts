@@ -11,7 +11,7 @@
 export type FailureCause = (typeof failureCauses)[number];
 
 const failureCauses = [
-  // Another user could redirect the path. `host/shell/walk/go.sh` has the rules.
+  // Another user could redirect the path. `host/shell/walk/safe-walk.sh` has the rules.
   "unsafe-path",
   // The effective user lacks search permission on a parent directory.
   "search-denied",

@@ -171,11 +171,11 @@ function validate({ configuration, variables: supplied }: ValidateRequest): read
   return [...found, ...[...blocks.values()].map(unsupportedBlockWarning)];
 }
 
-const unsupportedBlockWarning = ({ range, reason: why }: UnsupportedBlock): Diagnostic =>
+const unsupportedBlockWarning = ({ range, reason }: UnsupportedBlock): Diagnostic =>
   warningDiagnostic(
     "external-engine-required",
     "External engine required",
-    `${why} Use -engine=tofu or -engine=terraform, which also validate the contents of this block.`,
+    `${reason} Use -engine=tofu or -engine=terraform, which also validate the contents of this block.`,
     { range },
   );
 

@@ -92,7 +92,7 @@ export interface Connections {
   /** Aborted by the first interrupt. Running operations finish, and no new ones start. */
   readonly signal?: AbortSignal;
   /** Aborted by the second interrupt. Running operations are abandoned. */
-  readonly hurry?: AbortSignal;
+  readonly forceSignal?: AbortSignal;
   /** Called when the engine hands the rest of the command to another program, which then handles interrupts. */
   readonly onDelegated?: () => void;
 }

@@ -88,7 +88,7 @@ function listCircuitHosts(
       variables,
       functions,
       planTime,
-      passesForeign: names !== undefined,
+      ignoreUnsupportedBlocks: names !== undefined,
     },
     problems,
   );
@@ -195,7 +195,12 @@ const targetKey = (target: TargetHost): string =>
 /** Returns a function that finds a host's name by its address and port. Only logins that are known before planning count. */
 export function createHostNameLookup(options: HostsOptions): (endpoint: Endpoint) => string | undefined {
   // Blocks that only an external engine supports must not prevent the evaluation of the hosts.
-  const configuration = { ...options.configuration, foreign: [], backend: undefined, diagnostics: [] };
+  const configuration = {
+    ...options.configuration,
+    unsupportedBlocks: [],
+    backend: undefined,
+    diagnostics: [],
+  };
   const { hosts } = listCircuitHosts({ ...options, configuration });
   const names = new Map(hosts.toReversed().map(({ host, login }) => [endpointKey(login), host]));
   return (endpoint) => names.get(endpointKey(endpoint));

@@ -16,7 +16,7 @@ export function checkForDeadlock(
   decided: PlanningResult,
   problems: Problems,
 ): void {
-  if (decided.fleets.size === 0) return;
+  if (decided.hostSchedules.size === 0) return;
   const groups = buildTaskGroups({ ...decided, loaded });
   const { cycle } = sortTopologically(new Map(groups.map(({ name, after }) => [name, after])));
   if (cycle === undefined) return;
@@ -25,7 +25,7 @@ export function checkForDeadlock(
     errorDiagnostic(
       "host-dependency-cycle",
       "Dependency cycle between hosts",
-      `${[...decided.fleets.keys()].join(", ")} uses a rollout or order = "host", but a dependency outside the circuit requires one step to finish on all hosts before a later step starts. The cycle involves ${resources.join(", ")}. Remove that dependency, or remove the rollout or order setting.`,
+      `${[...decided.hostSchedules.keys()].join(", ")} uses a rollout or order = "host", but a dependency outside the circuit requires one step to finish on all hosts before a later step starts. The cycle involves ${resources.join(", ")}. Remove that dependency, or remove the rollout or order setting.`,
     ),
   );
 }

@@ -132,7 +132,7 @@ async function planUnderLock(
       events: options.events,
       onPlanned: options.onPlanned,
       ...start,
-      begun: store.begun.resources,
+      interruptedCreates: store.begun.resources,
       isUnsettled: (resource, key) => store.begun.isUpdating(resource, key),
       refresh: options.refresh,
       selection: createSelection(options, loaded, start.state, mode),

@@ -221,7 +221,15 @@ export function loadTolerantly(
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
   const loaded = loadForEvaluation(
-    { configuration, schema, variables, functions, planTime, unset: "unknown", passesForeign: true },
+    {
+      configuration,
+      schema,
+      variables,
+      functions,
+      planTime,
+      unset: "unknown",
+      ignoreUnsupportedBlocks: true,
+    },
     problems,
   );
   const { modules } = loaded;

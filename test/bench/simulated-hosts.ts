@@ -50,7 +50,7 @@ export function simulatedHosts(
       mutate: () => Promise.reject(new Error("Simulated hosts cannot run scripts.")),
       run: () => Promise.reject(new Error("Simulated hosts cannot run commands.")),
       access: noAccess,
-      leftRunning: async () => undefined,
+      findOrphanedCommand: async () => undefined,
       async put({ path, content: bytes, mode }) {
         if (!Buffer.isBuffer(bytes)) throw new Error("Simulated hosts do not support streamed content.");
         files.set(path, describe(bytes, mode));

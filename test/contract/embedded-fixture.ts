@@ -119,7 +119,7 @@ export async function createEmbeddedFixture(options: DemoHostOptions = {}): Prom
       }),
     async killAfter(circuit, address) {
       // Step batches are disabled, so that the run can be suspended after any instance.
-      const { series: _, ...provider } = createProvider({ sessions: createSessionPool() });
+      const { stepBatches: _, ...provider } = createProvider({ sessions: createSessionPool() });
       await new Promise<void>((resolve, reject) => {
         const suspendingProvider: Provider = {
           ...provider,

@@ -457,7 +457,7 @@ function createDisconnectingPool(pattern: RegExp): SessionPool {
     ...pool,
     session(login) {
       const session = pool.session(login);
-      const losing = (carry: Session["ask" | "act"]) => async (script: Script) => {
+      const losing = (carry: Session["query" | "mutate"]) => async (script: Script) => {
         if (lost) throw new HostError("lost", login.host, "the connection was lost", "", true);
         lost = pattern.test(script.text);
         return carry(script);

@@ -64,8 +64,13 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
     const rest = text.split("\n").map((line, index) => (unsatisfied.includes(index) ? "" : line));
     const rejected = new Set([...unsatisfied, ...(await rejectedBy(rest.join("\n")))]);
 
-    const { foreign } = compileFiles([new SourceFile("main.tofu", text)], { directory, kinds: new Map() });
-    const ours = foreign.map(({ block }) => constraints[text.slice(0, block.start).split("\n").length - 1]);
+    const { unsupportedBlocks } = compileFiles([new SourceFile("main.tofu", text)], {
+      directory,
+      kinds: new Map(),
+    });
+    const ours = unsupportedBlocks.map(
+      ({ block }) => constraints[text.slice(0, block.start).split("\n").length - 1],
+    );
     expect(ours).toEqual(constraints.filter((_, index) => rejected.has(index)));
   });
 

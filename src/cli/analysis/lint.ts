@@ -54,8 +54,8 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
   // The loop also visits the modules that are added to this set while it runs.
   const configurations = new Set([root]);
   const warnings: Diagnostic[] = [];
-  for (const { foreign, modules } of configurations) {
-    for (const { block } of foreign) {
+  for (const { unsupportedBlocks, modules } of configurations) {
+    for (const { block } of unsupportedBlocks) {
       const [type, name] = block.labels.map(({ value }) => value);
       if (block.type === "resource" && type?.startsWith("conn3x_"))
         warnings.push(warn(`Resource "${type}.${name}"`, block.header));

@@ -6,7 +6,7 @@ import type { Options } from "../command-line/option.ts";
 import type { InputOption, LoginOption } from "../command-line/shared-options.ts";
 import { canPromptHidden, promptHidden } from "./hidden-input.ts";
 
-export type PromptedSecrets = Pick<SessionPoolOptions, "ask" | "becomePassword">;
+export type PromptedSecrets = Pick<SessionPoolOptions, "promptForPassphrase" | "becomePassword">;
 
 /**
  * Prompts for the become password if `-ask-become-pass` is set, and enables passphrase prompts if a terminal is
@@ -15,12 +15,12 @@ export type PromptedSecrets = Pick<SessionPoolOptions, "ask" | "becomePassword">
  */
 export async function promptForSecrets(options: Options<LoginOption>): Promise<PromptedSecrets | Diagnostic> {
   const canPrompt = canPromptHidden() && options.declaring<InputOption>("input")?.flag("input") !== false;
-  const ask = canPrompt ? { ask: promptHidden } : {};
-  if (!options.flag("ask-become-pass")) return ask;
+  const prompt = canPrompt ? { promptForPassphrase: promptHidden } : {};
+  if (!options.flag("ask-become-pass")) return prompt;
   const becomePassword = canPrompt ? await promptHidden("Become password: ") : undefined;
   return becomePassword === undefined || becomePassword === ""
     ? missingPasswordError(canPrompt)
-    : { ...ask, becomePassword };
+    : { ...prompt, becomePassword };
 }
 
 export const isPromptError = (secrets: PromptedSecrets | Diagnostic): secrets is Diagnostic =>

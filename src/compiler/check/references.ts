@@ -23,7 +23,7 @@ import { isHostsLocalName } from "../names.ts";
 /** The parts of a configuration that can contain references or be referred to. */
 export type DeclaredObjects = Pick<
   Configuration,
-  "resources" | "variables" | "locals" | "outputs" | "modules" | "checks" | "analyzers" | "foreign"
+  "resources" | "variables" | "locals" | "outputs" | "modules" | "checks" | "analyzers" | "unsupportedBlocks"
 >;
 
 /**
@@ -152,11 +152,11 @@ const valueRoots: readonly string[] = ["var", "local"];
  * Returns the declared resource names keyed by type (`conn3x_file`, `data.aws_ami`), including resources that the
  * embedded engine does not support.
  */
-function groupResourceNames({ resources, foreign }: DeclaredObjects): ReadonlyMap<string, NameSet> {
+function groupResourceNames({ resources, unsupportedBlocks }: DeclaredObjects): ReadonlyMap<string, NameSet> {
   const names = new Map<string, Set<string>>();
   const add = (type: string, name: string) => names.set(type, (names.get(type) ?? new Set()).add(name));
   for (const resource of resources) add(typeAddress(resource), resource.name);
-  for (const { block } of foreign) {
+  for (const { block } of unsupportedBlocks) {
     const [type, name] = block.labels;
     if (type === undefined || name === undefined) continue;
     if (block.type === "resource") add(type.value, name.value);

@@ -53,7 +53,7 @@ export interface Declarations {
   readonly analyzers: AnalyzerBlock[];
   readonly backends: Backend[];
   readonly providers: Block[];
-  readonly foreign: { readonly block: Block; readonly why: string }[];
+  readonly unsupportedBlocks: { readonly block: Block; readonly reason: string }[];
   /** The declarations that were skipped because of errors, all of which have been reported. */
   readonly skipped: {
     readonly [Key in keyof SkippedDeclarations]: SkippedDeclarations[Key] extends ReadonlySet<infer Name>
@@ -86,7 +86,7 @@ export function declareAll(sources: readonly ParsedFile[], context: DeclarationC
     analyzers: [],
     backends: [],
     providers: [],
-    foreign: [],
+    unsupportedBlocks: [],
     skipped: { blocks: new Set(), members: new Set() },
   };
   for (const { body } of sources) {
@@ -120,7 +120,7 @@ function declare(block: Block, found: Declarations, context: DeclarationContext)
     return;
   }
   const unsupported = findUnsupported(block);
-  found.foreign.push(...unsupported);
+  found.unsupportedBlocks.push(...unsupported);
   if (unsupported.length > 0 && !alwaysReadBlockTypes.includes(block.type)) return;
   readerByBlockType[block.type]?.(block, found, context);
 }
@@ -183,7 +183,7 @@ function addCircuit(block: Block, found: Declarations, { kinds, modules, report 
   }
   found.circuits.push(circuit);
   recordSkippedMembers(circuit, found);
-  found.foreign.push(
+  found.unsupportedBlocks.push(
     ...[...circuit.moves, ...circuit.calls].flatMap((inner) => findUnsupported(inner.block)),
   );
 }
@@ -243,9 +243,9 @@ function checkProvider(block: Block, report: Report): void {
   checkSettings({ ...block.body, items }, providerBlock, { blockName: 'provider "conn3x"', block }, report);
 }
 
-function findUnsupported(block: Block): Declarations["foreign"] {
-  const why = explainUnsupportedBlock(block);
-  return why === undefined ? [] : [{ block, why }];
+function findUnsupported(block: Block): Declarations["unsupportedBlocks"] {
+  const reason = explainUnsupportedBlock(block);
+  return reason === undefined ? [] : [{ block, reason }];
 }
 
 /**

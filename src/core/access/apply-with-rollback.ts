@@ -36,7 +36,7 @@ export async function applyWithRollback(
     do: "script",
     script: beginUnconfirmedChange({ id, change, undo, seconds }),
     purpose,
-    own: false,
+    dedicatedChannel: false,
   });
   const refusal = await confirmOverNewLogin(session, id, otherPorts);
   if (refusal !== undefined) {

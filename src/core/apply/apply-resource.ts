@@ -65,7 +65,7 @@ async function applyAction(
     if (hasToRun) await runAction(context, kind, request, warnings);
     const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
     return {
-      state: assignRevision(object, context.mintRevision),
+      state: assignRevision(object, context.generateRevision),
       private: new Uint8Array(),
       diagnostics: warnings,
     };
@@ -82,15 +82,15 @@ async function runAction(
 ): Promise<void> {
   const { restarts: renewals, stopping } = context;
   const { planned, instance, sensitive = false, onWatching } = request;
-  const want = plainObject(planned);
+  const desired = plainObject(planned);
   const session = getSession(context, getSshBlock(planned));
   const host = getHostIdentity(session);
   assertWritesAllowed(context.writes.refusal(host));
-  const renewal = kind.renewal?.(want);
+  const renewal = kind.renewal?.(desired);
   const fresh = renewals.recentStart(host, renewal);
   const { run, watch } = renewals.isRedundant(host, renewal)
     ? { run: [], watch: [] }
-    : ((onWatching && kind.runInParts?.(want, fresh)) ?? { run: kind.run(want, fresh), watch: [] });
+    : ((onWatching && kind.runInParts?.(desired, fresh)) ?? { run: kind.run(desired, fresh), watch: [] });
   await waitForEarlierCommands(session, run, {
     instance,
     stopping,

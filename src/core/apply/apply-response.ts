@@ -31,11 +31,11 @@ export const deletedResponse = (request: ApplyRequest): ApplyResponse => ({
 
 /**
  * Returns the planned object with a new revision if its revision is unknown. A known revision is preserved (rule C5).
- * @param mint generates a new revision
+ * @param generateRevision generates a new revision
  */
-export function assignRevision(object: Value, mint: () => string): Value {
+export function assignRevision(object: Value, generateRevision: () => string): Value {
   return setPath(object, at("revision"), (revision) =>
-    isUnknown(revision) ? stringValue(mint()) : revision,
+    isUnknown(revision) ? stringValue(generateRevision()) : revision,
   );
 }
 

@@ -24,7 +24,7 @@ export async function applySkipped(
   const plain = plainObject(planned);
   const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
   return {
-    state: assignRevision(object, context.mintRevision),
+    state: assignRevision(object, context.generateRevision),
     private: new Uint8Array(),
     diagnostics: removed?.diagnostics ?? [],
   };

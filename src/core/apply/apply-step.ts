@@ -53,7 +53,7 @@ export async function applyStep(
 ): Promise<ApplyResponse> {
   try {
     const work = createStepApply(context, kind, request);
-    const applying = withApplyLock(context, work.session, kind, work.want, () => applyLocked(work));
+    const applying = withApplyLock(context, work.session, kind, work.desired, () => applyLocked(work));
     return await applying.catch((error: unknown) => buildStepFailure(work, error));
   } catch (error) {
     return failureResponse(request, toDiagnostic(error));
@@ -78,7 +78,7 @@ export function createStepApply(context: Context, kind: AnyStepKind, request: Ap
     context,
     session,
     kind,
-    want: desiredSettings(kind, request),
+    desired: desiredSettings(kind, request),
     request,
     progress,
     warnings: warnings,
@@ -102,7 +102,7 @@ interface InitialHostState {
 }
 
 async function applyLocked(work: StepApply): Promise<ApplyResponse> {
-  const { context, session, kind, want, request } = work;
+  const { context, session, kind, desired, request } = work;
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const moved = hasMoved(kind, request);
   const [found, machine] = await Promise.all([
@@ -117,7 +117,7 @@ async function applyLocked(work: StepApply): Promise<ApplyResponse> {
   const outcome = await settle(converge({ ...work, request: localRequest }, found));
   const started =
     outcome.status === "fulfilled"
-      ? kind.starts?.(want, found, outcome.value.facts, getStoredSettings(kind, localRequest))
+      ? kind.starts?.(desired, found, outcome.value.facts, getStoredSettings(kind, localRequest))
       : undefined;
   if (started !== undefined) context.restarts.recordStart(getHostIdentity(session), started, changes);
   return buildStepResponse(work, { found, machine, recreate }, outcome);
@@ -133,7 +133,7 @@ export async function buildStepResponse(
   before: InitialHostState,
   outcome: PromiseSettledResult<ConvergeResult>,
 ): Promise<ApplyResponse> {
-  const { context, session, kind, want, request, warnings } = work;
+  const { context, session, kind, desired, request, warnings } = work;
   try {
     const after = unwrapSettled(outcome);
     const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
@@ -142,12 +142,12 @@ export async function buildStepResponse(
     );
     const applied = plainObject(state);
     context.objects.recordWrite(getHostIdentity(session), kind, applied);
-    if (!isCreate(localRequest)) context.changedLocks.add(lockKey(context, session, kind, want));
+    if (!isCreate(localRequest)) context.changedLocks.add(lockKey(context, session, kind, desired));
     const ignored = isCreate(localRequest) ? new Set<string>() : getIgnoredSettings(kind, localRequest);
     const secrets = await hashAppliedSecrets(
       context.hashes,
       kind,
-      { want, facts: after.facts },
+      { desired, facts: after.facts },
       data,
       ignored,
     );
@@ -189,7 +189,7 @@ export async function buildStepFailure(
 
 /** Returns the planned private data, updated with the machine ID and the object's origin as read from the host. */
 function buildPrivateData(
-  { kind, request, want }: StepApply,
+  { kind, request, desired }: StepApply,
   before: InitialHostState | undefined,
 ): PrivateData {
   const planned = privateDataAfterApply(kind, request);
@@ -197,15 +197,16 @@ function buildPrivateData(
   const { found, machine, recreate = false } = before;
   const data = { ...(recreate ? noPrivateData : planned), ...(machine && { machine }) };
   if (!recreate && !isCreate(request)) return data;
-  const { takesOver } = request;
+  const { inheritedPrivate } = request;
   const { begun = false } = decodePlanned(request.plannedPrivate);
   const isCreatedByConn3x =
-    begun || (takesOver !== undefined && decodePrivate(kind.schema, takesOver).existedBefore === false);
+    begun ||
+    (inheritedPrivate !== undefined && decodePrivate(kind.schema, inheritedPrivate).existedBefore === false);
   const holderMade = (begun && planned.holderMade === true) || kind.createsContainer?.(found) === true;
   return {
     ...data,
     holderMade,
-    existedBefore: (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, want),
+    existedBefore: (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired),
   };
 }
 
@@ -229,7 +230,7 @@ export function reportBegin(work: StepApply, before: InitialHostState): void {
     return;
   }
   // If the update changes the ID, such as the port of a rule, the stored settings no longer identify the object.
-  const { id } = work.want;
+  const { id } = work.desired;
   if (typeof id !== "string" || id === plainObject(prior).id) return;
   const origin = { existedBefore, holderMade, ...(machine && { machine }) };
   onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
@@ -285,13 +286,13 @@ function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): Privat
  * Checks whether a read found the instance's object. An unreadable object counts as existing, so that it is not deleted
  * later.
  */
-const countsAsExisting = (kind: AnyStepKind, found: ReadResult<unknown>, want: PlainObject): boolean =>
-  found.state === "present" ? belongsToInstance(kind, found.facts, want) : found.state === "unreadable";
+const countsAsExisting = (kind: AnyStepKind, found: ReadResult<unknown>, desired: PlainObject): boolean =>
+  found.state === "present" ? belongsToInstance(kind, found.facts, desired) : found.state === "unreadable";
 
 /** Checks whether a failed create has left an object behind. Returns true if the host cannot be queried. */
 async function mayExistOnHost(work: StepApply): Promise<boolean> {
   try {
-    return countsAsExisting(work.kind, await readAfterApply(work, work.want), work.want);
+    return countsAsExisting(work.kind, await readAfterApply(work, work.desired), work.desired);
   } catch {
     return true;
   }
@@ -322,7 +323,7 @@ function fillUnknownValues(kind: AnyStepKind, planned: Value, { observed, outcom
 /** Returns the revision to store: the prior revision if the apply did not change the host, and otherwise a new one. */
 function nextRevision(context: Context, { prior }: ApplyRequest, { outcome }: ConvergeResult): string {
   const before = isNull(prior) || wasSkipped(getFields(prior)) ? null : plainObject(prior).revision;
-  return outcome?.changed === false && typeof before === "string" ? before : context.mintRevision();
+  return outcome?.changed === false && typeof before === "string" ? before : context.generateRevision();
 }
 
 /**
@@ -341,7 +342,7 @@ function partialCreateResponse(
   ]);
   const object = objectValue(Object.fromEntries(entries));
   return {
-    state: assignRevision(object, context.mintRevision),
+    state: assignRevision(object, context.generateRevision),
     private: encodePrivate(kind.schema, data),
     diagnostics,
   };

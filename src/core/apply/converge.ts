@@ -43,7 +43,7 @@ export interface StepApply {
   readonly context: Context;
   readonly session: Session;
   readonly kind: AnyStepKind;
-  readonly want: PlainObject;
+  readonly desired: PlainObject;
   readonly request: ApplyRequest;
   readonly progress: Progress & EarlierCommandOptions;
   /** The warnings that have been collected for the response. */
@@ -77,22 +77,26 @@ export const getStoredSettings = (kind: AnyStepKind, request: ApplyRequest): Pla
 export async function converge(work: StepApply, before: ReadResult<unknown>): Promise<ConvergeResult> {
   const first = await decideOperations(work, before);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
-  const { found, want, operations } = hasWaited
+  const { found, desired, operations } = hasWaited
     ? await decideOperations(work, await readBeforeApply(work))
     : first;
   if (operations.length === 0 && found.state === "present" && work.kind.program === undefined)
-    return unchangedResult(work, want, found.facts);
-  const { responses, after } = await performAndRead(work, want, operations);
-  return verifiedResult(work, want, responses, after);
+    return unchangedResult(work, desired, found.facts);
+  const { responses, after } = await performAndRead(work, desired, operations);
+  return verifiedResult(work, desired, responses, after);
 }
 
-export const readBeforeApply = ({ context, session, kind, want }: StepApply): Promise<ReadResult<unknown>> =>
-  context.facts.read(session, kind, want, "act");
+export const readBeforeApply = ({
+  context,
+  session,
+  kind,
+  desired,
+}: StepApply): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "act");
 
 export const readAfterApply = (
   { context, session, kind }: StepApply,
-  want: PlainObject,
-): Promise<ReadResult<unknown>> => context.facts.read(session, kind, want, "verify");
+  desired: PlainObject,
+): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "verify");
 
 /**
  * Returns the operations that the kind requires for the given facts, together with the desired settings that they are
@@ -109,9 +113,9 @@ export async function decideOperations(work: StepApply, found: ReadResult<unknow
     decodePlanned(request.plannedPrivate),
   );
   const changing = prior && (await determineUpdateChanges(context.hashes, kind, request));
-  const want = found.state === "present" ? preserveIgnoredSettings(work, found.facts) : work.want;
+  const desired = found.state === "present" ? preserveIgnoredSettings(work, found.facts) : work.desired;
   const operations = kind.operate(
-    want,
+    desired,
     stored ? withDeclaredMembers(work, stored, found) : found,
     prior,
     changing,
@@ -119,8 +123,8 @@ export async function decideOperations(work: StepApply, found: ReadResult<unknow
   );
   // A create without operations creates nothing, because the object is meant to be absent.
   if (request.adopts && isCreate(request) && operations.length > 0 && !isPartOfChangedFile(work))
-    assertAdoptable(kind, want, found);
-  return { found, want, operations };
+    assertAdoptable(kind, desired, found);
+  return { found, desired, operations };
 }
 
 /**
@@ -129,8 +133,8 @@ export async function decideOperations(work: StepApply, found: ReadResult<unknow
  * part, which could be an authorized key. `makesHolder` identifies the affected kinds, and the lock key represents the
  * file. The test also matches a few other kinds, such as `alternatives`.
  */
-function isPartOfChangedFile({ context, session, kind, want }: StepApply): boolean {
-  const key = kind.createsContainer && lockKey(context, session, kind, want);
+function isPartOfChangedFile({ context, session, kind, desired }: StepApply): boolean {
+  const key = kind.createsContainer && lockKey(context, session, kind, desired);
   return key !== undefined && context.changedLocks.has(key);
 }
 
@@ -140,15 +144,15 @@ function isPartOfChangedFile({ context, session, kind, want }: StepApply): boole
  */
 export function unchangedResult(
   { kind, request }: StepApply,
-  want: PlainObject,
+  desired: PlainObject,
   facts: unknown,
 ): ConvergeResult {
-  const observed = kind.observe(facts, want);
+  const observed = kind.observe(facts, desired);
   return {
     facts,
     observed,
     exact: exactNames(kind, facts, observed),
-    outcome: kind.outcome?.(want, [], getStoredSettings(kind, request)),
+    outcome: kind.outcome?.(desired, [], getStoredSettings(kind, request)),
     idle: kind.outcome !== undefined,
   };
 }
@@ -159,12 +163,12 @@ export function unchangedResult(
  */
 export const verifiedResult = (
   { kind, request, progress }: StepApply,
-  want: PlainObject,
+  desired: PlainObject,
   responses: readonly CommandResponse[],
   after: ReadResult<unknown>,
 ): ConvergeResult => ({
-  ...verifyObject(kind, want, after, progress.isQuiet ? hideValues : showValues),
-  outcome: kind.outcome?.(want, responses, getStoredSettings(kind, request)),
+  ...verifyObject(kind, desired, after, progress.isQuiet ? hideValues : showValues),
+  outcome: kind.outcome?.(desired, responses, getStoredSettings(kind, request)),
 });
 
 /**
@@ -180,11 +184,11 @@ const isReadOnly = (operation: Operation): boolean =>
  */
 async function performAndRead(
   work: StepApply,
-  want: PlainObject,
+  desired: PlainObject,
   operations: readonly Operation[],
 ): Promise<{ readonly responses: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
   const { context, session, kind, progress } = work;
-  const read = () => readAfterApply(work, want);
+  const read = () => readAfterApply(work, desired);
   if (operations.length === 0) return { responses: [], after: await read() };
   let early: Promise<ReadResult<unknown>> | undefined;
   beginWriting(context, session);
@@ -206,15 +210,18 @@ async function performAndRead(
  * Returns the desired settings of an existing object, adjusted so that externally managed settings keep their values on
  * the host.
  */
-function preserveIgnoredSettings({ kind, want, request }: StepApply, facts: unknown): PlainObject {
-  if (isCreate(request)) return want;
+function preserveIgnoredSettings({ kind, desired, request }: StepApply, facts: unknown): PlainObject {
+  if (isCreate(request)) return desired;
   const ignored = getIgnoredSettings(kind, request);
-  if (ignored.size === 0) return want;
-  const observed = kind.observe(facts, want);
+  if (ignored.size === 0) return desired;
+  const observed = kind.observe(facts, desired);
   const preserved = (name: string) => (kind.inheritsHostValue?.includes(name) ? observed[name]! : null);
-  const settings = Object.entries(want).map(([name, value]) => [
+  const settings = Object.entries(desired).map(([name, value]) => [
     name,
     ignored.has(name) ? preserved(name) : value,
   ]);
-  return { ...Object.fromEntries(settings), drift: { ...(want.drift as PlainObject), ignore: [...ignored] } };
+  return {
+    ...Object.fromEntries(settings),
+    drift: { ...(desired.drift as PlainObject), ignore: [...ignored] },
+  };
 }

@@ -18,7 +18,7 @@ function busySession(
     asked: queries,
     session: {
       ...scriptedSession(),
-      async leftRunning(requests) {
+      async findOrphanedCommand(requests) {
         queries.push([...requests]);
         return left-- > 0 ? runner : undefined;
       },
@@ -29,7 +29,7 @@ const restart: Operation = {
   do: "script",
   script: script`systemctl restart web`,
   purpose: "restart the service web",
-  own: true,
+  dedicatedChannel: true,
   work: "service web",
 };
 const runWait = async (
@@ -54,7 +54,7 @@ describe("waitForEarlierCommands", () => {
     expect(hasWaited).toBe(true);
     expect(queries).toHaveLength(4);
     expect(queries[0]).toEqual([
-      { script: "systemctl restart web", ours: true, work: [], sharedWork: ["service web"] },
+      { script: "systemctl restart web", isBuiltIn: true, work: [], sharedWork: ["service web"] },
     ]);
     expect(notes).toMatchObject([
       { severity: "warning", detail: expect.stringContaining("(restart the service web)") },
@@ -70,7 +70,7 @@ describe("waitForEarlierCommands", () => {
   test("does not query the host for operations that are not tracked", async () => {
     const { session, asked: queries } = busySession(9);
     const reboot: Operation = { ...restart, endsConnection: true };
-    const short: Operation = { ...restart, own: false };
+    const short: Operation = { ...restart, dedicatedChannel: false };
     expect(await runWait(session, [short, reboot])).toEqual({ isLate: false, notes: [] });
     expect(queries).toEqual([]);
   });

@@ -44,7 +44,7 @@ export async function waitForEarlierCommands(
     return request?.work !== undefined ? [{ request, purpose: getPurpose(operation) }] : [];
   });
   const requests = tracked.map(({ request }) => request);
-  const owner = requests.length === 0 ? undefined : await session.leftRunning(requests);
+  const owner = requests.length === 0 ? undefined : await session.findOrphanedCommand(requests);
   if (owner === undefined) return false;
   const purposes = tracked.map(({ purpose }) => purpose).join(", ");
   const limit = maxWaitSeconds(session, requests);
@@ -55,7 +55,7 @@ export async function waitForEarlierCommands(
       throw new Failure(stillRunningError(session, owner, purposes, seconds));
     await pause(wait, stopping);
     if (stopping.aborted) throw new Failure(interruptedError(session, owner, purposes));
-    if ((await session.leftRunning(requests)) === undefined) break;
+    if ((await session.findOrphanedCommand(requests)) === undefined) break;
   }
   note(waitedWarning(session, owner, purposes, (performance.now() - began) / 1000));
   return true;

@@ -15,7 +15,7 @@ const operation = (more: Partial<ScriptOperation> = {}): ScriptOperation => ({
   do: "script",
   script: script`mkdir /srv`,
   purpose: "make the directory /srv",
-  own: false,
+  dedicatedChannel: false,
   ...more,
 });
 const command = (more: Partial<CommandOperation> = {}): CommandOperation => ({
@@ -40,7 +40,7 @@ describe("performOperations", () => {
     const progress = { done: 0 };
     const answers = await performOperations(
       session,
-      [operation(), operation({ own: true }), command()],
+      [operation(), operation({ dedicatedChannel: true }), command()],
       progress,
     );
     expect(session.log).toEqual(["act mkdir /srv", "run mkdir /srv", "run app migrate"]);
@@ -52,9 +52,14 @@ describe("performOperations", () => {
     const session = scriptedSession();
     const queued: string[][] = [];
     const note = () => queued.push([...session.log]);
-    await performOperations(session, [operation({ own: true }), operation(), operation()], { done: 0 }, note);
+    await performOperations(
+      session,
+      [operation({ dedicatedChannel: true }), operation(), operation()],
+      { done: 0 },
+      note,
+    );
     expect(queued).toEqual([["run mkdir /srv", "act mkdir /srv", "act mkdir /srv"]]);
-    await performOperations(session, [operation(), operation({ own: true })], { done: 0 }, note);
+    await performOperations(session, [operation(), operation({ dedicatedChannel: true })], { done: 0 }, note);
     await performOperations(session, [operation(), command()], { done: 0 }, note);
     expect(queued).toHaveLength(1);
   });
@@ -163,7 +168,7 @@ describe("performOperations", () => {
       const error = new HostError(code, "web1", "gone", "", begun);
       const work = performOperations(
         scriptedSession([error]),
-        [operation({ own: true, endsConnection: true })],
+        [operation({ dedicatedChannel: true, endsConnection: true })],
         {
           done: 0,
         },

@@ -265,7 +265,8 @@ function formatStreams(stdout: string, stderr: string): readonly string[] {
 
 /** Returns the request that runs an operation on a separate channel, or undefined if the operation does not use one. */
 export function toRunRequest(operation: Operation, instance?: string): RunRequest | undefined {
-  if (operation.do !== "command" && !(operation.do === "script" && operation.own)) return undefined;
+  if (operation.do !== "command" && !(operation.do === "script" && operation.dedicatedChannel))
+    return undefined;
   const { timeout, work } = operation;
   const limit = timeout === undefined ? {} : { timeout };
   if (operation.do === "command") {
@@ -278,10 +279,10 @@ export function toRunRequest(operation: Operation, instance?: string): RunReques
   }
   const script = operation.script.text;
   // A reboot terminates all earlier commands, so it does not need to be tracked.
-  if (operation.endsConnection) return { script, ours: true, ...limit };
+  if (operation.endsConnection) return { script, isBuiltIn: true, ...limit };
   return {
     script,
-    ours: true,
+    isBuiltIn: true,
     ...limit,
     work: work === undefined ? [script] : [],
     ...sharedWorkOption(work),

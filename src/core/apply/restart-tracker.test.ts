@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { createRestartTracker, type RestartTracker } from "./restart-tracker.ts";
 
-const restart = { what: "service web", isRestart: true };
-const reload = { what: "service web", isRestart: false };
+const restart = { serviceKey: "service web", isRestart: true };
+const reload = { serviceKey: "service web", isRestart: false };
 const done = async () => {};
 
 test("treats a reload as redundant after a restart of the same service on the same host", async () => {
@@ -11,7 +11,7 @@ test("treats a reload as redundant after a restart of the same service on the sa
   await renewals.track("a", restart, done);
   expect(renewals.isRedundant("a", reload)).toBe(true);
   expect(renewals.isRedundant("b", reload)).toBe(false);
-  expect(renewals.isRedundant("a", { ...reload, what: "service other" })).toBe(false);
+  expect(renewals.isRedundant("a", { ...reload, serviceKey: "service other" })).toBe(false);
   expect(renewals.isRedundant("a", restart)).toBe(false);
   expect(renewals.isRedundant("a", undefined)).toBe(false);
 });
@@ -19,8 +19,8 @@ test("treats a reload as redundant after a restart of the same service on the sa
 test("keeps a reload redundant when other services are restarted or reloaded", async () => {
   const renewals = createRestartTracker();
   await renewals.track("a", restart, done);
-  await renewals.track("a", { what: "service other", isRestart: true }, done);
-  await renewals.track("a", { what: "service third", isRestart: false }, done);
+  await renewals.track("a", { serviceKey: "service other", isRestart: true }, done);
+  await renewals.track("a", { serviceKey: "service third", isRestart: false }, done);
   expect(renewals.isRedundant("a", reload)).toBe(true);
 });
 
@@ -43,12 +43,12 @@ test.each([
   const ends = new Map<string, () => void>();
   const running: Promise<void>[] = [];
   for (const moment of order.split(" ")) {
-    const [what, when] = moment.split("-") as [string, string];
+    const [task, when] = moment.split("-") as [string, string];
     if (when === "begins") {
-      const work = () => new Promise<void>((resolve) => ends.set(what, resolve));
-      running.push(renewals.track("a", what === "restart" ? restart : undefined, work));
+      const work = () => new Promise<void>((resolve) => ends.set(task, resolve));
+      running.push(renewals.track("a", task === "restart" ? restart : undefined, work));
     } else {
-      ends.get(what)!();
+      ends.get(task)!();
       await new Promise((resolve) => setImmediate(resolve));
     }
   }
@@ -65,7 +65,7 @@ test("treats a reload as redundant if all other changes ended before the restart
 });
 
 describe("a service that a step has started", () => {
-  const web = { what: "service web", isComplete: true };
+  const web = { serviceKey: "service web", isComplete: true };
   /** Simulates a step that finds the service stopped and starts it. */
   async function start(renewals: RestartTracker, meanwhile: () => Promise<void> = done) {
     const before = renewals.changeCount("a");
@@ -81,9 +81,9 @@ describe("a service that a step has started", () => {
     expect(renewals.recentStart("a", restart)).toBe(web);
     expect(renewals.recentStart("a", reload)).toBe(web);
     expect(renewals.recentStart("b", restart)).toBeUndefined();
-    expect(renewals.recentStart("a", { ...restart, what: "service other" })).toBeUndefined();
+    expect(renewals.recentStart("a", { ...restart, serviceKey: "service other" })).toBeUndefined();
     expect(renewals.recentStart("a", undefined)).toBeUndefined();
-    await renewals.track("a", { what: "service other", isRestart: true }, done);
+    await renewals.track("a", { serviceKey: "service other", isRestart: true }, done);
     expect(renewals.recentStart("a", restart)).toBe(web);
     await renewals.track("b", undefined, done);
     expect(renewals.recentStart("a", restart)).toBe(web);

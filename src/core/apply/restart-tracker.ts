@@ -60,22 +60,22 @@ export function createRestartTracker(): RestartTracker {
       }
       const before = host.changes;
       const result = await work();
-      if (renewal.isRestart) host.renewed.set(renewal.what, before);
+      if (renewal.isRestart) host.renewed.set(renewal.serviceKey, before);
       return result;
     },
     isRedundant(name, renewal) {
       if (renewal === undefined || renewal.isRestart) return false;
       const { renewed, changes } = getHost(name);
-      return renewed.get(renewal.what) === changes;
+      return renewed.get(renewal.serviceKey) === changes;
     },
     changeCount: (name) => getHost(name).changes,
     recordStart(name, start, before) {
       const { changes, started } = getHost(name);
-      if (changes === before + changesPerStep) started.set(start.what, { start, changes });
+      if (changes === before + changesPerStep) started.set(start.serviceKey, { start, changes });
     },
     recentStart(name, renewal) {
       const { changes, started } = getHost(name);
-      const last = renewal && started.get(renewal.what);
+      const last = renewal && started.get(renewal.serviceKey);
       return last?.changes === changes ? last.start : undefined;
     },
   };

@@ -17,43 +17,48 @@ import { type AnyStepKind, belongsToInstance, exactNames } from "../read/step-fa
  * @returns the facts, the observed settings and their exact names on the host
  * @throws Failure if the object is unreadable, missing or not in the desired state
  */
-export function verifyObject(kind: AnyStepKind, want: PlainObject, after: ReadResult<unknown>, show: Show) {
-  const mismatch = mismatchFailureFactory(kind, want, after, show);
+export function verifyObject(
+  kind: AnyStepKind,
+  desired: PlainObject,
+  after: ReadResult<unknown>,
+  show: Show,
+) {
+  const mismatch = mismatchFailureFactory(kind, desired, after, show);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
-  if (after.state === "absent" || !belongsToInstance(kind, after.facts, want))
+  if (after.state === "absent" || !belongsToInstance(kind, after.facts, desired))
     throw mismatch("the expected result was not found on the host");
   const { facts } = after;
-  const observed = kind.observe(facts, want);
+  const observed = kind.observe(facts, desired);
   const wrong = attributeEntries(kind.schema).find(
     ([name, attribute]) =>
-      attribute.observed && want[name] !== null && !isDeepStrictEqual(want[name], observed[name]),
+      attribute.observed && desired[name] !== null && !isDeepStrictEqual(desired[name], observed[name]),
   );
   if (wrong !== undefined) {
     const [name] = wrong;
     const differences = describeDifferences(
       kind.differences,
       name,
-      { expected: want, found: observed },
+      { expected: desired, found: observed },
       { facts },
     );
     if (differences !== undefined)
       throw mismatch(`the object still differed from the configuration${listDifferences(differences, show)}`);
     const setting = quoted(displayName(kind.schema, name));
     const withoutValues = `${setting} does not have the expected value`;
-    const withValues = `${setting} is ${formatValue(observed[name])} instead of ${formatValue(want[name])}`;
+    const withValues = `${setting} is ${formatValue(observed[name])} instead of ${formatValue(desired[name])}`;
     // A hash or flag that represents another setting must not be shown as the value of that setting.
     const isStandIn = setting !== quoted(name) && name !== "rendered";
-    const isHidden = isStandIn || isSensitive(kind.schema, want, name);
+    const isHidden = isStandIn || isSensitive(kind.schema, desired, name);
     throw mismatch((isHidden ? "" : show(withValues)) || withoutValues, withoutValues);
   }
   return { facts, observed, exact: exactNames(kind, facts, observed) };
 }
 
 /** Returns whether an attribute is sensitive, or is derived from a sensitive setting that is set. */
-function isSensitive({ attributes }: ResourceSchema, want: PlainObject, name: string): boolean {
+function isSensitive({ attributes }: ResourceSchema, desired: PlainObject, name: string): boolean {
   const { follows = [], reveals = [] } = attributes[name]!;
   return [name, ...follows, ...reveals].some(
-    (one) => attributes[one]?.sensitive === true && want[one] !== null,
+    (one) => attributes[one]?.sensitive === true && desired[one] !== null,
   );
 }
 
@@ -77,14 +82,14 @@ export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: Read
 }
 
 const mismatchFailureFactory =
-  (kind: AnyStepKind, want: PlainObject, after: ReadResult<unknown>, show: Show) =>
+  (kind: AnyStepKind, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
   (problem: string, withoutValues = problem): Failure => {
     // The reason for a failed read is already the best known cause.
     const fallback =
       after.state === "unreadable" ? "" : "Another process may be changing it. Run plan again to check.";
-    const cause = kind.explainMismatch?.(want, after, show) ?? fallback;
+    const cause = kind.explainMismatch?.(desired, after, show) ?? fallback;
     const describe = (text: string) =>
-      `${kind.id.of(want)}: all operations succeeded, but afterwards ${text}. ${cause}`.trimEnd();
+      `${kind.id.of(desired)}: all operations succeeded, but afterwards ${text}. ${cause}`.trimEnd();
     const error = {
       ...errorDiagnostic("verification-failed", "Failed to verify the change", describe(problem)),
       ...(withoutValues !== problem && { withoutValues: describe(withoutValues) }),

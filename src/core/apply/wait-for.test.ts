@@ -77,13 +77,9 @@ describe("waitFor", () => {
   });
 
   test("reports the exit status and both output streams of a user's command", async () => {
-    const question = { type: "command", script: "x" } as const;
+    const probe = { type: "command", script: "x" } as const;
     const timeoutDetail = async (response: { status: number; stdout?: string; stderr?: string }) => {
-      const work = waitFor(
-        scriptedSession([response]),
-        operation({ probe: question, timeout: 0 }),
-        fakeWaitOptions(),
-      );
+      const work = waitFor(scriptedSession([response]), operation({ probe, timeout: 0 }), fakeWaitOptions());
       return ((await work.catch((error: unknown) => error)) as Failure).diagnostic.detail;
     };
     expect(await timeoutDetail({ status: 3, stdout: "a\nb\n", stderr: "c\n" })).toBe(
@@ -100,7 +96,7 @@ describe("waitFor", () => {
   });
 
   test("cuts a long interval or a hanging query short when the run is interrupted", async () => {
-    const hanging = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
+    const hanging = { ...scriptedSession(), query: () => new Promise<never>(() => undefined) };
     for (const session of [scriptedSession([failing]), hanging]) {
       const stop = new AbortController();
       const work = waitFor(session, operation({ interval: 600, timeout: 1200 }), { stopping: stop.signal });
@@ -122,7 +118,7 @@ describe("waitFor", () => {
   });
 
   test.each([true, false])("abandons a hanging query at the deadline (reconnect: %s)", async (reconnect) => {
-    const session = { ...scriptedSession(), ask: () => new Promise<never>(() => undefined) };
+    const session = { ...scriptedSession(), query: () => new Promise<never>(() => undefined) };
     const work = waitFor(session, operation({ timeout: 1, reconnect }), fakeWaitOptions());
     const failure = await work.catch((error: unknown) => error);
     expect((failure as Failure).diagnostic.detail).toContain("no response within 1 s");
@@ -135,9 +131,9 @@ describe("waitFor", () => {
       timeouts.push(request.timeout);
       return session.run(request);
     };
-    const question = { type: "command", script: "app ready" } as const;
-    await waitFor({ ...session, run }, operation({ probe: question, timeout: 7 }), fakeWaitOptions());
-    await waitFor({ ...session, run }, operation({ probe: { ...question, timeout: 2 } }), fakeWaitOptions());
+    const probe = { type: "command", script: "app ready" } as const;
+    await waitFor({ ...session, run }, operation({ probe, timeout: 7 }), fakeWaitOptions());
+    await waitFor({ ...session, run }, operation({ probe: { ...probe, timeout: 2 } }), fakeWaitOptions());
     expect(timeouts).toEqual([7, 7, 2]);
   });
 

@@ -59,7 +59,7 @@ export async function waitFor(
  */
 async function pollOnce(
   session: Session,
-  { probe: question, purpose, reconnect = false }: WaitOperation,
+  { probe, purpose, reconnect = false }: WaitOperation,
   deadline: number,
   isQuiet: boolean,
   stopping: AbortSignal | undefined,
@@ -69,7 +69,7 @@ async function pollOnce(
   const limit = reconnect ? Math.min(left, maxResponseSeconds) : left;
   try {
     const written = logOptions(isQuiet, `wait for ${purpose}`);
-    const response = queryHost(session, withTimeout(question, limit), { written, stopping });
+    const response = queryHost(session, withTimeout(probe, limit), { written, stopping });
     return await withinSeconds(limit, session, response, stopping);
   } catch (error) {
     if (error instanceof HostError && (reconnect ? isTransient(error) : error.code === "timeout"))
@@ -79,9 +79,9 @@ async function pollOnce(
 }
 
 /** Limits the timeout of a query, so that the host terminates a user's command when the wait ends. */
-function withTimeout(question: Probe, seconds: number): Probe {
-  if (question.type === "script") return question;
-  return { ...question, timeout: Math.min(question.timeout ?? seconds, seconds) };
+function withTimeout(probe: Probe, seconds: number): Probe {
+  if (probe.type === "script") return probe;
+  return { ...probe, timeout: Math.min(probe.timeout ?? seconds, seconds) };
 }
 
 /** Returns the response, or a timeout error if the time limit expires or the run is interrupted first. */
@@ -153,10 +153,10 @@ function describeLastResult(last: CommandResponse | HostError | undefined, isCom
 
 function timeoutError(
   { login }: Session,
-  { purpose, timeout, advice, probe: question }: WaitOperation,
+  { purpose, timeout, advice, probe }: WaitOperation,
   last: CommandResponse | HostError | undefined,
 ) {
-  const reported = describeLastResult(last, question.type === "command");
+  const reported = describeLastResult(last, probe.type === "command");
   return errorDiagnostic(
     "wait-timeout",
     "Timed out waiting for a condition",

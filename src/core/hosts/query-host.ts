@@ -44,7 +44,7 @@ export function queryHost(
   if (query.type === "slow")
     return session.run({
       script: query.script.text,
-      ours: true,
+      isBuiltIn: true,
       reads,
       ...limit,
       ...(written && { written }),

@@ -14,7 +14,7 @@ export async function queryUrl(
   stopping?: AbortSignal,
 ): Promise<CommandResponse> {
   const deadline = AbortSignal.timeout(Math.min(timeout, maxResponseSeconds) * 1000);
-  const { status, description: answered } = await fetchStatus(
+  const { status, description } = await fetchStatus(
     url,
     stopping ? AbortSignal.any([deadline, stopping]) : deadline,
   );
@@ -22,7 +22,7 @@ export async function queryUrl(
   return {
     status: hasListedStatus === wanted ? 0 : 1,
     stdout: Buffer.alloc(0),
-    stderr: Buffer.from(hasListedStatus === wanted ? "" : answered),
+    stderr: Buffer.from(hasListedStatus === wanted ? "" : description),
   };
 }
 

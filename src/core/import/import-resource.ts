@@ -84,7 +84,7 @@ async function importOne(
     );
   const observed = kind.observe(found.facts, object);
   const secrets = await hashImportedSecrets(context.hashes, kind, observed, found.facts);
-  const state = { ...observed, id: kind.id.of(observed), revision: context.mintRevision() };
+  const state = { ...observed, id: kind.id.of(observed), revision: context.generateRevision() };
   return {
     type,
     state: withSsh(fromPlain(state, schemaType(schema)), ssh),

@@ -141,7 +141,7 @@ export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): vo
  */
 export function recordAppliedMembers(
   scope: MemberScope,
-  { prior, plannedPrivate, takesOver }: ApplyRequest,
+  { prior, plannedPrivate, inheritedPrivate }: ApplyRequest,
   { before, state }: { readonly before: ReadResult<unknown>; readonly state: Value },
   data: PrivateData,
 ): PrivateData {
@@ -151,7 +151,7 @@ export function recordAppliedMembers(
   registry.declare(ownerName(prior, members), []);
   registry.declare(String(object.revision), members);
   const former = declaredMembers(kind, prior);
-  const inherited = isNull(prior) ? takesOver && decodePrivate(kind.schema, takesOver) : data;
+  const inherited = isNull(prior) ? inheritedPrivate && decodePrivate(kind.schema, inheritedPrivate) : data;
   const recorded = inherited === undefined ? [] : addedMembers(isNull(prior) ? members : former, inherited);
   const existing = before.state === "present" ? kind.members.existing(before.facts, object) : [];
   // An existing member may come from an interrupted create, or from a later instance that this process has not seen yet.

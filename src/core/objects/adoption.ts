@@ -37,19 +37,19 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
  *
  * @throws Failure if the object is missing
  */
-export function assertAdoptable(kind: AnyStepKind, want: PlainObject, found: ReadResult<unknown>): void {
+export function assertAdoptable(kind: AnyStepKind, desired: PlainObject, found: ReadResult<unknown>): void {
   // The kind itself reports an object that cannot be read.
   if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
   const exists =
     found.state === "present" &&
-    belongsToInstance(kind, found.facts, want) &&
+    belongsToInstance(kind, found.facts, desired) &&
     (kind.isPresent?.(found.facts) ?? true);
   if (exists) return;
   throw new Failure(
     errorDiagnostic(
       "adoption-object-not-found",
       "Missing object to adopt",
-      `The plan adopts the existing ${kind.name} ${kind.id.of(want)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
+      `The plan adopts the existing ${kind.name} ${kind.id.of(desired)}, but it no longer exists on the host. It was removed after the plan was created, possibly by an earlier step of this run. Conn3x did not create a new one. Restore it if you need its contents, then run plan and apply again. If it is still missing, the new plan will create it.`,
     ),
   );
 }

@@ -23,7 +23,7 @@ export function findAttributeConflicts(claims: readonly PathClaim[]): readonly D
   return adjusters.flatMap((adjuster) =>
     (creators.get(pathOnHost(adjuster)) ?? []).flatMap((creator) => {
       const name = adjuster.adjusts?.find((one) =>
-        hasConflictingValues(adjuster.holder, creator.holder, one),
+        hasConflictingValues(adjuster.instance, creator.instance, one),
       );
       return name === undefined ? [] : [attributeConflictError(creator, adjuster, name)];
     }),
@@ -35,7 +35,7 @@ function attributeConflictError(creator: PathClaim, adjuster: PathClaim, name: s
   return errorDiagnostic(
     "conflicting-path-attributes",
     "Conflicting path attributes",
-    `On ${formatEndpoint(adjuster.endpoint)}, ${describeInstance(creator.holder)} and ${describeInstance(adjuster.holder)} set different values for the ${name} of ${path}, so they would revert each other's change in every run. Set the ${name} in only one of them.`,
-    { ...diagnosticLocation(adjuster.holder), attribute: at(name) },
+    `On ${formatEndpoint(adjuster.endpoint)}, ${describeInstance(creator.instance)} and ${describeInstance(adjuster.instance)} set different values for the ${name} of ${path}, so they would revert each other's change in every run. Set the ${name} in only one of them.`,
+    { ...diagnosticLocation(adjuster.instance), attribute: at(name) },
   );
 }

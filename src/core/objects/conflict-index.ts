@@ -22,11 +22,11 @@ export interface ConflictIndex {
    * @param config the instance's configuration. An instance may be planned repeatedly, so an equal configuration counts
    *   as the same instance.
    */
-  add(holder: PlannedInstance, config: Value): readonly Diagnostic[];
+  add(instance: PlannedInstance, config: Value): readonly Diagnostic[];
 }
 
 interface IndexEntry {
-  readonly holder: PlannedInstance;
+  readonly instance: PlannedInstance;
   /** A key that is equal for equal configurations. */
   readonly config: string;
 }
@@ -35,32 +35,32 @@ export function createConflictIndex(): ConflictIndex {
   const entries = new Map<string, Set<IndexEntry>>();
   const compact = createObjectCompactor();
   return {
-    add(holder, config) {
+    add(instance, config) {
       const key = valueKey(config);
-      const { known, lookupKeys: sought } = indexKeys(holder);
-      const related = [...new Set(sought.flatMap((one) => [...(entries.get(one) ?? [])]))];
+      const { known, lookupKeys } = indexKeys(instance);
+      const related = [...new Set(lookupKeys.flatMap((one) => [...(entries.get(one) ?? [])]))];
       const others = related.filter((other) => other.config !== key);
       if (others.length === related.length) {
-        const one = { holder: { ...holder, planned: compact(holder.planned) }, config: key };
+        const one = { instance: { ...instance, planned: compact(instance.planned) }, config: key };
         for (const name of known) entries.set(name, (entries.get(name) ?? new Set()).add(one));
       }
-      return others.flatMap((other) => findConflicts([other.holder, holder]));
+      return others.flatMap((other) => findConflicts([other.instance, instance]));
     },
   };
 }
 
 /**
  * Returns the keys under which an instance is indexed (`known`), and the keys that find its possible conflicts
- * (`sought`). Keys represent objects, paths, and hosts on which a directory is purged or changed recursively.
+ * (`lookupKeys`). Keys represent objects, paths, and hosts on which a directory is purged or changed recursively.
  */
-function indexKeys(holder: PlannedInstance): {
+function indexKeys(instance: PlannedInstance): {
   readonly known: readonly string[];
   readonly lookupKeys: readonly string[];
 } {
-  const claims = getPathClaims(holder);
-  const searches = traversesDirectory(holder);
+  const claims = getPathClaims(instance);
+  const searches = traversesDirectory(instance);
   const hosts = [...new Set(claims.map(({ host }) => host))];
-  const objects = [...getIdentities(holder), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
+  const objects = [...getIdentities(instance), ...claims.map(({ path, host }) => `at ${path} ${host}`)];
   const all = hosts.map((host) => `all ${host}`);
   const searching = hosts.map((host) => `searching ${host}`);
   return {

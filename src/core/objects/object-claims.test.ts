@@ -27,7 +27,7 @@ test.each<[string, PlainObject, string | undefined, string | undefined, boolean]
   "decides whether to keep a %s that is declared again with %j and read as %s and %s: %s",
   (kind, edit, before, after, isKept) => {
     expect(findRetentions([managed(kind, "old", {}, before)], [managed(kind, "new", edit, after)])).toEqual([
-      isKept ? { holder: "new", keeps: "shared" } : undefined,
+      isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
     ]);
   },
 );
@@ -43,7 +43,7 @@ test.each<[PlainObject, PlainObject, boolean]>([
   const line = (address: string, settings: PlainObject) =>
     managed("line", address, { path: "/etc/app", line: "x=1", regexp: null, ...settings });
   expect(findRetentions([line("old", before)], [line("new", after)])).toEqual([
-    isKept ? { holder: "new", keeps: "shared" } : undefined,
+    isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
   ]);
 });
 
@@ -57,7 +57,7 @@ test.each<[string, PlainObject, string, boolean]>([
   (kind, settings, path, isKept) => {
     const declared = managed(kind, "new", { ...settings, user: null, path });
     expect(findRetentions([managed(kind, "old", settings)], [declared])).toEqual([
-      isKept ? { holder: "new", keeps: "shared" } : undefined,
+      isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
     ]);
   },
 );
@@ -78,7 +78,7 @@ test.each([
       return { ...managed("acl", address, { path, entry }), realNames: found.realNames ?? {} };
     };
     expect(findRetentions([read("old", "user:kim", "user:1001")], [read("new", other, other)])).toEqual([
-      isKept ? { holder: "new", keeps: "shared" } : undefined,
+      isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
     ]);
   },
 );

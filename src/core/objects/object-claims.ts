@@ -37,7 +37,7 @@ export interface Retention {
    * The address of the instance that still declares the object, or something in it. This is the removed instance's own address
    * if its replacement only changes the spelling of an object with data, or is created before the old object is deleted.
    */
-  readonly holder: string;
+  readonly retainedBy: string;
   readonly keeps: Extract<KeepReason, "shared" | "same_object" | "managed_contents">;
 }
 
@@ -79,13 +79,13 @@ export function findRetentions(
     const keys = new Set(objectKeys(object));
     const same = holders.filter((one) => objectKeys(one).some((key) => keys.has(key)));
     const other = same.find(({ address }) => address !== object.address);
-    if (other !== undefined) return { holder: other.address, keeps: "shared" };
-    if (same.length > 0) return { holder: object.address, keeps: "same_object" };
-    if (holders[0] !== undefined) return { holder: holders[0].address, keeps: "managed_contents" };
+    if (other !== undefined) return { retainedBy: other.address, keeps: "shared" };
+    if (same.length > 0) return { retainedBy: object.address, keeps: "same_object" };
+    if (holders[0] !== undefined) return { retainedBy: holders[0].address, keeps: "managed_contents" };
     const presumed = findPresumedHolder(object, declared);
     return (
       presumed && {
-        holder: presumed.address,
+        retainedBy: presumed.address,
         keeps: presumed.address === object.address ? "same_object" : "shared",
       }
     );
@@ -137,7 +137,7 @@ function addAndMatch(
 
 function declaredKeys(object: ManagedObject): readonly string[] {
   if (isSkipped(object.planned)) return [];
-  const paths = pathClaims(object).filter(({ what }) => what !== "absent" && what !== "nothing");
+  const paths = pathClaims(object).filter(({ fileType }) => fileType !== "absent" && fileType !== "nothing");
   return [
     ...identityKeys(object),
     ...paths.flatMap(fileKeys),
@@ -157,7 +157,7 @@ function removedKeys(object: ManagedObject): readonly string[] {
     ({ configured, whole }) => configured === field(object, "id").data || (whole && claims.length === 1),
   );
   const trees = removalDeletesData(object.type.name, object.planned)
-    ? paths.filter(({ what }) => what === "directory")
+    ? paths.filter(({ fileType }) => fileType === "directory")
     : [];
   return [
     ...identityKeys(object),

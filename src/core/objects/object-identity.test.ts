@@ -102,10 +102,10 @@ describe("findObjectConflicts", () => {
 
 /** Returns an instance with the canonical names that its host would report. */
 const withRealNames = (
-  holder: PlannedInstance,
+  instance: PlannedInstance,
   realNames: NonNullable<PlannedInstance["realNames"]>,
 ): PlannedInstance => ({
-  ...holder,
+  ...instance,
   realNames,
 });
 const service = (name: string, more: PlainObject) =>

@@ -150,36 +150,36 @@ const isAttributeStep = (step: PathStep, name: string): boolean =>
 export function findObjectConflicts(instances: readonly PlannedInstance[]): readonly Diagnostic[] {
   const holders = new Map<string, ObjectDeclaration[]>();
   const conflictsByObject = new Map<string, ObjectConflict>();
-  for (const holder of instances) {
-    if (isSkipped(holder.planned)) continue;
-    const jumpPath = getJumpPathKey(getPath(holder.planned, at("ssh")));
-    for (const { written, identity } of getObjectNames(holder)) {
+  for (const instance of instances) {
+    if (isSkipped(instance.planned)) continue;
+    const jumpPath = getJumpPathKey(getPath(instance.planned, at("ssh")));
+    for (const { written, identity } of getObjectNames(instance)) {
       const object = `${identity} ${jumpPath}`;
       const before = holders.get(object) ?? [];
       holders.set(object, before);
-      const found = findFirstConflict(holder, before);
-      before.push({ holder, written });
+      const found = findFirstConflict(instance, before);
+      before.push({ instance, written });
       if (found === undefined) continue;
       const conflict = conflictsByObject.get(object) ?? { ...found, others: [] };
-      conflictsByObject.set(object, { ...conflict, others: [...conflict.others, { holder, written }] });
+      conflictsByObject.set(object, { ...conflict, others: [...conflict.others, { instance, written }] });
     }
   }
   return [...conflictsByObject.values()].map(duplicateObjectError);
 }
 
 function findFirstConflict(
-  holder: PlannedInstance,
+  instance: PlannedInstance,
   before: readonly ObjectDeclaration[],
 ): Pick<ObjectConflict, "first" | "name"> | undefined {
   for (const first of before) {
-    const name = first.holder === holder ? undefined : findConflictingSetting(holder, first.holder);
+    const name = first.instance === instance ? undefined : findConflictingSetting(instance, first.instance);
     if (name !== undefined) return { first, name };
   }
   return undefined;
 }
 
 interface ObjectDeclaration {
-  readonly holder: PlannedInstance;
+  readonly instance: PlannedInstance;
   /** The name under which the instance declares the object. */
   readonly written: string;
 }
@@ -247,21 +247,21 @@ const hasSensitiveId = ({ type, marks }: PlannedInstance): boolean =>
 function duplicateObjectError({ first, others, name }: ObjectConflict): Diagnostic {
   const all = [first, ...others];
   const names = [...new Set(all.map(({ written }) => written))];
-  const id = all.some(({ holder }) => hasSensitiveId(holder))
+  const id = all.some(({ instance }) => hasSensitiveId(instance))
     ? "the same object"
     : names.length === 1
       ? names[0]!
       : `${names.slice(0, maxListedInstances).join(" and ")}, which are the same object,`;
-  const endpoint = formatEndpoint(getEndpoint(getPath(first.holder.planned, at("ssh"))) ?? "");
+  const endpoint = formatEndpoint(getEndpoint(getPath(first.instance.planned, at("ssh"))) ?? "");
   const both = all
     .slice(0, maxListedInstances)
-    .map(({ holder }) => describeInstance(holder))
+    .map(({ instance }) => describeInstance(instance))
     .join(" and ");
   const more = others.length < maxListedInstances ? "both" : `and ${all.length - maxListedInstances} more`;
   return errorDiagnostic(
     "duplicate-managed-object",
     "Object is managed more than once",
     `${both} ${more} manage ${id} on ${endpoint} with different values for ${name}, so they would revert each other's changes in every run. Manage the object in only one place.`,
-    diagnosticLocation(others[0]!.holder),
+    diagnosticLocation(others[0]!.instance),
   );
 }

@@ -22,7 +22,7 @@ function plannedInstance(
     subject: { address },
     planned: fromPlain(object, schemaType(schema)),
     marks: [],
-    loaded: { resource: { address }, allAfter: after },
+    loaded: { resource: { address }, allPredecessors: after },
   } as unknown as PlannedInstance;
 }
 const file = (more: PlainObject = {}, after?: readonly string[]) =>

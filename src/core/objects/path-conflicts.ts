@@ -32,7 +32,7 @@ export interface PathClaim extends Occupant {
   readonly endpoint: Endpoint;
   /** A key that identifies the host by its endpoint and jump path. */
   readonly host: string;
-  readonly holder: PlannedInstance;
+  readonly instance: PlannedInstance;
 }
 
 /** Returns one error for each path for which instances require incompatible types, such as a file and a directory. */
@@ -53,16 +53,16 @@ export const findPathTypeConflicts = (claims: readonly PathClaim[]): readonly Di
  */
 function impliedDirectories(claims: readonly PathClaim[]): readonly PathClaim[] {
   const absent = new Set(
-    claims.flatMap(({ what, path, host }) => (what === "absent" ? `${path} ${host}` : [])),
+    claims.flatMap(({ fileType, path, host }) => (fileType === "absent" ? `${path} ${host}` : [])),
   );
   if (absent.size === 0) return [];
   return claims
-    .filter(({ what }) => what !== "absent" && what !== "nothing" && what !== "anything")
+    .filter(({ fileType }) => fileType !== "absent" && fileType !== "nothing" && fileType !== "anything")
     .flatMap((claim) =>
       [...claim.path.matchAll(/\//g)]
         .map(({ index }) => claim.path.slice(0, index))
         .filter((path) => absent.has(`${path} ${claim.host}`))
-        .map((path): PathClaim => ({ ...claim, what: "directory", path, written: path })),
+        .map((path): PathClaim => ({ ...claim, fileType: "directory", path, written: path })),
     );
 }
 
@@ -75,7 +75,7 @@ export const findContentConflicts = (claims: readonly PathClaim[]): readonly Dia
     const writer = here.find(({ whole }) => whole !== undefined);
     // Two instances of one kind are compared setting by setting.
     const rival = here.find(
-      ({ whole, holder }) => whole !== undefined && holder.type.name !== writer?.holder.type.name,
+      ({ whole, instance }) => whole !== undefined && instance.type.name !== writer?.instance.type.name,
     );
     if (writer !== undefined && rival !== undefined) return [duplicateWriterError(writer, rival)];
     const text = writer?.whole?.text;
@@ -88,22 +88,22 @@ function duplicateWriterError(first: PathClaim, second: PathClaim): Diagnostic {
   return errorDiagnostic(
     "conflicting-file-contents",
     "Conflicting file contents",
-    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.holder)} and ${describeInstance(second.holder)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
-    { ...diagnosticLocation(second.holder), attribute: at(second.setting) },
+    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.instance)} and ${describeInstance(second.instance)} both write the entire content of ${path}, so they would overwrite each other in every run. Remove one of them, or use different paths.`,
+    { ...diagnosticLocation(second.instance), attribute: at(second.setting) },
   );
 }
 
 function overwrittenEditError(writer: PathClaim, editor: PathClaim): Diagnostic {
   const path = [writer, editor].some(hasSensitivePath) ? "a file" : describePath(editor, writer);
   const advice =
-    "content_base64" in writer.holder.type.schema.attributes
+    "content_base64" in writer.instance.type.schema.attributes
       ? 'Make the change in the step that writes the whole file, or add drift { ignore = ["content"] } to that step. If that step sets "source", ignore "source" instead.'
       : "Make the change in the step that writes the whole file, or use another file.";
   return errorDiagnostic(
     "conflicting-file-contents",
     "Conflicting file contents",
-    `On ${formatEndpoint(editor.endpoint)}, ${describeInstance(writer.holder)} writes the entire content of ${path}, and ${describeInstance(editor.holder)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
-    { ...diagnosticLocation(editor.holder), attribute: at(editor.setting) },
+    `On ${formatEndpoint(editor.endpoint)}, ${describeInstance(writer.instance)} writes the entire content of ${path}, and ${describeInstance(editor.instance)} edits part of it, so they would revert each other's changes in every run. ${advice}`,
+    { ...diagnosticLocation(editor.instance), attribute: at(editor.setting) },
   );
 }
 
@@ -155,8 +155,8 @@ function derivedSetting(schema: ResourceSchema, path: DerivedPath): PathSetting 
 }
 
 /** Returns the paths that an instance manages on its host, each with the type of object that it requires there. */
-export function getPathClaims(holder: PlannedInstance): readonly PathClaim[] {
-  const { type, planned, realNames } = holder;
+export function getPathClaims(instance: PlannedInstance): readonly PathClaim[] {
+  const { type, planned, realNames } = instance;
   const occupying = getPathSettings(type.schema);
   const fields = occupying.length === 0 ? undefined : getFields(planned);
   if (fields === undefined || isSkipped(planned)) return [];
@@ -179,7 +179,7 @@ export function getPathClaims(holder: PlannedInstance): readonly PathClaim[] {
         setting,
         endpoint,
         host,
-        holder,
+        instance,
         ...occupant,
       },
     ];
@@ -191,16 +191,17 @@ export function getPathClaims(holder: PlannedInstance): readonly PathClaim[] {
  * is applied after it, because that claim refers to the link's target.
  */
 function isIncompatible(a: PathClaim, b: PathClaim): boolean {
-  const isAny = ({ what }: PathClaim) => what === "anything" || what === "nothing";
-  if (a.what === b.what || isAny(a) || isAny(b)) return false;
-  const [link, other] = a.what === "link" ? [a, b] : [b, a];
-  if (link.what !== "link") return true;
-  const linkAddress = link.holder.loaded?.resource.address;
-  const isAfter = linkAddress !== undefined && other.holder.loaded?.allAfter.includes(linkAddress) === true;
+  const isAny = ({ fileType }: PathClaim) => fileType === "anything" || fileType === "nothing";
+  if (a.fileType === b.fileType || isAny(a) || isAny(b)) return false;
+  const [link, other] = a.fileType === "link" ? [a, b] : [b, a];
+  if (link.fileType !== "link") return true;
+  const linkAddress = link.instance.loaded?.resource.address;
+  const isAfter =
+    linkAddress !== undefined && other.instance.loaded?.allPredecessors.includes(linkAddress) === true;
   return !(other.followsLinks && isAfter);
 }
 
-const occupantDescriptions: Record<Occupant["what"], string> = {
+const occupantDescriptions: Record<Occupant["fileType"], string> = {
   file: "a file",
   directory: "a directory",
   link: "a symbolic link",
@@ -214,12 +215,12 @@ function pathTypeConflictError(first: PathClaim, second: PathClaim): Diagnostic 
   return errorDiagnostic(
     "conflicting-path-types",
     "Conflicting path types",
-    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.holder)} requires ${path} to be ${occupantDescriptions[first.what]}, but ${describeInstance(second.holder)} requires it to be ${occupantDescriptions[second.what]}. Change the path of one of them, or remove one of them.`,
-    { ...diagnosticLocation(second.holder), attribute: at(second.setting) },
+    `On ${formatEndpoint(second.endpoint)}, ${describeInstance(first.instance)} requires ${path} to be ${occupantDescriptions[first.fileType]}, but ${describeInstance(second.instance)} requires it to be ${occupantDescriptions[second.fileType]}. Change the path of one of them, or remove one of them.`,
+    { ...diagnosticLocation(second.instance), attribute: at(second.setting) },
   );
 }
 
-export const hasSensitivePath = ({ holder: { type, marks }, setting }: PathClaim): boolean =>
+export const hasSensitivePath = ({ instance: { type, marks }, setting }: PathClaim): boolean =>
   withDerivedMarks(type.schema, marks).some(
     ({ path: [step] }) => step === undefined || ("attribute" in step && step.attribute === setting),
   );

@@ -27,7 +27,7 @@ export interface PlannedInstance {
   readonly loaded?:
     | {
         readonly resource: { readonly address: string; readonly range: SourceRange };
-        readonly allAfter: readonly string[];
+        readonly allPredecessors: readonly string[];
       }
     | undefined;
   /** The planned action, or undefined if the instance has not been planned yet. */

@@ -37,17 +37,17 @@ export function resolvePlannedLinks(instances: readonly PlannedInstance[]): read
 function getPlannedLinks(instance: PlannedInstance): readonly PlannedLink[] {
   if (instance.decision?.action === "none") return [];
   return getPathClaims(instance).flatMap((claim) =>
-    claim.what === "link" && claim.leadsTo !== undefined ? [{ claim, target: claim.leadsTo }] : [],
+    claim.fileType === "link" && claim.leadsTo !== undefined ? [{ claim, target: claim.leadsTo }] : [],
   );
 }
 
-function followLinks(links: readonly PlannedLink[], { written, followsLinks, holder }: PathClaim): string {
+function followLinks(links: readonly PlannedLink[], { written, followsLinks, instance }: PathClaim): string {
   let path = written;
   for (let followed = 0; followed < maxSymlinks; followed += 1) {
     const link = links.find(
       ({ claim }) =>
         path.startsWith(`${claim.written}/`) ||
-        (path === claim.written && followsLinks && isAfter(holder, claim.holder)),
+        (path === claim.written && followsLinks && isAfter(instance, claim.instance)),
     );
     if (link === undefined) return path;
     const at = link.claim.written;
@@ -60,7 +60,7 @@ function followLinks(links: readonly PlannedLink[], { written, followsLinks, hol
 }
 
 const isAfter = ({ loaded }: PlannedInstance, link: PlannedInstance): boolean =>
-  link.loaded !== undefined && loaded?.allAfter.includes(link.loaded.resource.address) === true;
+  link.loaded !== undefined && loaded?.allPredecessors.includes(link.loaded.resource.address) === true;
 
 /**
  * Resolves `.` and `..` in a path lexically. The result differs from the kernel's only if `..` follows another symbolic

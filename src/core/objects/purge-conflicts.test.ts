@@ -19,7 +19,7 @@ function plannedInstance(
     subject: { address },
     planned: fromPlain({ ssh: { address: "10.0.0.1" }, ...settings }, schemaType(schema)),
     marks,
-    loaded: { resource: { address }, allAfter: [] },
+    loaded: { resource: { address }, allPredecessors: [] },
   } as unknown as PlannedInstance;
 }
 const purge = (more: PlainObject = {}) =>

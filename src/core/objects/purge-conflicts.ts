@@ -41,19 +41,19 @@ export function findPurgeConflicts(claims: readonly PathClaim[]): readonly Diagn
   if (purged.length === 0) return [];
   const byHost = groupBy(claims, ({ host }) => host);
   return purged.flatMap((directory) => {
-    const { claim, isExcluded: spares } = directory;
+    const { claim, isExcluded } = directory;
     const here = byHost.get(claim.host) ?? [];
     const rival = here.find(
-      (other) => other.fills && other.path === claim.path && other.holder !== claim.holder,
+      (other) => other.fills && other.path === claim.path && other.instance !== claim.instance,
     );
     if (rival !== undefined && directory.by === "purge" && !directory.hasExceptions)
       return [sharedDirectoryError(directory, rival)];
     const lost = here.find(
-      ({ path, what }) =>
-        what !== "nothing" &&
-        what !== "absent" &&
+      ({ path, fileType }) =>
+        fileType !== "nothing" &&
+        fileType !== "absent" &&
         isBelow(path, claim.path) &&
-        !spares(toTraversalPath(path, claim)),
+        !isExcluded(toTraversalPath(path, claim)),
     );
     return lost === undefined ? [] : [managedPathError(directory, lost)];
   });
@@ -67,7 +67,7 @@ const toTraversalPath = (path: string, { path: real, written }: PathClaim): stri
   `${written}${path.slice(real.length)}`;
 
 function getTraversedDirectories(claim: PathClaim): readonly TraversedDirectory[] {
-  const { type, planned } = claim.holder;
+  const { type, planned } = claim.instance;
   if (type.schema.attributes.managed === undefined) return [];
   const by = (["purge", "recurse"] as const).find((name) => knownSetting(planned, name) === true);
   if (by === undefined) return [];
@@ -122,8 +122,8 @@ const sharedDirectoryError = ({ claim, setting }: TraversedDirectory, rival: Pat
   errorDiagnostic(
     "purge-removes-managed-path",
     "Purge would delete a managed path",
-    `On ${formatEndpoint(claim.endpoint)}, ${describeInstance(claim.holder)} purges the directory that ${describeInstance(rival.holder)} writes to, and would delete those files. List them in ${setting}, or use a separate directory for each step.`,
-    { ...diagnosticLocation(claim.holder), attribute: at("purge") },
+    `On ${formatEndpoint(claim.endpoint)}, ${describeInstance(claim.instance)} purges the directory that ${describeInstance(rival.instance)} writes to, and would delete those files. List them in ${setting}, or use a separate directory for each step.`,
+    { ...diagnosticLocation(claim.instance), attribute: at("purge") },
   );
 
 function managedPathError(
@@ -131,25 +131,25 @@ function managedPathError(
   lost: PathClaim,
 ): Diagnostic {
   const isSecret = [directory, lost].some(hasSensitivePath);
-  const [from, what, name] = isSecret
+  const [from, target, name] = isSecret
     ? ["its directory", "a path", "that path"]
     : [directory.written, lost.written, `"${lost.path.slice(directory.path.length + 1)}"`];
-  const { code, summary, does } =
+  const { code, summary, effect } =
     by === "purge"
       ? {
           code: "purge-removes-managed-path",
           summary: "Purge would delete a managed path",
-          does: `purges unmanaged files from ${from} and would delete ${what}`,
+          effect: `purges unmanaged files from ${from} and would delete ${target}`,
         }
       : {
           code: "recursion-changes-managed-path",
           summary: "Recursion would change a managed path",
-          does: `recursively sets the owner, group or mode in ${from} and would change ${what}`,
+          effect: `recursively sets the owner, group or mode in ${from} and would change ${target}`,
         };
   return errorDiagnostic(
     code,
     summary,
-    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.holder)} ${does}, which ${describeInstance(lost.holder)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
-    { ...diagnosticLocation(directory.holder), attribute: at(by) },
+    `On ${formatEndpoint(directory.endpoint)}, ${describeInstance(directory.instance)} ${effect}, which ${describeInstance(lost.instance)} manages. A circuit does not automatically exclude paths that modules and resource blocks manage. Add ${name} to ${setting}.`,
+    { ...diagnosticLocation(directory.instance), attribute: at(by) },
   );
 }

@@ -219,7 +219,7 @@ const readNeed = (
   context.facts.read(
     session,
     { type: "needs", facts: requirementsQuery },
-    need.what === "space" ? { what: need.what, name: need.path } : { what: need.what, name: need.name },
+    need.type === "space" ? { type: need.type, name: need.path } : { type: need.type, name: need.name },
     "plan_check",
   );
 
@@ -256,16 +256,16 @@ function describeExistingObject(
   if (!(kind.isPresent?.(found.facts) ?? true)) return { existedBefore: true };
   // The object exists, but it cannot be compared with a configuration that contains unknown values.
   if (!isWhollyKnown(config)) return { existedBefore: true, found: "different" };
-  const want = Object.fromEntries(
+  const desired = Object.fromEntries(
     Object.entries(object).map(([name, value]) => [name, value instanceof Unknown ? null : value]),
   );
-  const operations = kind.operate(want, found);
+  const operations = kind.operate(desired, found);
   if (operations.length === 0) return { existedBefore: true, found: "as_wanted" };
   const removing = kind.removes && hashNames(kind.removes(object, found.facts));
   return {
     existedBefore: true,
     found: "different",
-    existing: existingObject(kind, planned, kind.observe(found.facts, want)),
+    existing: existingObject(kind, planned, kind.observe(found.facts, desired)),
     ...(removing === undefined ? {} : { removing }),
   };
 }

@@ -102,12 +102,12 @@ function createQueryBatcher() {
     const existing = bySession.get(key);
     if (existing !== undefined) return existing;
     const [types, subjects] = [new Set<string>(), new Map<string, Plain>()];
-    const answer = nextTurn().then(() => {
+    const results = nextTurn().then(() => {
       bySession.delete(key);
       if (bySession.size === 0) open.delete(session);
       return queryWithFallback(session, [...types].join(", "), query, [...subjects], acts);
     });
-    const batch = { types, subjects, answer };
+    const batch = { types, subjects, results };
     bySession.set(key, batch);
     return batch;
   };
@@ -246,11 +246,11 @@ async function runFollowUpQuery<F, S extends Plain>(
   look: ReadPurpose,
 ): Promise<ReadResult<F>> {
   if (closer === undefined || found.state !== "present") return found;
-  const question = closer.buildProbe(found.facts, object, look);
-  if (question === undefined) return found;
+  const probe = closer.buildProbe(found.facts, object, look);
+  if (probe === undefined) return found;
   let answer: CommandResponse | undefined;
   try {
-    answer = await queryHost(session, question, {
+    answer = await queryHost(session, probe, {
       written: { purpose: `read details of ${type}` },
       reads: true,
     });

@@ -25,7 +25,7 @@ export async function applyStepBatch(
 ): Promise<void> {
   const steps = selectCandidates(context, requests);
   if (steps.length < 2) return;
-  const keys = steps.flatMap(({ session, kind, want }) => lockKey(context, session, kind, want) ?? []);
+  const keys = steps.flatMap(({ session, kind, desired }) => lockKey(context, session, kind, desired) ?? []);
   await context.locks.withLock(keys, () => applyLocked(steps, listener));
 }
 

@@ -65,12 +65,12 @@ async function decideMember(
   read: ReadResult<unknown>,
   earlier: readonly BatchMember[],
 ): Promise<BatchMember | undefined> {
-  const { type, batch: series, exclusive } = work.kind;
-  const key = exclusive?.(work.want) ?? "";
-  const found = series!.predict({ type, key, want: work.want, found: read }, earlier);
+  const { type, batch: batching, exclusive } = work.kind;
+  const key = exclusive?.(work.desired) ?? "";
+  const found = batching!.predict({ type, key, desired: work.desired, found: read }, earlier);
   if (found === undefined) return undefined;
   const decided = await decideOperations(work, found);
-  const operations = series!.merge ? decided.operations : await prepareForPipeline(decided.operations);
+  const operations = batching!.merge ? decided.operations : await prepareForPipeline(decided.operations);
   if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;
   return { ...decided, work, type, key, operations };
 }

@@ -10,7 +10,7 @@ const maxConcurrentOperations = 16;
 /** The maximum total size, in bytes, of the files that share one request and therefore one timeout. */
 const maxRequestBytes = 128 * 1024;
 
-export const isPipelined = (one: Operation | undefined) => one?.do === "script" && one.chained === true;
+export const isPipelined = (one: Operation | undefined) => one?.do === "script" && one.pipelined === true;
 export const isConcurrent = (one: Operation | undefined) => one?.do === "put" && one.concurrent === true;
 
 /** Splits operations into groups of adjacent operations that can be sent without waiting for responses. */

@@ -16,7 +16,9 @@ export async function prepareForPipeline(
   operations: readonly Operation[],
 ): Promise<readonly Operation[] | undefined> {
   const all = await inlineSmallFiles(operations);
-  return all.every((one) => (one.do === "script" ? !one.own : isInlinePut(one))) ? all : undefined;
+  return all.every((one) => (one.do === "script" ? !one.dedicatedChannel : isInlinePut(one)))
+    ? all
+    : undefined;
 }
 
 /**

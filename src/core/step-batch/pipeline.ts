@@ -20,14 +20,14 @@ export async function* applyAsPipeline(members: readonly BatchMember[]): AsyncIt
   const results = await sendWrites(await planWrites(members));
   let isBroken = false;
   for (const member of members) {
-    const { work, want, found } = member;
+    const { work, desired, found } = member;
     const result = await results.get(member);
     if (result !== undefined) {
       isBroken ||= result.status === "rejected";
       const isSkipped = result.status === "rejected" && result.reason instanceof PipelineAbortedError;
       yield isSkipped && work.progress.done === 0 ? undefined : result;
     } else if (isBroken || found.state !== "present") yield undefined;
-    else yield settle(Promise.resolve().then(() => unchangedResult(work, want, found.facts)));
+    else yield settle(Promise.resolve().then(() => unchangedResult(work, desired, found.facts)));
   }
 }
 
@@ -56,12 +56,12 @@ async function sendWrites(
 }
 
 async function verify(
-  { work, want }: BatchMember,
+  { work, desired }: BatchMember,
   performed: Promise<readonly CommandResponse[]>,
 ): Promise<ConvergeResult> {
-  const after = readAfterApply(work, want);
+  const after = readAfterApply(work, desired);
   await Promise.allSettled([performed, after]);
-  return verifiedResult(work, want, await performed, await after);
+  return verifiedResult(work, desired, await performed, await after);
 }
 
 /**

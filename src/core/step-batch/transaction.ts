@@ -28,7 +28,7 @@ export async function* applyAsTransaction(members: readonly BatchMember[]): Asyn
   const merged = await settle(performMerged(members.filter(({ operations }) => operations.length > 0)));
   // The connection was lost or the run was interrupted, so the result of every step is unknown.
   if (merged.status === "rejected") return yield* members.map(() => merged);
-  const read = await settle(Promise.all(members.map(({ work, want }) => readAfterApply(work, want))));
+  const read = await settle(Promise.all(members.map(({ work, desired }) => readAfterApply(work, desired))));
   // Fail every step here too. If a step counted as not started, its change would not be recorded and would notify no
   // handler.
   if (read.status === "rejected") return yield* members.map(() => read);
@@ -69,11 +69,11 @@ async function performMerged(members: readonly BatchMember[]): Promise<Failure |
 
 /** Returns the verified result of a step, or undefined if the step still needs operations. */
 async function resultIfConverged(
-  { work, want }: BatchMember,
+  { work, desired }: BatchMember,
   after: ReadResult<unknown>,
 ): Promise<ConvergeResult | undefined> {
   const { operations } = await decideOperations(work, after);
-  return operations.length === 0 ? verifiedResult(work, want, [], after) : undefined;
+  return operations.length === 0 ? verifiedResult(work, desired, [], after) : undefined;
 }
 
 const applyAlone = async (work: StepApply): Promise<ConvergeResult> =>

@@ -134,13 +134,13 @@ export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): voi
 export async function hashAppliedSecrets(
   hashes: SlowHasher,
   kind: AnyStepKind,
-  { want, facts }: { readonly want: PlainObject; readonly facts: unknown },
+  { desired, facts }: { readonly desired: PlainObject; readonly facts: unknown },
   { secrets }: PrivateData,
   ignored: ReadonlySet<string>,
 ): Promise<SecretHashes> {
   const result = new Map<string, string>();
   for (const { name } of writeOnlySettings(kind.schema)) {
-    const value = want[name] ?? null;
+    const value = desired[name] ?? null;
     if (ignored.has(name)) {
       for (const [key, hash] of secrets) if (key === name || key === hostHashKey(name)) result.set(key, hash);
     } else if (value !== null) {

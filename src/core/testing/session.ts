@@ -34,7 +34,7 @@ export function scriptedSession(replies: readonly Reply[] = []): ScriptedSession
     mutate: (script) => respond(`act ${script.text}`),
     run: ({ script }) => respond(`run ${script}`),
     access: noAccess,
-    leftRunning: async () => undefined,
+    findOrphanedCommand: async () => undefined,
     put: async ({ path, content }: FilePut) => {
       await respond(`put ${path} ${Buffer.isBuffer(content) ? content : `${content.size} bytes`}`);
     },

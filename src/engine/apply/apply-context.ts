@@ -132,12 +132,12 @@ export function skipIfBlocked(
   instance: PlannedInstance,
   after: Iterable<string>,
 ): boolean {
-  const { failureTracker: isolation, events, counter } = context;
+  const { failureTracker, events, counter } = context;
   // The delete phase of this replacement failed or was skipped, and that has already been reported.
-  if (isolation.isFailedOrSkipped(instance)) return true;
-  const because = getStopReason(context) ?? isolation.getSkipReason(instance, after);
+  if (failureTracker.isFailedOrSkipped(instance)) return true;
+  const because = getStopReason(context) ?? failureTracker.getSkipReason(instance, after);
   if (because === undefined) return false;
-  isolation.recordSkip(instance, because);
+  failureTracker.recordSkip(instance, because);
   counter.recordSkip(instance);
   events({ kind: "apply_skipped", subject: instance.subject, because, at: now() });
   return true;

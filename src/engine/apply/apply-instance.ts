@@ -45,7 +45,7 @@ export async function applyInstance(
   onWatching?: () => void,
 ): Promise<void> {
   const { loaded, decision, existing, resource, key, type } = instance;
-  if (skipIfBlocked(context, instance, loaded!.allAfter)) return;
+  if (skipIfBlocked(context, instance, loaded!.allPredecessors)) return;
   const updates = decision.action === "update";
   const emitEnd = emitApplyStart(context, instance, updates ? "update" : "create");
   const self = resolveCurrentSelf(context, instance);
@@ -252,10 +252,10 @@ export function buildApplyRequest(
 function getInheritedPrivate(
   { decided }: ApplyContext,
   instance: PlannedInstance,
-): { readonly takesOver?: Uint8Array } {
+): { readonly inheritedPrivate?: Uint8Array } {
   const { decision, existing } = instance;
   const isSame = decision.createFirst === true && decided.forgotten.has(objectName(instance));
-  return isSame ? { takesOver: existing!.private } : {};
+  return isSame ? { inheritedPrivate: existing!.private } : {};
 }
 
 /** Returns an error if the provider reported success with a null or partly unknown state (rules R2, R3). */

@@ -66,7 +66,7 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   const context = createApplyContext(options);
   storeRefreshed(context);
   await blockChangedHosts(context, hostBatchKey(undefined, 0));
-  const work = buildTaskGroups({ ...decided, loaded: options.loaded, series: provider.series });
+  const work = buildTaskGroups({ ...decided, loaded: options.loaded, stepBatches: provider.stepBatches });
   const watches = createServiceWatches(decided);
   await runGroups(work, options.parallelism, (task) =>
     watches.runAfterWatches(task, (onWatching) => runTask(context, task, onWatching)),
@@ -130,35 +130,37 @@ function createApplyContext(options: ApplyOptions): ApplyContext {
       loaded,
     ),
     deposedKeys: new Map(),
-    batches: groupByHostBatch([...decided.deletes, ...decided.others], decided.fleets),
+    batches: groupByHostBatch([...decided.deletes, ...decided.others], decided.hostSchedules),
   };
   return context;
 }
 
 /** Returns the circuits in which a failure on one host stops all hosts. */
-const listStopOnFailureCircuits = ({ fleets }: PlanningResult): ReadonlySet<string> =>
-  new Set([...fleets.values()].filter(({ onFailure }) => onFailure === "stop").map(({ circuit }) => circuit));
+const listStopOnFailureCircuits = ({ hostSchedules }: PlanningResult): ReadonlySet<string> =>
+  new Set(
+    [...hostSchedules.values()].filter(({ onFailure }) => onFailure === "stop").map(({ circuit }) => circuit),
+  );
 
 const instanceTaskRunners = {
-  end: destroyInstance,
-  make: applyInstance,
+  destroy: destroyInstance,
+  apply: applyInstance,
   read: readInstance,
-  retire: destroyDeposed,
+  destroy_deposed: destroyDeposed,
 };
 
 /**
  * Runs one task. An unexpected exception fails only that instance, so that the results of other tasks are still saved.
  */
 async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () => void): Promise<void> {
-  if (work.does === "open") {
+  if (work.taskType === "start_host_batch") {
     if (!(await startHostBatch(context, work.fleet, work.batch))) return;
     return blockChangedHosts(context, hostBatchKey(work.fleet.circuit, work.batch));
   }
-  if (work.does === "series")
-    return applyStepBatch(context, work, (instance) => runTask(context, { does: "make", instance }));
-  const { instance, does } = work;
+  if (work.taskType === "step_batch")
+    return applyStepBatch(context, work, (instance) => runTask(context, { taskType: "apply", instance }));
+  const { instance, taskType } = work;
   try {
-    await instanceTaskRunners[does](context, instance, onWatching);
+    await instanceTaskRunners[taskType](context, instance, onWatching);
   } catch (error) {
     failInstance(context, instance, [internalErrorDiagnostic(error)]);
   }
@@ -193,7 +195,7 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
     }
     if (unsettled) store.beginUpdate(resourceAddress(to), to.key);
   }
-  for (const [address, instances] of decided.begun) {
+  for (const [address, instances] of decided.interruptedCreates) {
     for (const { key, object } of instances.values()) if (isNull(object)) store.settle(address, key);
   }
   for (const { resource, key, object, stored } of decided.deposed)
@@ -312,14 +314,14 @@ function isSameOutput(a: StateOutput, b: StateOutput): boolean {
 /**
  * Groups instances by host batch. The keys come from {@link hostBatchKey}.
  *
- * @param fleets the rollout settings, keyed by circuit name
+ * @param hostSchedules the rollout settings, keyed by circuit name
  */
 const groupByHostBatch = (
   instances: readonly PlannedInstance[],
-  fleets: ReadonlyMap<string, HostSchedule>,
+  hostSchedules: ReadonlyMap<string, HostSchedule>,
 ): ReadonlyMap<string, readonly PlannedInstance[]> =>
   groupBy(instances, ({ subject: { circuit, host = "" } }) =>
-    hostBatchKey(circuit, getCircuitFleet({ fleets }, circuit)?.batchOf.get(host) ?? 0),
+    hostBatchKey(circuit, getCircuitFleet({ hostSchedules }, circuit)?.batchOf.get(host) ?? 0),
   );
 
 /**
@@ -331,7 +333,7 @@ const hostBatchKey = (circuit: string | undefined, batch: number): string =>
 /** Reads a data source that the plan deferred. It stays unknown if it depends on something that a partial run leaves out. */
 async function readInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   const loaded = instance.loaded!;
-  if (skipIfBlocked(context, instance, loaded.allAfter)) return;
+  if (skipIfBlocked(context, instance, loaded.allPredecessors)) return;
   const self = resolveCurrentSelf(context, instance);
   const { object, diagnostics } = await readData({ loaded, self }, context.scopes, context.provider);
   if (hasErrors(diagnostics)) return failInstance(context, instance, diagnostics);
@@ -345,14 +347,14 @@ async function readInstance(context: ApplyContext, instance: PlannedInstance): P
  * @returns whether the batch may start
  */
 async function startHostBatch(
-  { failureTracker: isolation, signal }: ApplyContext,
+  { failureTracker, signal }: ApplyContext,
   { circuit, maxFailures, pause }: HostSchedule,
   batch: number,
 ): Promise<boolean> {
-  const failed = isolation.countFailedHosts(circuit);
+  const failed = failureTracker.countFailedHosts(circuit);
   if (failed > maxFailures) {
     const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
-    isolation.stop(circuit, `the rollout stopped before batch ${batch + 1} because ${hosts} failed`);
+    failureTracker.stop(circuit, `the rollout stopped before batch ${batch + 1} because ${hosts} failed`);
     return false;
   }
   if (pause > 0) await delay(pause, undefined, { signal }).catch(() => undefined);

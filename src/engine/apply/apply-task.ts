@@ -6,17 +6,20 @@ import type { PlannedInstance, PlannedRead } from "../plan/planned-instance.ts";
 import type { TaskGroup } from "./schedule.ts";
 
 /**
- * One task of an apply. It deletes an object (`end`), creates or updates one (`make`), reads a data source (`read`),
- * deletes a deposed object (`retire`), applies a step batch (`series`), or starts a host batch (`open`).
+ * One task of an apply. It deletes an object (`destroy`), creates or updates one (`apply`), reads a data source (`read`),
+ * deletes a deposed object (`destroy_deposed`), applies a step batch (`step_batch`), or starts a host batch (`start_host_batch`).
  */
 export type ApplyTask =
-  | { readonly does: "end" | "make" | "read" | "retire"; readonly instance: PlannedInstance }
+  | {
+      readonly taskType: "destroy" | "apply" | "read" | "destroy_deposed";
+      readonly instance: PlannedInstance;
+    }
   | StepBatchTask
-  | { readonly does: "open"; readonly fleet: HostSchedule; readonly batch: number };
+  | { readonly taskType: "start_host_batch"; readonly fleet: HostSchedule; readonly batch: number };
 
 /** A task that applies one host's instances of a step batch. */
 export interface StepBatchTask {
-  readonly does: "series";
+  readonly taskType: "step_batch";
   /** The first element of `instances`. */
   readonly instance: PlannedInstance;
   readonly instances: readonly PlannedInstance[];
@@ -32,9 +35,9 @@ export interface TaskGraphInput {
   readonly others: readonly PlannedInstance[];
   readonly reads?: readonly PlannedRead[];
   /** The rollout settings, keyed by circuit name. */
-  readonly fleets: ReadonlyMap<string, HostSchedule>;
+  readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
   /** The provider's support for step batches. If it is absent, steps are not batched. */
-  readonly series?: Pick<StepBatchCalls, "familyOf"> | undefined;
+  readonly stepBatches?: Pick<StepBatchCalls, "familyOf"> | undefined;
 }
 
 /**
@@ -45,7 +48,7 @@ export const listEarlyDeletions = ({
   deletes,
   others,
   loaded,
-}: Omit<TaskGraphInput, "fleets">): readonly PlannedInstance[] => [
+}: Omit<TaskGraphInput, "hostSchedules">): readonly PlannedInstance[] => [
   ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded)),
   ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst !== true),
 ];
@@ -55,7 +58,7 @@ export const listDeposedDeletions = ({
   deletes,
   others,
   loaded,
-}: Omit<TaskGraphInput, "fleets">): readonly PlannedInstance[] => [
+}: Omit<TaskGraphInput, "hostSchedules">): readonly PlannedInstance[] => [
   ...deletes.filter((instance) => isLeftoverDeposed(instance, loaded)),
   ...others.filter(({ decision }) => decision.action === "replace" && decision.createFirst === true),
 ];
@@ -71,4 +74,4 @@ const isLeftoverDeposed = (
 
 /** Returns the addresses of all resources that depend on a resource, directly or indirectly. */
 export const listDependents = (address: string, { resources }: LoadedConfiguration): readonly string[] =>
-  [...resources].filter(([, { allAfter }]) => allAfter.includes(address)).map(([name]) => name);
+  [...resources].filter(([, { allPredecessors }]) => allPredecessors.includes(address)).map(([name]) => name);

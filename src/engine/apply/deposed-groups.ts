@@ -54,7 +54,7 @@ function groupByPartition(
     const partition = getPartition(instance, fleet);
     const name = deposedGroupName(address, partition);
     const found = partitions.get(name) ?? { partition, tasks: [] };
-    found.tasks.push({ does: "retire", instance });
+    found.tasks.push({ taskType: "destroy_deposed", instance });
     partitions.set(name, found);
   }
   return partitions;

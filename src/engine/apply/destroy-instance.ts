@@ -44,7 +44,7 @@ async function destroyObject(
   instance: PlannedInstance,
   deposed: string | undefined,
 ): Promise<void> {
-  const { store, failureTracker: isolation } = context;
+  const { store, failureTracker } = context;
   const { resource, key, existing, decision, subject } = instance;
   const emitEnd = emitApplyStart(context, instance, "delete", deposed);
   const isForgotten = context.decided.forgotten.has(objectName(instance));
@@ -59,7 +59,7 @@ async function destroyObject(
   // Flush the state before the host changes, so that the handler is still pending in the next run even after a crash.
   if (subject.role === "handler") await store.durable();
   if (hasErrors(response.diagnostics)) {
-    isolation.recordFailure(instance, `${subject.address} could not be destroyed`);
+    failureTracker.recordFailure(instance, `${subject.address} could not be destroyed`);
     emitEnd("apply_errored");
     const advice = isOnGoneHost(instance) ? [unreachableHostError(instance)] : [];
     failInstance(context, instance, [...problems, ...advice]);

@@ -17,8 +17,8 @@ const all = ["web/a@h1", "web/a@h2", "web/b@h1", "web/b@h2", "db/a@d1", "db/b@d1
 );
 
 describe("after web/a fails on h1", () => {
-  const isolation = new FailureTracker(all);
-  isolation.recordFailure(instance("web/a@h1"), "web/a failed on h1");
+  const failureTracker = new FailureTracker(all);
+  failureTracker.recordFailure(instance("web/a@h1"), "web/a failed on h1");
 
   for (const [label, text, after, isSkipped] of [
     ["a later step on the same host", "web/b@h1", ["web__a"], true],
@@ -31,45 +31,45 @@ describe("after web/a fails on h1", () => {
     ["an independent resource without a host", "lone", [], false],
   ] as const) {
     test(`${isSkipped ? "skips" : "does not skip"} ${label}`, () => {
-      expect(isolation.getSkipReason(instance(text), after) !== undefined).toBe(isSkipped);
+      expect(failureTracker.getSkipReason(instance(text), after) !== undefined).toBe(isSkipped);
     });
   }
 
   test("skips an instance on any host that refers to the failed instance", () => {
     const refers = (key: string): ResourceAccess => ({ resource: "web__a", of: "one", key });
-    expect(isolation.getSkipReason(instance("db/b@d1", [refers("h1")]), [])).toBe("web/a failed on h1");
-    expect(isolation.getSkipReason(instance("db/b@d1", [refers("h2")]), [])).toBeUndefined();
+    expect(failureTracker.getSkipReason(instance("db/b@d1", [refers("h1")]), [])).toBe("web/a failed on h1");
+    expect(failureTracker.getSkipReason(instance("db/b@d1", [refers("h2")]), [])).toBeUndefined();
   });
 
   test("marks only the failed instance as failed", () => {
-    expect(isolation.isFailedOrSkipped(instance("web/a@h1"))).toBe(true);
-    expect(isolation.isFailedOrSkipped(instance("web/a@h2"))).toBe(false);
+    expect(failureTracker.isFailedOrSkipped(instance("web/a@h1"))).toBe(true);
+    expect(failureTracker.isFailedOrSkipped(instance("web/a@h2"))).toBe(false);
   });
 });
 
 test("skips all hosts of a circuit when a dependency fails on a host outside that circuit", () => {
-  const isolation = new FailureTracker(all);
-  isolation.recordFailure(instance("db/a@d1"), "db failed");
+  const failureTracker = new FailureTracker(all);
+  failureTracker.recordFailure(instance("db/a@d1"), "db failed");
   for (const host of ["h1", "h2"]) {
-    expect(isolation.getSkipReason(instance(`web/b@${host}`), ["db__a"])).toBe("db failed");
+    expect(failureTracker.getSkipReason(instance(`web/b@${host}`), ["db__a"])).toBe("db failed");
   }
 });
 
 test("propagates the original reason through a skipped instance", () => {
-  const isolation = new FailureTracker(all);
-  isolation.recordFailure(instance("lone"), "lone failed");
-  isolation.recordFailure(instance("web/a@h1"), "lone failed");
-  expect(isolation.getSkipReason(instance("web/b@h1"), ["web__a"])).toBe("lone failed");
+  const failureTracker = new FailureTracker(all);
+  failureTracker.recordFailure(instance("lone"), "lone failed");
+  failureTracker.recordFailure(instance("web/a@h1"), "lone failed");
+  expect(failureTracker.getSkipReason(instance("web/b@h1"), ["web__a"])).toBe("lone failed");
 });
 
 test("skips the other instances of the same step on a host that changed since the plan", () => {
-  const isolation = new FailureTracker(all);
+  const failureTracker = new FailureTracker(all);
   const [first, second] = ["one", "two"].map((key) => ({ ...instance("web/a@h1"), key }));
-  isolation.recordFailure(first!, "web/a failed on h1");
-  expect(isolation.getSkipReason(second!, [])).toBeUndefined();
-  isolation.blockHost(first!, "h1 changed");
-  expect(isolation.getSkipReason(second!, [])).toBe("web/a failed on h1");
-  expect(isolation.getSkipReason(instance("web/a@h2"), [])).toBeUndefined();
+  failureTracker.recordFailure(first!, "web/a failed on h1");
+  expect(failureTracker.getSkipReason(second!, [])).toBeUndefined();
+  failureTracker.blockHost(first!, "h1 changed");
+  expect(failureTracker.getSkipReason(second!, [])).toBe("web/a failed on h1");
+  expect(failureTracker.getSkipReason(instance("web/a@h2"), [])).toBeUndefined();
 });
 
 describe("failed dependencies", () => {
@@ -98,17 +98,17 @@ describe("failed dependencies", () => {
         fc.array(fc.tuple(fc.constantFrom(...members), fc.constantFrom(...waits)), { maxLength: 12 }),
         fc.boolean(),
         (steps, stopAll) => {
-          const isolation = new FailureTracker(known, new Set(stopAll ? ["web"] : []));
+          const failureTracker = new FailureTracker(known, new Set(stopAll ? ["web"] : []));
           const failed: PlannedInstance[] = [];
           for (const [fails, queried] of steps) {
             // The failure is placed in another circuit, so that only a dependency can cause a skip.
             const { subject, ...rest } = instance(fails);
             const circuit = subject.circuit && "before";
             const one = { ...rest, subject: { ...subject, circuit }, resource: "before" };
-            isolation.recordFailure(one, "failed");
+            failureTracker.recordFailure(one, "failed");
             failed.push(one);
             const waiting = instance(queried);
-            const because = isolation.getSkipReason(waiting, ["nothing", "before"]);
+            const because = failureTracker.getSkipReason(waiting, ["nothing", "before"]);
             const stops = stopAll && waiting.subject.circuit === "web";
             expect(because !== undefined).toBe(shouldSkip(waiting, failed, stops));
           }
@@ -119,7 +119,7 @@ describe("failed dependencies", () => {
 
   test("does not scan all failures for each query", () => {
     const fleet = Array.from({ length: 400 }, (_, i) => [`web/a@h${i}`, `web/b@h${i}`]).flat();
-    const isolation = new FailureTracker(fleet.map((text) => instance(text)));
+    const failureTracker = new FailureTracker(fleet.map((text) => instance(text)));
     let reads = 0;
     for (let i = 0; i < 200; i++) {
       const { subject, ...rest } = instance(`web/a@h${i}`);
@@ -130,10 +130,10 @@ describe("failed dependencies", () => {
           return subject;
         },
       };
-      isolation.recordFailure(counted as PlannedInstance, "failed");
+      failureTracker.recordFailure(counted as PlannedInstance, "failed");
     }
     for (let i = 200; i < 400; i++)
-      expect(isolation.getSkipReason(instance(`web/b@h${i}`), ["web__a"])).toBeUndefined();
+      expect(failureTracker.getSkipReason(instance(`web/b@h${i}`), ["web__a"])).toBeUndefined();
     expect(reads).toBeLessThan(10 * 200);
   });
 });

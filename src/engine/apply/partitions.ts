@@ -58,6 +58,6 @@ const formatPartition = ({ batch, host }: Partition): string =>
   `${batch}${host === undefined ? "" : ` ${host}`}`;
 
 export const getCircuitFleet = (
-  { fleets }: { readonly fleets: ReadonlyMap<string, HostSchedule> },
+  { hostSchedules }: { readonly hostSchedules: ReadonlyMap<string, HostSchedule> },
   circuit: string | undefined,
-): HostSchedule | undefined => (circuit === undefined ? undefined : fleets.get(circuit));
+): HostSchedule | undefined => (circuit === undefined ? undefined : hostSchedules.get(circuit));

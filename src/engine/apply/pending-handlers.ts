@@ -59,14 +59,14 @@ function wasPending(
     ...listCallers(stepResource.module).map(({ module }) => module),
   ];
   if (!enclosingModules.includes(handlerResource.module)) return false;
-  const { notifiers, allAfter } = handlerResource;
-  if (notifiers.includes(getResourceAddress(step)) || !allAfter.includes(getResourceAddress(step)))
+  const { notifiers, allPredecessors } = handlerResource;
+  if (notifiers.includes(getResourceAddress(step)) || !allPredecessors.includes(getResourceAddress(step)))
     return false;
   // A handler that is missing from the state has been pending since an earlier run.
   return done
     .filter(({ decision }) => action === "create" || decision.action !== "none")
     .map(getResourceAddress)
-    .some((resource) => notifiers.includes(resource) && stepResource.allAfter.includes(resource));
+    .some((resource) => notifiers.includes(resource) && stepResource.allPredecessors.includes(resource));
 }
 
 const getResourceAddress = ({ address, type, name }: PlannedChange): string =>

@@ -27,7 +27,7 @@ const step = (circuit: string, member: string, after: readonly string[], runOnce
   const origin = { circuit, member, role: "step", kind: "file", ownKeys: false, runOnce };
   return [
     address,
-    { resource: { address, origin }, after, allAfter: after } as unknown as LoadedResource,
+    { resource: { address, origin }, after, allPredecessors: after } as unknown as LoadedResource,
   ] as const;
 };
 
@@ -56,7 +56,7 @@ function createGraphInput(
       create("a", "once", hosts[0]!),
       ...hosts.flatMap((host) => [create("a", "each", host), create("b", "each", host)]),
     ],
-    fleets: new Map(["a", "b"].map((circuit) => [circuit, fleet(circuit, hosts, order, size)])),
+    hostSchedules: new Map(["a", "b"].map((circuit) => [circuit, fleet(circuit, hosts, order, size)])),
   };
 }
 
@@ -64,7 +64,9 @@ async function runInOrder(from: TaskGraphInput): Promise<readonly string[]> {
   const ended: string[] = [];
   await runGroups(buildTaskGroups(from), 1, async (task) => {
     ended.push(
-      task.does === "open" ? `open ${task.fleet.circuit} ${task.batch}` : task.instance.subject.address,
+      task.taskType === "start_host_batch"
+        ? `open ${task.fleet.circuit} ${task.batch}`
+        : task.instance.subject.address,
     );
   });
   return ended;

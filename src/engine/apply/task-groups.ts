@@ -67,7 +67,9 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
     const batches = groupBy(instances, (instance) => (inBatches ? getPartition(instance, fleet).batch : 0));
     for (let batch = 0; batch < (inBatches ? fleet.batches : 1); batch++) {
       const name = deleteGroupName(resource, batch);
-      const tasks = (batches.get(batch) ?? []).map((instance): ApplyTask => ({ does: "end", instance }));
+      const tasks = (batches.get(batch) ?? []).map(
+        (instance): ApplyTask => ({ taskType: "destroy", instance }),
+      );
       const gate = inBatches && batch > 0 ? [gateName(fleet.circuit, batch)] : [];
       const after = waitsFor.map((other) => deleteGroupName(other, isSameCircuit(other) ? batch : 0));
       groups.push({ name, after: [...after, ...gate], tasks });
@@ -91,10 +93,10 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   const groups: Group[] = [];
   for (const [address, { resource, after }] of loaded.resources) {
     const fleet = getCircuitFleet(work, resource.origin?.circuit);
-    const does = resource.mode === "data" ? "read" : "make";
+    const taskType = resource.mode === "data" ? "read" : "apply";
     const own = stepBatches.has(address)
       ? createStepBatchTasks(stepBatches.get(address)!)
-      : (byResource.get(address) ?? []).map((instance) => ({ does, instance }) as const);
+      : (byResource.get(address) ?? []).map((instance) => ({ taskType, instance }) as const);
     const tasks = groupBy<(typeof own)[number], string>(own, ({ instance }) =>
       applyGroupName(address, getPartition(instance, fleet)),
     );
@@ -154,16 +156,17 @@ function listPrerequisiteGroups(
 }
 
 /** Builds the gate groups, which start each host batch after the previous batch has finished. */
-function buildGateGroups(groups: readonly Group[], { fleets }: TaskGraphInput): readonly Group[] {
+function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphInput): readonly Group[] {
   const members = new Map<string, Set<string>>();
   for (const { name, tasks } of groups) {
     for (const task of tasks) {
-      const next = task.does === "open" ? undefined : nextGateName(task.instance, fleets);
+      const next =
+        task.taskType === "start_host_batch" ? undefined : nextGateName(task.instance, hostSchedules);
       if (next === undefined) continue;
       members.set(next, (members.get(next) ?? new Set<string>()).add(name));
     }
   }
-  return [...fleets.values()].flatMap((fleet) =>
+  return [...hostSchedules.values()].flatMap((fleet) =>
     Array.from({ length: fleet.batches - 1 }, (_, i): Group => {
       const batch = i + 1;
       const name = gateName(fleet.circuit, batch);
@@ -171,7 +174,7 @@ function buildGateGroups(groups: readonly Group[], { fleets }: TaskGraphInput): 
       return {
         name,
         after: [...before, ...(members.get(name) ?? [])],
-        tasks: [{ does: "open", fleet, batch }],
+        tasks: [{ taskType: "start_host_batch", fleet, batch }],
       };
     }),
   );
@@ -180,8 +183,8 @@ function buildGateGroups(groups: readonly Group[], { fleets }: TaskGraphInput): 
 /** Returns the name of the gate for the host batch that follows an instance's batch. */
 function nextGateName(
   { subject: { circuit, host = "" } }: PlannedInstance,
-  fleets: ReadonlyMap<string, HostSchedule>,
+  hostSchedules: ReadonlyMap<string, HostSchedule>,
 ): string | undefined {
-  const fleet = circuit === undefined ? undefined : fleets.get(circuit);
+  const fleet = circuit === undefined ? undefined : hostSchedules.get(circuit);
   return fleet && gateName(fleet.circuit, (fleet.batchOf.get(host) ?? 0) + 1);
 }

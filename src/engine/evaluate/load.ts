@@ -56,7 +56,7 @@ export interface LoadedResource extends ResourceReferences {
   /** The addresses of the resource's direct dependencies, from references and `depends_on`. */
   readonly after: readonly string[];
   /** The sorted addresses of the resource's direct and indirect dependencies. */
-  readonly allAfter: readonly string[];
+  readonly allPredecessors: readonly string[];
   /** The direct and indirect dependencies without module instance keys, as the state stores them in `dependencies`. */
   readonly dependencies: readonly string[];
 }
@@ -104,7 +104,7 @@ export interface LoadOptions {
   /** Whether a variable without a value or default is an error (the default) or evaluates to an unknown value. */
   readonly unset?: "error" | "unknown";
   /** Whether to ignore blocks that the embedded engine does not support. By default they are errors. */
-  readonly passesForeign?: boolean;
+  readonly ignoreUnsupportedBlocks?: boolean;
 }
 
 /**
@@ -122,7 +122,7 @@ export function loadForEvaluation(options: LoadOptions, problems: Problems): Loa
   const configurations = new Set(
     [...walkConfigurations(configuration)].map((called) => called.configuration),
   );
-  if (!options.passesForeign)
+  if (!options.ignoreUnsupportedBlocks)
     for (const one of configurations) problems.reportAll(checkUnsupportedBlocks(one, one !== configuration));
   const types = loadTypes(schema.resources);
   const constraints = new Map(
@@ -133,8 +133,8 @@ export function loadForEvaluation(options: LoadOptions, problems: Problems): Loa
     ),
   );
   const unset = options.unset ?? "error";
-  const given = new Map<string, Value>();
-  const settings = { functions, constraints, unset, given };
+  const rawVariables = new Map<string, Value>();
+  const settings = { functions, constraints, unset, rawVariables };
   const variables = loadVariables(configuration.variables, options.variables, settings, problems);
   const root: ModuleInstance = createRootModule(
     configuration,
@@ -144,7 +144,7 @@ export function loadForEvaluation(options: LoadOptions, problems: Problems): Loa
   const evalContext = {
     root,
     variables,
-    given: new Map([...variables, ...given]),
+    rawVariables: new Map([...variables, ...rawVariables]),
     constraints,
     resourceTypes: new Set([
       ...types.keys(),
@@ -157,7 +157,7 @@ export function loadForEvaluation(options: LoadOptions, problems: Problems): Loa
   const index = buildReferenceIndex(root, ofText);
   const complete: EvaluationContext = { ...evalContext, isFixed: index.isFixed, fixed: new Map() };
   if (!problems.failed) checkFixedInputs(modules, complete, problems);
-  if (!options.passesForeign) checkRootVariables(complete, options.variables, problems);
+  if (!options.ignoreUnsupportedBlocks) checkRootVariables(complete, options.variables, problems);
   if (unset === "error" && errors.length === 0) checkCircuitHosts(modules, complete, schema, problems);
   return {
     configuration,
@@ -247,7 +247,7 @@ function loadResources(
 ): ReadonlyMap<string, LoadedResource> {
   const partial = new Map<
     string,
-    Omit<LoadedResource, "allAfter" | "dependencies" | "createBeforeDestroy">
+    Omit<LoadedResource, "allPredecessors" | "dependencies" | "createBeforeDestroy">
   >();
   for (const module of modules) {
     const callers = listCallers(module);
@@ -271,10 +271,10 @@ function loadResources(
   const created = findCreateBeforeDestroy(partial, all);
   return new Map(
     names.map((address) => {
-      const allAfter = [...all.get(address)!].sort(compareText);
+      const allPredecessors = [...all.get(address)!].sort(compareText);
       const order = {
-        allAfter,
-        dependencies: toStoredDependencies(allAfter),
+        allPredecessors,
+        dependencies: toStoredDependencies(allPredecessors),
         createBeforeDestroy: created.has(address),
       };
       return [address, { ...partial.get(address)!, ...order }];
@@ -287,13 +287,13 @@ function loadResources(
  */
 function findCreateBeforeDestroy(
   resources: ReadonlyMap<string, Pick<LoadedResource, "lifecycle">>,
-  allAfter: ReadonlyMap<string, ReadonlySet<string>>,
+  allPredecessors: ReadonlyMap<string, ReadonlySet<string>>,
 ): ReadonlySet<string> {
   const found = new Set<string>();
   for (const [address, { lifecycle }] of resources) {
     if (!lifecycle.createBeforeDestroy) continue;
     found.add(address);
-    for (const before of allAfter.get(address) ?? []) found.add(before);
+    for (const before of allPredecessors.get(address) ?? []) found.add(before);
   }
   return found;
 }

@@ -9,7 +9,7 @@ const compileText = (text: string) =>
 /** Returns one line per unsupported block, with the source text of its header and the reason. */
 function listUnsupported(text: string, isCalled = false): readonly string[] {
   return findUnsupportedBlocks(compileText(text), isCalled).map(
-    ({ range, reason: why }) => `${range.file.text.slice(range.start, range.end)}: ${why}`,
+    ({ range, reason }) => `${range.file.text.slice(range.start, range.end)}: ${reason}`,
   );
 }
 

@@ -19,13 +19,16 @@ export interface UnsupportedBlock {
  * @param isCalled whether the configuration is a child module, which must not configure the provider
  */
 export function findUnsupportedBlocks(
-  { foreign, backend, providers }: Configuration,
+  { unsupportedBlocks, backend, providers }: Configuration,
   isCalled: boolean,
 ): readonly UnsupportedBlock[] {
-  const found: UnsupportedBlock[] = foreign.map(({ block, why }) => ({ range: block.header, why }));
+  const found: UnsupportedBlock[] = unsupportedBlocks.map(({ block, reason }) => ({
+    range: block.header,
+    reason,
+  }));
   if (backend !== undefined && !isSupportedBackend(backend.type)) {
-    const why = `The embedded engine does not support the ${quoted(backend.type)} backend.`;
-    found.push({ range: backend.range, reason: why });
+    const reason = `The embedded engine does not support the ${quoted(backend.type)} backend.`;
+    found.push({ range: backend.range, reason });
   }
   if (isCalled)
     for (const { header } of providers)
@@ -41,8 +44,8 @@ export const checkUnsupportedBlocks = (
   configuration: Configuration,
   isCalled: boolean,
 ): readonly Diagnostic[] =>
-  findUnsupportedBlocks(configuration, isCalled).map(({ range, reason: why }) =>
-    errorDiagnostic("external-engine-required", "External engine required", `${why} Use -engine=tofu.`, {
+  findUnsupportedBlocks(configuration, isCalled).map(({ range, reason }) =>
+    errorDiagnostic("external-engine-required", "External engine required", `${reason} Use -engine=tofu.`, {
       range,
     }),
   );

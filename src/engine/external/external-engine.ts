@@ -124,7 +124,7 @@ export function createExternalEngine(program: string, selectingOptions: readonly
 function buildSessionOptions(
   program: string,
   { configuration, statePath }: Pick<Project, "configuration" | "statePath">,
-  { sessions, signal, hurry }: Omit<Connections, "provider">,
+  { sessions, signal, forceSignal }: Omit<Connections, "provider">,
 ): SessionOptions {
   return {
     engine: program,
@@ -132,7 +132,7 @@ function buildSessionOptions(
     statePath,
     sessions,
     ...(signal && { signal }),
-    ...(hurry && { hurry }),
+    ...(forceSignal && { forceSignal }),
   };
 }
 

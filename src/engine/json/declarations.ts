@@ -99,7 +99,7 @@ function* walkDeclarations(
       inModule(formatCallPath(path), resource.address),
       createDeclaration(resource, inherit(resource.address, resource.origin)),
     ];
-  for (const { block } of configuration.foreign.filter((one) => one.block.type === "resource")) {
+  for (const { block } of configuration.unsupportedBlocks.filter((one) => one.block.type === "resource")) {
     const address = block.labels.map(({ value }) => value).join(".");
     const { rangeOf } = createDeclaration(
       { body: block.body, origin: undefined, range: block.header },

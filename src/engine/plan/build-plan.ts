@@ -74,9 +74,9 @@ export async function buildPlan(
   const staying = [...planning.planned.values()].flat();
   problems.reportAll([...findConflicts(staying), ...findDuplicateHosts(staying)]);
   const outputs = planOutputsForMode(planning, problems);
-  const fleets = buildHostSchedules(loaded, [...staying, ...deletes], planning.scopes, problems);
+  const hostSchedules = buildHostSchedules(loaded, [...staying, ...deletes], planning.scopes, problems);
   if (problems.failed) return undefined;
-  const done = assemblePlan(planning, deletes, outputs, fleets, problems);
+  const done = assemblePlan(planning, deletes, outputs, hostSchedules, problems);
   if (!problems.reportAll(checkMissedNotifications(done.plan.changes, pendingRemovals(planning))))
     return undefined;
   return { ...done, plan: withChecks(selection.narrow(done.plan), results, options) };
@@ -107,18 +107,18 @@ function withChecks(
 }
 
 const emptyPlanResult = {
-  begun: new Map(),
+  interruptedCreates: new Map(),
   deletes: [],
   others: [],
   reads: [],
   unappliedNotifiers: [],
   expansions: new Map(),
-  fleets: new Map(),
+  hostSchedules: new Map(),
   forgotten: new Set<string>(),
 } satisfies Partial<PlanningResult>;
 
 /** The stored, interrupted and deposed instances after the refresh, with the helpers that planning reuses. */
-type RefreshResult = Pick<PlanningState, "refreshed" | "begun" | "deposed" | "window" | "share">;
+type RefreshResult = Pick<PlanningState, "refreshed" | "interruptedCreates" | "deposed" | "window" | "share">;
 
 async function readHosts(options: PlanningOptions, problems: Problems): Promise<RefreshResult> {
   const { loaded, provider, state, imports, events, mode, selection } = options;
@@ -138,14 +138,14 @@ async function readHosts(options: PlanningOptions, problems: Problems): Promise<
     share,
   });
   // All reads start in the same tick, so that the queries for one host are sent together.
-  const [refreshed, begun, deposed] = await Promise.all([
+  const [refreshed, interruptedCreates, deposed] = await Promise.all([
     refresh(refreshOptions(state.resources), problems),
-    refresh(refreshOptions(options.begun), problems),
+    refresh(refreshOptions(options.interruptedCreates), problems),
     refreshDeposed(refreshOptions(state.resources), problems),
   ]);
   return {
     refreshed,
-    begun: filterInterruptedObjects(begun, refreshed, options.isUnsettled),
+    interruptedCreates: filterInterruptedObjects(interruptedCreates, refreshed, options.isUnsettled),
     deposed,
     window,
     share,
@@ -252,7 +252,7 @@ export function checkReplaceAddresses(
  * exists on the host.
  */
 function filterInterruptedObjects(
-  begun: RefreshedInstances,
+  interruptedCreates: RefreshedInstances,
   refreshed: RefreshedInstances,
   wasUpdating: (resource: string, key: InstanceKey) => boolean,
 ): RefreshedInstances {
@@ -261,7 +261,7 @@ function filterInterruptedObjects(
     return !wasUpdating(resource, key) || (stored !== undefined && isNull(stored.object));
   };
   return new Map(
-    [...begun].map(([resource, instances]) => [
+    [...interruptedCreates].map(([resource, instances]) => [
       resource,
       new Map([...instances].filter(([key]) => representsInstance(resource, key))),
     ]),

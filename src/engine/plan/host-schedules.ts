@@ -22,7 +22,7 @@ export function buildHostSchedules(
   scopes: ScopeFactory,
   problems: Problems,
 ): ReadonlyMap<string, HostSchedule> {
-  const fleets = new Map<string, HostSchedule>();
+  const hostSchedules = new Map<string, HostSchedule>();
   for (const { circuit, module } of loaded.circuits.values()) {
     const { name, rollout, order, onFailure } = circuit;
     if (rollout === undefined && order === "step" && onFailure === "host") continue;
@@ -36,10 +36,10 @@ export function buildHostSchedules(
     }
     const scope = scopes.scope({}, undefined, module);
     const found = { planned: [...hosts], changing: [...changing], inventory: getInventory(loaded) };
-    fleets.set(name, evaluateHostSchedule(circuit, found, scope, problems));
+    hostSchedules.set(name, evaluateHostSchedule(circuit, found, scope, problems));
     if (order === "host") problems.reportAll(checkCrossHostReferences(own));
   }
-  return fleets;
+  return hostSchedules;
 }
 
 /**

@@ -58,7 +58,7 @@ export interface InstanceToPlan {
   /** The stored instance after the refresh, or undefined if it is not in the state. */
   readonly refreshed: RefreshedInstance | undefined;
   /** The object that an interrupted run had started to create, if any. */
-  readonly begun: RefreshedInstance | undefined;
+  readonly interruptedCreate: RefreshedInstance | undefined;
   /** Whether an interrupted run had started to change the stored object. */
   readonly unsettled: boolean;
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
@@ -137,7 +137,7 @@ function toPlannedInstance(
     accesses,
   }: ConfiguredInstanceInput & Pick<PlannedInstance, "decision" | "accesses">,
 ): PlannedInstance {
-  const { loaded, subject, key, self, begun, unsettled } = instance;
+  const { loaded, subject, key, self, interruptedCreate, unsettled } = instance;
   const { type, resource } = loaded;
   // An unchanged instance reuses the stored object as its configuration and planned value, which saves memory with
   // thousands of instances.
@@ -151,7 +151,7 @@ function toPlannedInstance(
     type,
     loaded,
     existing,
-    priorPrivate: priorPrivateData(existing, begun),
+    priorPrivate: priorPrivateData(existing, interruptedCreate),
     unsettled,
     self,
     config: unchanged ?? pack(config),
@@ -254,10 +254,12 @@ const noPrivate = new Uint8Array();
  */
 function priorPrivateData(
   existing: RefreshedInstance | undefined,
-  begun: RefreshedInstance | undefined,
+  interruptedCreate: RefreshedInstance | undefined,
 ): Uint8Array {
   if (existing !== undefined) return existing.private;
-  return begun === undefined || isNull(begun.object) ? noPrivate : begun.private;
+  return interruptedCreate === undefined || isNull(interruptedCreate.object)
+    ? noPrivate
+    : interruptedCreate.private;
 }
 
 /**
@@ -278,7 +280,7 @@ async function requestPlans(
     type: instance.loaded.type.name,
     config,
     prior: nullValue(config.type),
-    priorPrivate: priorPrivateData(existing, instance.begun),
+    priorPrivate: priorPrivateData(existing, instance.interruptedCreate),
     dependencies,
     sensitivePaths: marks.map(({ path }) => path),
   };

@@ -166,7 +166,7 @@ function expandInstances(
       share: planning.share,
       dependencies: (referring) => changingDependencies(referring, planning.planned),
       refreshed: stored?.get(key),
-      begun: planning.begun.get(address)?.get(key),
+      interruptedCreate: planning.interruptedCreates.get(address)?.get(key),
       unsettled: isUnsettled(planning, address, key),
       replacing: findReplaceReason(planning, loaded, key, self, problems),
     };

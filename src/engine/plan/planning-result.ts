@@ -24,7 +24,7 @@ export interface PlanningResult {
   readonly refreshed: RefreshedInstances;
   readonly moves: Moves;
   /** The refreshed objects whose creation an earlier run started but did not finish. */
-  readonly begun: RefreshedInstances;
+  readonly interruptedCreates: RefreshedInstances;
   /** The refreshed deposed objects that earlier runs left behind. */
   readonly deposed: readonly RefreshedInstance[];
   /** The planned deletions, including deposed objects, ordered with dependents first. */
@@ -39,7 +39,7 @@ export interface PlanningResult {
    * The host schedules by circuit name. Circuits that use the default order and failure policy without a rollout have
    * no entry.
    */
-  readonly fleets: ReadonlyMap<string, HostSchedule>;
+  readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
   /**
    * The names (see {@link objectName}) of the objects that are removed from the state but stay on the host, for example
    * because another instance also manages them.
@@ -52,11 +52,22 @@ export function assemblePlan(
   planning: PlanningState,
   deletes: readonly PlannedInstance[],
   outputs: Plan["outputs"],
-  fleets: PlanningResult["fleets"],
+  hostSchedules: PlanningResult["hostSchedules"],
   problems: Problems,
 ): PlanningResult {
-  const { loaded, mode, selection, moves, refreshed, begun, deposed, expansions, planned, reads, unapplied } =
-    planning;
+  const {
+    loaded,
+    mode,
+    selection,
+    moves,
+    refreshed,
+    interruptedCreates,
+    deposed,
+    expansions,
+    planned,
+    reads,
+    unapplied,
+  } = planning;
   const others = withReasons([...loaded.resources.keys()].flatMap((address) => planned.get(address) ?? []));
   const ending = [...deletes, ...others].filter(
     (instance) => removesObject(toObjectChange(instance)) !== "no",
@@ -82,7 +93,7 @@ export function assemblePlan(
       .map((instance) => keepIfShared(instance, shared))
       .map((instance) => toChange(instance, { moves, refreshed }))
       .map((change) => withDependants(change, dependants)),
-    ...toPlanRollouts(fleets.values()),
+    ...toPlanRollouts(hostSchedules.values()),
     ...(deferredReads.length > 0 && { deferredReads }),
     outputs,
     diagnostics: problems.all,
@@ -96,14 +107,14 @@ export function assemblePlan(
     plan,
     refreshed,
     moves,
-    begun,
+    interruptedCreates,
     deposed,
     deletes,
     others,
     reads,
     unappliedNotifiers,
     expansions,
-    fleets,
+    hostSchedules,
     forgotten,
   };
 }

@@ -29,7 +29,7 @@ export interface PlanningOptions {
   /** The instances that this run imports. They have already been added to `state`. */
   readonly imports: Imports;
   /** The objects whose creation an earlier run started but did not finish. */
-  readonly begun: ReadonlyMap<string, StateResource>;
+  readonly interruptedCreates: ReadonlyMap<string, StateResource>;
   /**
    * Checks whether an earlier run was interrupted while changing an instance. It takes the address under which the
    * instance is stored.
@@ -48,10 +48,10 @@ export interface PlanningOptions {
 }
 
 /** The planner's inputs together with the results that have been collected so far. */
-export interface PlanningState extends Omit<PlanningOptions, "begun"> {
+export interface PlanningState extends Omit<PlanningOptions, "interruptedCreates"> {
   readonly refreshed: RefreshedInstances;
   /** The refreshed objects whose creation an earlier run started but did not finish. */
-  readonly begun: RefreshedInstances;
+  readonly interruptedCreates: RefreshedInstances;
   /** The old objects that have been replaced but not yet deleted. */
   readonly deposed: readonly RefreshedInstance[];
   readonly window: HostLimiter;

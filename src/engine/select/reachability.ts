@@ -35,7 +35,10 @@ export function buildRelations(
     const instances = [...(state.resources.get(address)?.instances.values() ?? [])];
     const stored = [...new Set(instances.flatMap(({ dependencies }) => dependencies))];
     return all(
-      new Set([...(configured?.allAfter ?? []), ...stored.flatMap((one) => resolveDependency(address, one))]),
+      new Set([
+        ...(configured?.allPredecessors ?? []),
+        ...stored.flatMap((one) => resolveDependency(address, one)),
+      ]),
     );
   };
   const used: Relation = ({ configured }) => all(configured?.uses);

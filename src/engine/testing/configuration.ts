@@ -68,7 +68,7 @@ function parseModule(name: string, text: string, modules: Readonly<Record<string
     analyzers: [],
     checks: declared("check", declareCheck),
     providers: of("provider"),
-    foreign: [],
+    unsupportedBlocks: [],
     diagnostics,
     incomplete: false,
   };

@@ -52,10 +52,12 @@ const thingKind: StepKind<string> = {
             do: "script",
             script: script`put ${String(name)} ${String(content)}`,
             purpose: "put",
-            own: false,
+            dedicatedChannel: false,
           },
         ],
-  remove: ({ name }) => [{ do: "script", script: script`drop ${String(name)}`, purpose: "drop", own: false }],
+  remove: ({ name }) => [
+    { do: "script", script: script`drop ${String(name)}`, purpose: "drop", dedicatedChannel: false },
+  ],
 };
 
 /** A test kind that runs when it is created and whenever a trigger changes. */
@@ -73,7 +75,7 @@ const runnerKind: StepKind<null, null> = {
   operate: ({ name, triggers }, _, prior) =>
     prior !== undefined && isDeepStrictEqual(triggers, prior.triggers)
       ? []
-      : [{ do: "script", script: script`run ${String(name)}`, purpose: "run", own: false }],
+      : [{ do: "script", script: script`run ${String(name)}`, purpose: "run", dedicatedChannel: false }],
   remove: () => [],
 };
 
@@ -177,7 +179,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         }, doing);
       },
       access: noAccess,
-      leftRunning: async () => undefined,
+      findOrphanedCommand: async () => undefined,
       put: async () => undefined,
       putNew: async (files) => ({ placed: files.length }),
       reset: async () => undefined,

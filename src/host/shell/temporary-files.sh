@@ -1,4 +1,4 @@
-# Removes the temporary files that a killed shell or a power failure left behind. Needs go.sh.
+# Removes the temporary files that a killed shell or a power failure left behind. Needs safe-walk.sh.
 # Their names have the form .conn3x-FAMILY-RUN-NONCE-PID, where FAMILY is a hash of the target's path: see temporary-files.ts.
 
 # c3x_sweep FAMILIES

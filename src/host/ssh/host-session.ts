@@ -53,7 +53,7 @@ export interface HostSession extends Session {
 /**
  * Creates a session that connects on its first request.
  * @param run the ID of the current run, which distinguishes its commands from those of other runs in
- *   {@link Session.leftRunning}
+ *   {@link Session.findOrphanedCommand}
  * @param reading the time budget in seconds for all reads in one phase (default: 300)
  * @param server the state that is shared with the run's other sessions to the same sshd
  */
@@ -177,12 +177,12 @@ export function createHostSession(
     login,
     counters,
     access: link.access,
-    async query(script, _written, most) {
+    async query(script, _written, maxBytes) {
       assertOpen();
       assertReadTimeLeft();
       assertNoNul(script.text);
       try {
-        return await queue.askOnce(script.text, { most, isTidy: script.isTidy });
+        return await queue.queryOnce(script.text, { maxBytes, isTidy: script.isTidy });
       } catch (error) {
         const isLate = error instanceof HostError && error.code === "timeout" && time.isExhausted();
         throw isLate ? readTimeoutError(login, error) : error;
@@ -194,10 +194,10 @@ export function createHostSession(
       return queue.mutate(script.text, pipelineSlot);
     },
     run(request) {
-      const environment = request.ours ? "facts" : "host";
+      const environment = request.isBuiltIn ? "facts" : "host";
       return request.reads ? readWithinBudget(request, environment) : runOnOwnChannel(request, environment);
     },
-    async leftRunning(requests) {
+    async findOrphanedCommand(requests) {
       assertOpen();
       return leftovers.findOwner(requests);
     },
@@ -238,7 +238,7 @@ export function createHostSession(
     query: trackBusy(session.query),
     mutate: trackBusy(session.mutate),
     run: trackBusy(session.run),
-    leftRunning: trackBusy(session.leftRunning),
+    findOrphanedCommand: trackBusy(session.findOrphanedCommand),
     put: trackBusy(session.put),
     putNew: trackBusy(session.putNew),
   };

@@ -30,6 +30,6 @@ export function withRefusalAdvice(session: HostSession, advice: string): HostSes
     run: (...request) => addAdvice(session.run(...request)),
     put: (...request) => addAdvice(session.put(...request)),
     putNew: (...request) => addAdvice(session.putNew(...request)),
-    leftRunning: (...request) => addAdvice(session.leftRunning(...request)),
+    findOrphanedCommand: (...request) => addAdvice(session.findOrphanedCommand(...request)),
   };
 }

@@ -24,7 +24,7 @@ export interface SessionPoolOptions {
   /** The maximum number of concurrent logins with the default transport (default: 64). */
   readonly connections?: number;
   /** Prompts the user for the passphrase of a key, once per key. */
-  readonly ask?: SecretPrompt;
+  readonly promptForPassphrase?: SecretPrompt;
   /** The become password for logins that do not set one. This value is secret. */
   readonly becomePassword?: string;
   /**
@@ -68,7 +68,7 @@ export function createSessionPool(options: SessionPoolOptions = {}): SessionPool
           options.warn?.({ ...warning, text: maskLogins(warning.text) }),
         ),
       }),
-      passphrases: createPassphraseProvider(options.ask),
+      passphrases: createPassphraseProvider(options.promptForPassphrase),
     });
   const limiter = createConnectionLimiter(baseTransport, openFilesLimit());
   const transport = trace ? tracedTransport(limiter.transport, trace.report) : limiter.transport;

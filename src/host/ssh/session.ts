@@ -52,10 +52,10 @@ export interface RunRequest {
    * Whether the script is built into Conn3x and runs in the same controlled environment as {@link Session.query}. By
    * default, it runs in the host's normal environment and in the user's home directory.
    */
-  readonly ours?: boolean;
+  readonly isBuiltIn?: boolean;
   /**
    * Keys that identify a command which must not run twice concurrently. Two requests of a project do the same work if
-   * they share a key. {@link Session.leftRunning} finds commands by these keys.
+   * they share a key. {@link Session.findOrphanedCommand} finds commands by these keys.
    */
   readonly work?: readonly string[];
   /** Keys like {@link work} that also match across projects, such as for package manager operations. */
@@ -139,7 +139,7 @@ export interface Session {
    * `/proc`.
    * @throws HostError in the same cases as {@link query}
    */
-  leftRunning(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
+  findOrphanedCommand(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
   /**
    * Writes a file atomically. The host creates a temporary file in the target's directory, verifies its SHA-256 hash,
    * sets the owner and mode, and renames it over the target.

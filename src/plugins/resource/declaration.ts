@@ -25,7 +25,7 @@ import { intactAttributes, intactName } from "./write-only.ts";
 
 export interface KindDeclaration {
   readonly schema: ResourceSchema;
-  readonly attributes: DeclaredAttributes;
+  readonly ownAttributes: DeclaredAttributes;
   readonly id: Identifier;
   /** The names of the attributes that are passed to the Query and Parse methods. */
   readonly queried: readonly string[];
@@ -33,7 +33,7 @@ export interface KindDeclaration {
   readonly has: (method: OptionalMethod) => boolean;
 }
 
-const occupiesAnyFileType: Occupies = () => ({ what: "anything", followsLinks: false });
+const occupiesAnyFileType: Occupies = () => ({ fileType: "anything", followsLinks: false });
 
 /**
  * Converts a GetSchema response to the schema and metadata of a kind.
@@ -41,14 +41,16 @@ const occupiesAnyFileType: Occupies = () => ({ what: "anything", followsLinks: f
  * @throws InvalidResponseError if the schema is invalid
  */
 export function parseDeclaration(response: GetSchemaResponse): KindDeclaration {
-  const own = new Map(response.attributes.map((attribute) => [attribute.name, parseAttribute(attribute)]));
+  const ownAttributes = new Map(
+    response.attributes.map((attribute) => [attribute.name, parseAttribute(attribute)]),
+  );
   const namesOf = (has: (attribute: WireAttribute) => boolean) =>
     response.attributes.filter(has).map(({ name }) => name);
   const identities = namesOf(({ identity }) => identity);
-  checkNames(response, own, identities);
+  checkNames(response, ownAttributes, identities);
   const schema: ResourceSchema = {
     ...buildHostResourceSchema(sanitizeText(response.description), {
-      ...Object.fromEntries(own),
+      ...Object.fromEntries(ownAttributes),
       ...intactAttributes(response.attributes),
       on_remove: onRemove,
     }),
@@ -58,7 +60,7 @@ export function parseDeclaration(response: GetSchemaResponse): KindDeclaration {
     fillPath(schema, { pattern }, (name) => object[name])?.join("") ?? pattern;
   return {
     schema,
-    attributes: own,
+    ownAttributes,
     id: { from: identities, of: createPatternFiller(response.id) },
     queried: namesOf(({ identity, queried }) => identity || queried),
     ...(response.lock !== "" && { exclusive: createPatternFiller(response.lock) }),
@@ -68,25 +70,26 @@ export function parseDeclaration(response: GetSchemaResponse): KindDeclaration {
 
 function checkNames(
   response: GetSchemaResponse,
-  own: DeclaredAttributes,
+  ownAttributes: DeclaredAttributes,
   identities: readonly string[],
 ): void {
-  if (own.size < response.attributes.length)
+  if (ownAttributes.size < response.attributes.length)
     throw new InvalidResponseError("declares two attributes with the same name");
-  for (const { writeOnly } of own.values())
-    if (writeOnly !== undefined && own.has(writeOnly))
+  for (const { writeOnly } of ownAttributes.values())
+    if (writeOnly !== undefined && ownAttributes.has(writeOnly))
       throw new InvalidResponseError(
         `declares the attribute ${quoted(writeOnly)}, which Conn3x adds automatically`,
       );
   if (identities.length === 0) throw new InvalidResponseError("does not declare an identity attribute");
   for (const pattern of [response.id, response.lock, ...response.paths])
-    for (const name of settingsInPathPattern({ pattern })) requireAttribute(own, name, "identity");
+    for (const name of settingsInPathPattern({ pattern })) requireAttribute(ownAttributes, name, "identity");
   const unnamed = identities.find((name) => !response.id.includes(`{${name}}`));
   if (unnamed !== undefined)
     throw new InvalidResponseError(
       `declares an ID template that does not include {${unnamed}}, so two objects could have the same ID`,
     );
-  for (const name of response.attributes.flatMap(({ follows }) => follows)) requireAttribute(own, name);
+  for (const name of response.attributes.flatMap(({ follows }) => follows))
+    requireAttribute(ownAttributes, name);
   const unknown = response.optionalMethods.find((name) => !optionalMethods.includes(name as OptionalMethod));
   if (unknown !== undefined)
     throw new InvalidResponseError(`lists ${quoted(unknown)}, which is not an optional method`);

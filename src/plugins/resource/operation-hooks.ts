@@ -69,8 +69,8 @@ function decodeOperation({ operation }: WireOperation): Operation {
   }
   if (operation.case !== "wait")
     throw new InvalidResponseError("contains an operation other than put, run or wait");
-  const { purpose, timeout = 60, ...question } = decodeScript(operation.value);
-  return { do: "wait", probe: { type: "command", ...question, timeout }, interval: 1, timeout, purpose };
+  const { purpose, timeout = 60, ...command } = decodeScript(operation.value);
+  return { do: "wait", probe: { type: "command", ...command, timeout }, interval: 1, timeout, purpose };
 }
 
 function decodePut({ path, content, mode, parents, owner, group, validate }: WirePut): PutOperation {

@@ -24,10 +24,10 @@ import { actions, service } from "./service.ts";
 
 export function createPlanningHooks(
   call: PluginCaller,
-  { schema, attributes: own, has }: KindDeclaration,
+  { schema, ownAttributes, has }: KindDeclaration,
 ): Pick<ProgramKind, "check" | "plan" | "changed" | "planCheck"> {
   const decodeDiagnostics = ({ diagnostics }: DiagnosticsResponse) =>
-    diagnostics.map((one) => decodeDiagnostic(own, one));
+    diagnostics.map((one) => decodeDiagnostic(ownAttributes, one));
   const planCheck: ProgramKind["planCheck"] = (object, found, context) => {
     const request = {
       planned: encodeObject(schema, object),
@@ -42,18 +42,20 @@ export function createPlanningHooks(
     }),
     ...(has("Plan") && {
       plan: (diff) =>
-        call(service.plan, buildPlanRequest(schema, diff), (response) => amendPlan(own, diff, response)),
+        call(service.plan, buildPlanRequest(schema, diff), (response) =>
+          amendPlan(ownAttributes, diff, response),
+        ),
     }),
-    ...(has("Changed") && { changed: (question) => callChanged(call, schema, question) }),
+    ...(has("Changed") && { changed: (input) => callChanged(call, schema, input) }),
     ...(has("PlanCheck") && { planCheck }),
   };
 }
 
 function decodeDiagnostic(
-  own: DeclaredAttributes,
+  ownAttributes: DeclaredAttributes,
   { summary, detail, attribute, warning }: WireDiagnostic,
 ): Diagnostic {
-  if (attribute !== "") requireAttribute(own, attribute);
+  if (attribute !== "") requireAttribute(ownAttributes, attribute);
   if (summary === "") throw new InvalidResponseError("contains a diagnostic without a summary");
   return {
     severity: warning ? "warning" : "error",
@@ -77,10 +79,10 @@ function buildPlanRequest(schema: BlockSchema, diff: ResourceDiff) {
   };
 }
 
-function amendPlan(own: DeclaredAttributes, diff: ResourceDiff, response: PlanResponse): void {
-  const computed = parseAttributes(response.computedJson, own, "computed");
+function amendPlan(ownAttributes: DeclaredAttributes, diff: ResourceDiff, response: PlanResponse): void {
+  const computed = parseAttributes(response.computedJson, ownAttributes, "computed");
   for (const name of [...Object.keys(computed), ...response.unknown]) {
-    const { optional } = requireAttribute(own, name, "computed");
+    const { optional } = requireAttribute(ownAttributes, name, "computed");
     // An ignored attribute keeps the host's value, so the plug-in cannot override it.
     if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
@@ -89,7 +91,7 @@ function amendPlan(own: DeclaredAttributes, diff: ResourceDiff, response: PlanRe
     else diff.setNewComputed(name);
   }
   for (const name of response.replace) {
-    requireAttribute(own, name);
+    requireAttribute(ownAttributes, name);
     if (!diff.hasChange(name))
       throw new InvalidResponseError(
         `requests a replacement because of ${quoted(name)}, but that attribute is unchanged`,
@@ -97,18 +99,18 @@ function amendPlan(own: DeclaredAttributes, diff: ResourceDiff, response: PlanRe
     diff.forceReplace(name);
   }
   for (const one of response.diagnostics) {
-    const { code, summary, detail, attribute } = decodeDiagnostic(own, one);
+    const { code, summary, detail, attribute } = decodeDiagnostic(ownAttributes, one);
     if (attribute === undefined) throw new InvalidResponseError("contains a diagnostic without an attribute");
     diff[one.warning ? "warn" : "veto"](attribute, code, summary, detail);
   }
 }
 
-function callChanged(call: PluginCaller, schema: BlockSchema, question: ChangeHookInput): ChangeAction {
+function callChanged(call: PluginCaller, schema: BlockSchema, input: ChangeHookInput): ChangeAction {
   const request = {
-    old: encodeObject(schema, question.old),
-    new: encodeObject(schema, question.new),
-    proposed: actions.indexOf(question.proposed),
-    ...encodeChanges(question),
+    old: encodeObject(schema, input.old),
+    new: encodeObject(schema, input.new),
+    proposed: actions.indexOf(input.proposed),
+    ...encodeChanges(input),
   };
   return call(service.changed, request, ({ action }) => {
     const response = actions[action];
@@ -116,7 +118,7 @@ function callChanged(call: PluginCaller, schema: BlockSchema, question: ChangeHo
       throw new InvalidResponseError(
         `contains the action ${action}, but the action must be NONE, UPDATE or REPLACE`,
       );
-    if (response === "none" && question.proposed !== "none")
+    if (response === "none" && input.proposed !== "none")
       throw new InvalidResponseError(
         "reports no change, although the configuration or the host differs from the last applied values",
       );

@@ -21,7 +21,7 @@ export function createProgramKind(program: string, send: Send): Kind {
   const name = getPluginKindName(program);
   const call = createCaller(program, send);
   const declaration = call(service.getSchema, {}, parseDeclaration);
-  const { schema, id, attributes: own, exclusive } = declaration;
+  const { schema, id, ownAttributes, exclusive } = declaration;
   const reading = createReadHooks(call, declaration);
   const kind: ProgramKind = {
     role: "step",
@@ -30,7 +30,7 @@ export function createProgramKind(program: string, send: Send): Kind {
     program,
     schema,
     id,
-    inheritsHostValue: [...own]
+    inheritsHostValue: [...ownAttributes]
       .filter(([, { writeOnly }]) => writeOnly === undefined)
       .map(([setting]) => setting),
     explainMismatch: () =>

@@ -27,13 +27,21 @@ export type ProgramKind = StepKind<string, WireValue>;
 const completionMarker = "conn3x-query-complete";
 
 export function createReadHooks(call: PluginCaller, declaration: KindDeclaration) {
-  const { schema, attributes: own, has } = declaration;
+  const { schema, ownAttributes, has } = declaration;
   const observed = (factsJson: string, object: PlainObject) =>
     call(service.observe, { factsJson, object: encodeObject(schema, object) }, ({ foreign, observedJson }) =>
-      foreign ? undefined : mergeObservedValues(own, object, parseAttributes(observedJson, own, "observed")),
+      foreign
+        ? undefined
+        : mergeObservedValues(
+            ownAttributes,
+            object,
+            parseAttributes(observedJson, ownAttributes, "observed"),
+          ),
     );
   const imported = (id: string) =>
-    call(service.import, { id }, ({ settingsJson }) => parseAttributes(settingsJson, own, "identity"));
+    call(service.import, { id }, ({ settingsJson }) =>
+      parseAttributes(settingsJson, ownAttributes, "identity"),
+    );
   return {
     facts: createFactQuery(call, declaration),
     observe: (facts, object) => ({
@@ -86,12 +94,12 @@ function decodeReadResult({ state }: WireFound): ReadResult<string> {
 }
 
 function mergeObservedValues(
-  own: DeclaredAttributes,
+  ownAttributes: DeclaredAttributes,
   object: PlainObject,
   observedValues: PlainObject,
 ): PlainObject {
   const result = { ...object };
-  for (const [name, { observed, optional, computed, default: defaultValue }] of own) {
+  for (const [name, { observed, optional, computed, default: defaultValue }] of ownAttributes) {
     if (!observed) continue;
     const value = observedValues[name];
     if (value === undefined)

@@ -22,8 +22,12 @@ type Flag = "computed" | "observed" | "identity";
  *
  * @param flag a flag that must be set on the attribute
  */
-export function requireAttribute(own: DeclaredAttributes, name: string, flag?: Flag): AttributeSchema {
-  const attribute = own.get(name);
+export function requireAttribute(
+  ownAttributes: DeclaredAttributes,
+  name: string,
+  flag?: Flag,
+): AttributeSchema {
+  const attribute = ownAttributes.get(name);
   if (attribute === undefined)
     throw new InvalidResponseError(`refers to the attribute ${quoted(name)}, which is not in the schema`);
   if (flag !== undefined && !attribute[flag])
@@ -45,14 +49,14 @@ export function decodeAttributeValue(name: string, json: Json | undefined, type:
  * Parses a JSON object of attribute values, and checks that each attribute has the given flag. An empty string is
  * treated as an empty object.
  */
-export function parseAttributes(text: string, own: DeclaredAttributes, flag: Flag): PlainObject {
+export function parseAttributes(text: string, ownAttributes: DeclaredAttributes, flag: Flag): PlainObject {
   const json = tryParseJson(text || "{}");
   if (!isJsonObject(json))
     throw new InvalidResponseError("contains attributes that are not encoded as a JSON object");
   return Object.fromEntries(
     Object.entries(json).map(([name, value]) => [
       name,
-      decodeAttributeValue(name, value, requireAttribute(own, name, flag).type),
+      decodeAttributeValue(name, value, requireAttribute(ownAttributes, name, flag).type),
     ]),
   );
 }

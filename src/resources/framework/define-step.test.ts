@@ -35,7 +35,7 @@ const query: FactQuery<Facts, string, Planned<S>> = {
   buildScript: () => raw(""),
   parse: () => [],
 };
-const operation: Operation = { do: "script", script: raw(":"), purpose: "test", own: false };
+const operation: Operation = { do: "script", script: raw(":"), purpose: "test", dedicatedChannel: false };
 const base: StepDefinition<S, Facts, string, never> = {
   name: "test_switch",
   description: "",
@@ -127,7 +127,7 @@ describe("the inferred types", () => {
       read: { query, values: () => ({}) },
     } as const;
     const computed = { computed: true, description: "" } as const;
-    const file = { what: "file", followsLinks: false } as const;
+    const file = { fileType: "file", followsLinks: false } as const;
     defineStep({
       ...rest,
       settings: {

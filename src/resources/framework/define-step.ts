@@ -362,9 +362,9 @@ function batchMember<S extends SettingDeclarations, F>(
   requests: RequestBuilder<S>,
   type: string,
 ): StepBatching<F> {
-  const typed = <T extends BatchStep<F>>(step: T): Omit<T, "want"> & { want: Stored<S> } => ({
+  const typed = <T extends BatchStep<F>>(step: T): Omit<T, "desired"> & { desired: Stored<S> } => ({
     ...step,
-    want: requests.stored(step.want),
+    desired: requests.stored(step.desired),
   });
   const isOfKind = (step: PreparedBatchStep): step is PreparedBatchStep<F> => step.type === type;
   return {

@@ -73,7 +73,7 @@ export type Requirement<F = unknown> = AccountRequirement | SpaceRequirement<F>;
 
 /** A requirement that a user or group exists on the host. */
 export interface AccountRequirement {
-  readonly what: "user" | "group";
+  readonly type: "user" | "group";
   readonly name: string;
   /** The name of the setting that refers to the user or group. */
   readonly attribute: string;
@@ -85,7 +85,7 @@ export interface AccountRequirement {
 
 /** A requirement for free disk space on the host. */
 export interface SpaceRequirement<F = unknown> {
-  readonly what: "space";
+  readonly type: "space";
   /** The path of the file that will occupy the space. */
   readonly path: string;
   readonly bytes: number;
@@ -363,13 +363,13 @@ export const defineHostCheck = <F, S extends Plain, O>(
 /** The service that an action restarts or reloads. */
 export interface ServiceRestart {
   /** A key that is the same for all actions on the service, such as `service nginx`. */
-  readonly what: string;
+  readonly serviceKey: string;
   /** True for a restart. False for a reload, which is redundant immediately after a restart. */
   readonly isRestart: boolean;
 }
 
 /** A service that a step has started and that was not running before. */
-export interface ServiceStart extends Pick<ServiceRestart, "what"> {
+export interface ServiceStart extends Pick<ServiceRestart, "serviceKey"> {
   /** Whether a restart would be redundant because no part of the service, such as its socket, was running before. */
   readonly isComplete: boolean;
 }

@@ -63,12 +63,12 @@ export interface ScriptOperation {
   /**
    * Whether the script runs on a dedicated SSH channel. Set it if the script may be slow or leave processes running.
    */
-  readonly own: boolean;
+  readonly dedicatedChannel: boolean;
   /**
    * Whether the script is pipelined with adjacent scripts that also set this flag. They still run in order. It cannot
-   * be combined with `own`.
+   * be combined with `dedicatedChannel`.
    */
-  readonly chained?: boolean;
+  readonly pipelined?: boolean;
   /** Troubleshooting advice in complete sentences, which is added to the error if the script fails. */
   readonly advice?: string;
   /**
@@ -222,7 +222,7 @@ export const quickScript = (
   do: "script",
   purpose,
   script,
-  own: false,
+  dedicatedChannel: false,
   ...extras,
 });
 
@@ -232,5 +232,5 @@ export const quickScript = (
  */
 export const slowScript = (purpose: string, script: Script, extras: ScriptOptions = {}): ScriptOperation => ({
   ...quickScript(purpose, script, extras),
-  own: true,
+  dedicatedChannel: true,
 });

@@ -140,7 +140,7 @@ export const readFailureRefusal = (noun: string, found: ReadResult<unknown>): Re
  */
 export const reportUnknownNames = (
   setting: string,
-  what: string,
+  noun: string,
   names: readonly string[],
   existing: readonly string[],
 ): readonly Diagnostic[] =>
@@ -150,8 +150,8 @@ export const reportUnknownNames = (
       ...errorAt(
         setting,
         "referenced-object-not-found",
-        `Unknown ${what}`,
-        `The ${what} ${quoted(name)} in ${setting} does not exist.${didYouMean(name, existing)}`,
+        `Unknown ${noun}`,
+        `The ${noun} ${quoted(name)} in ${setting} does not exist.${didYouMean(name, existing)}`,
       ),
-      withoutValues: `The ${what} in ${setting} does not exist.`,
+      withoutValues: `The ${noun} in ${setting} does not exist.`,
     }));

@@ -32,7 +32,7 @@ export interface BatchStep<F = unknown, O = PlainObject> {
   readonly type: string;
   /** The step's lock key from `StepKind.exclusive`. For a file, this is the path. */
   readonly key: string;
-  readonly want: O;
+  readonly desired: O;
   readonly found: ReadResult<F>;
 }
 

@@ -26,13 +26,13 @@ export class MsgpackValueError extends Error {
 }
 
 /**
- * Runs `act` with a mutable path that `act` must keep up to date. A MsgpackError is rethrown as a MsgpackValueError
+ * Runs `callback` with a mutable path that `callback` must keep up to date. A MsgpackError is rethrown as a MsgpackValueError
  * with the current path.
  */
-export function withErrorPath<T>(act: (path: PathStep[]) => T): T {
+export function withErrorPath<T>(callback: (path: PathStep[]) => T): T {
   const path: PathStep[] = [];
   try {
-    return act(path);
+    return callback(path);
   } catch (error) {
     if (!(error instanceof MsgpackError)) throw error;
     const location = path.length === 0 ? "" : `${formatPath(path)}: `;

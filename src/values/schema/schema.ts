@@ -145,7 +145,7 @@ export interface Occupant<N extends string = string> {
    * The type of the object. `nothing` means that the path may be missing or have any type, and `absent` means that it
    * must not exist.
    */
-  readonly what: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
+  readonly fileType: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
   /** Whether the path may be a symbolic link to the object. */
   readonly followsLinks: boolean;
   /**

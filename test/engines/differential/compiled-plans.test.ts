@@ -24,7 +24,7 @@ vi.setConfig({ testTimeout: 60_000, hookTimeout: 180_000 });
 const refused = new Set(["lifecycle-and-removal"]);
 
 const comparable = circuitNames.filter(
-  (name) => compileCircuit(name).foreign.length === 0 && !refused.has(name),
+  (name) => compileCircuit(name).unsupportedBlocks.length === 0 && !refused.has(name),
 );
 const [engine] = findEngines();
 

@@ -51,13 +51,13 @@ test("interrupts the engine on abort, and does not start it if already aborted",
   };
   expect((await runScript(script, { onLine, signal: stop.signal })).status).toBe(1);
   expect(lines).toEqual(["ready", "stopped"]);
-  for (const late of [{ signal: AbortSignal.abort() }, { hurry: AbortSignal.abort() }])
+  for (const late of [{ signal: AbortSignal.abort() }, { forceSignal: AbortSignal.abort() }])
     expect(await runScript("echo started", late)).toEqual({ status: 130, stdout: "", stderr: "" });
 });
 
 test("kills an engine that ignores the interrupt after the second ^C", async () => {
-  const hurry = new AbortController();
+  const forceStop = new AbortController();
   const script = "trap '' INT; echo ready; while :; do sleep 0.1; done";
-  const ended = await runScript(script, { hurry: hurry.signal, onLine: () => hurry.abort() });
+  const ended = await runScript(script, { forceSignal: forceStop.signal, onLine: () => forceStop.abort() });
   expect(ended.status).toBe(137);
 });

@@ -82,16 +82,16 @@ async function apply(steps: readonly string[], options: Options = {}) {
       });
     return noting.get(own)!;
   };
-  const { series, ...plain } = createProvider({
+  const { stepBatches, ...plain } = createProvider({
     sessions: { ...sessions, session },
     kinds: options.kinds ?? kinds,
   });
   /** The number of instances in each step batch. */
   const together: number[] = [];
-  const counting: Provider["series"] = {
-    ...series!,
+  const counting: Provider["stepBatches"] = {
+    ...stepBatches!,
     apply: (requests, { begin, ended }) =>
-      series!.apply(requests, {
+      stepBatches!.apply(requests, {
         ended,
         begin(count) {
           together.push(count);
@@ -102,7 +102,7 @@ async function apply(steps: readonly string[], options: Options = {}) {
   const events: string[] = [];
   const run = await startRun({
     configuration: await loadConfiguration(directory, { kinds }),
-    provider: options.oneByOne ? plain : { ...plain, series: counting },
+    provider: options.oneByOne ? plain : { ...plain, stepBatches: counting },
     variables: [],
     statePath: statePath(),
     mode: "normal",

@@ -265,7 +265,12 @@ describe.each([
     expect(kind.planCheck!(object, found)).toMatchObject([{ severity: "warning" }]);
   });
 
-  const run = (script: Script): Operation => ({ do: "script", script, purpose: "test", own: false });
+  const run = (script: Script): Operation => ({
+    do: "script",
+    script,
+    purpose: "test",
+    dedicatedChannel: false,
+  });
 
   test.each<[string, (path: string) => Operation]>([
     [

@@ -36,16 +36,16 @@ it.each([{}, { timeout: 20 }])("detects a command of another run until it exits 
   };
   const running = one.run(request);
   await expect.poll(() => existsSync(began), { timeout: 10_000, interval: 20 }).toBe(true);
-  expect(await other.leftRunning([{ script: "another", work: request.work.slice(1) }])).toBe("ours");
-  expect(await session().leftRunning([{ script: "", work: ["other work"] }])).toBe(undefined);
+  expect(await other.findOrphanedCommand([{ script: "another", work: request.work.slice(1) }])).toBe("ours");
+  expect(await session().findOrphanedCommand([{ script: "", work: ["other work"] }])).toBe(undefined);
   // Work keys are scoped to a project, but shared work such as the package manager is visible to all projects.
-  expect(await session("two").leftRunning([{ script, work: request.work }])).toBe(undefined);
-  expect(await session("two").leftRunning([{ script: "", sharedWork: ["packages"] }])).toBe("others");
-  expect(await other.leftRunning([{ script: "", sharedWork: ["packages"] }])).toBe("ours");
+  expect(await session("two").findOrphanedCommand([{ script, work: request.work }])).toBe(undefined);
+  expect(await session("two").findOrphanedCommand([{ script: "", sharedWork: ["packages"] }])).toBe("others");
+  expect(await other.findOrphanedCommand([{ script: "", sharedWork: ["packages"] }])).toBe("ours");
   // A command that this run is still waiting for is not a leftover.
-  expect(await one.leftRunning([request])).toBe(undefined);
+  expect(await one.findOrphanedCommand([request])).toBe(undefined);
   await running;
-  expect(await other.leftRunning([request])).toBe(undefined);
+  expect(await other.findOrphanedCommand([request])).toBe(undefined);
 });
 
 it("ignores background processes of a finished command", async () => {
@@ -55,13 +55,13 @@ it("ignores background processes of a finished command", async () => {
   };
   const { stdout } = await session().run(request);
   expect(stdout.toString()).toBe("0\n");
-  expect(await session().leftRunning([request])).toBe(undefined);
+  expect(await session().findOrphanedCommand([request])).toBe(undefined);
 });
 
 it("queries a host only once if it has no operation marks", async () => {
   const asked = session();
   for (let i = 0; i < 3; i++)
-    expect(await asked.leftRunning([{ script: "", work: [`${i}`] }])).toBe(undefined);
+    expect(await asked.findOrphanedCommand([{ script: "", work: [`${i}`] }])).toBe(undefined);
   expect(asked.counters.requests).toBe(1);
 });
 

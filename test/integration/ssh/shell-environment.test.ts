@@ -60,7 +60,11 @@ describe("on a host with an unusual environment", () => {
     [
       "an internal script on a separate channel",
       () =>
-        session.run({ script: 'env; echo "IFS=$(printf %s "$IFS" | od -An -tx1)"', ours: true, work: ["x"] }),
+        session.run({
+          script: 'env; echo "IFS=$(printf %s "$IFS" | od -An -tx1)"',
+          isBuiltIn: true,
+          work: ["x"],
+        }),
     ],
   ])("runs %s with a sanitized environment", async (_, ask) => {
     const { IFS, ...seen } = environment((await ask()).stdout);

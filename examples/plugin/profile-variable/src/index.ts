@@ -102,7 +102,9 @@ const profileVariable = defineStep({
   delete({ prior, facts }) {
     if (facts === null) return [];
     const path = filePath(prior);
-    return [{ do: "script", script: script`rm -f -- ${path}`, purpose: `remove ${path}`, own: false }];
+    return [
+      { do: "script", script: script`rm -f -- ${path}`, purpose: `remove ${path}`, dedicatedChannel: false },
+    ];
   },
 });
 

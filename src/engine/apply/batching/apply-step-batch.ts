@@ -59,11 +59,12 @@ function takeUnblocked(
   context: ApplyContext,
   instances: readonly PlannedInstance[],
 ): readonly PlannedInstance[] {
-  const { failureTracker: isolation } = context;
+  const { failureTracker } = context;
   const end = instances.findIndex(
     (one) =>
-      isolation.isFailedOrSkipped(one) ||
-      (getStopReason(context) ?? isolation.getSkipReason(one, one.loaded!.allAfter)) !== undefined,
+      failureTracker.isFailedOrSkipped(one) ||
+      (getStopReason(context) ?? failureTracker.getSkipReason(one, one.loaded!.allPredecessors)) !==
+        undefined,
   );
   return end < 0 ? instances : instances.slice(0, end);
 }
@@ -108,7 +109,7 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
   };
   try {
     const requests = instances.map((one, i) => buildApplyRequest(context, one, plans[i]!));
-    await context.provider.series!.apply(requests, { begin, ended });
+    await context.provider.stepBatches!.apply(requests, { begin, ended });
   } catch (error) {
     // The journal entries of these instances stay open, as if the process had been killed.
     for (const one of instances.slice(responseCount, withdrawals.length || 1))

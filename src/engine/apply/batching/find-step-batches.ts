@@ -33,26 +33,26 @@ export function findStepBatches(
   work: TaskGraphInput,
   withWork: ReadonlyMap<string, readonly PlannedInstance[]>,
 ): ReadonlyMap<string, readonly PlannedInstance[]> {
-  if (work.series === undefined) return new Map();
+  if (work.stepBatches === undefined) return new Map();
   const open = new Map<string, StepBatch>();
   const all = new Set<StepBatch>();
   for (const [address, loaded] of work.loaded.resources) {
     const circuit = loaded.resource.origin?.circuit;
-    if (circuit === undefined || work.fleets.get(circuit)?.onFailure === "stop") continue;
+    if (circuit === undefined || work.hostSchedules.get(circuit)?.onFailure === "stop") continue;
     const instances = withWork.get(address) ?? [];
     const last = open.get(circuit);
     open.delete(circuit);
     const family = instances.length === 0 ? last?.family : getStepFamily(work, loaded, instances);
     if (family === undefined) continue;
-    const series =
+    const stepBatch =
       last?.family === family && canJoinStepBatch(last, loaded, instances)
         ? last
         : startStepBatch(family, loaded);
-    open.set(circuit, series);
-    all.add(series);
-    series.covered.add(address);
-    if (instances.length > 0) series.changing.add(address);
-    for (const { subject } of instances) series.hosts.set(subject.address, subject.host);
+    open.set(circuit, stepBatch);
+    all.add(stepBatch);
+    stepBatch.covered.add(address);
+    if (instances.length > 0) stepBatch.changing.add(address);
+    for (const { subject } of instances) stepBatch.hosts.set(subject.address, subject.host);
   }
   const found = new Map<string, readonly PlannedInstance[]>();
   for (const { head, changing } of all) {
@@ -69,17 +69,17 @@ export function findStepBatches(
 export function createStepBatchTasks(all: readonly PlannedInstance[]): readonly StepBatchTask[] {
   const byHost = [...groupBy(all, ({ subject }) => subject.host).values()];
   return byHost.map((instances) => ({
-    does: "series",
+    taskType: "step_batch",
     instance: instances[0]!,
     instances,
     hosts: byHost.length,
   }));
 }
 
-const startStepBatch = (family: string, { resource, allAfter }: LoadedResource): StepBatch => ({
+const startStepBatch = (family: string, { resource, allPredecessors }: LoadedResource): StepBatch => ({
   family,
   head: resource.address,
-  covered: new Set(allAfter),
+  covered: new Set(allPredecessors),
   changing: new Set(),
   hosts: new Map(),
 });
@@ -89,7 +89,7 @@ const startStepBatch = (family: string, { resource, allAfter }: LoadedResource):
  * must evaluate something between this step and the next.
  */
 function getStepFamily(
-  { series }: TaskGraphInput,
+  { stepBatches }: TaskGraphInput,
   { resource, lifecycle }: LoadedResource,
   instances: readonly PlannedInstance[],
 ): string | undefined {
@@ -97,7 +97,9 @@ function getStepFamily(
   if (role !== "step" || runOnce || runOn || retries || ignoreErrors) return undefined;
   if (lifecycle.preconditions.length + lifecycle.postconditions.length > 0) return undefined;
   const of = ({ type, config, planned, decision }: PlannedInstance) =>
-    isWhollyKnown(unpack(config)) && !decision.createFirst ? series!.familyOf(type.name, planned) : undefined;
+    isWhollyKnown(unpack(config)) && !decision.createFirst
+      ? stepBatches!.familyOf(type.name, planned)
+      : undefined;
   const family = of(instances[0]!);
   return family !== undefined && instances.every((one) => of(one) === family) ? family : undefined;
 }
@@ -108,7 +110,7 @@ function getStepFamily(
  */
 function canJoinStepBatch(
   { head, covered, changing, hosts }: StepBatch,
-  { after, allAfter }: LoadedResource,
+  { after, allPredecessors }: LoadedResource,
   instances: readonly PlannedInstance[],
 ): boolean {
   const staysOnHost = ({ accesses, subject }: PlannedInstance) =>
@@ -118,6 +120,8 @@ function canJoinStepBatch(
         (of === "all" ? host : (hosts.get(instanceAddress(resource, key)) ?? subject.host)) === subject.host,
     );
   return (
-    allAfter.includes(head) && after.every((other) => covered.has(other)) && instances.every(staysOnHost)
+    allPredecessors.includes(head) &&
+    after.every((other) => covered.has(other)) &&
+    instances.every(staysOnHost)
   );
 }

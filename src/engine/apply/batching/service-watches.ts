@@ -20,7 +20,9 @@ export interface ServiceWatches {
   waitForAll(): Promise<unknown>;
 }
 
-export function createServiceWatches(decided: Pick<PlanningResult, "others" | "fleets">): ServiceWatches {
+export function createServiceWatches(
+  decided: Pick<PlanningResult, "others" | "hostSchedules">,
+): ServiceWatches {
   const followed = findFollowedHandlers(decided);
   /**
    * For each handler resource, one of its instances and a promise that resolves when all of its watches have finished.
@@ -29,7 +31,7 @@ export function createServiceWatches(decided: Pick<PlanningResult, "others" | "f
   return {
     async runAfterWatches(work, runTask) {
       for (const { handler, over } of open.values()) if (mustWaitFor(work, handler)) await over;
-      if (work.does !== "make" || !followed.has(work.instance)) return runTask();
+      if (work.taskType !== "apply" || !followed.has(work.instance)) return runTask();
       const handler = work.instance;
       return new Promise((resolve) => {
         const over = Promise.all([open.get(handler.resource)?.over, runTask(resolve).then(resolve)]);
@@ -44,9 +46,9 @@ const isSameCircuitAndType = (a: PlannedInstance, b: PlannedInstance): boolean =
   a.type.name === b.type.name && a.subject.circuit === b.subject.circuit;
 
 function mustWaitFor(work: ApplyTask, handler: PlannedInstance): boolean {
-  if (work.does === "open" || work.does === "retire") return true;
+  if (work.taskType === "start_host_batch" || work.taskType === "destroy_deposed") return true;
   const { instance } = work;
-  if (!instance.loaded?.allAfter.includes(handler.resource)) return false;
+  if (!instance.loaded?.allPredecessors.includes(handler.resource)) return false;
   return (
     !isSameCircuitAndType(instance, handler) ||
     instance.accesses.some(({ resource }) => resource === handler.resource)
@@ -56,13 +58,13 @@ function mustWaitFor(work: ApplyTask, handler: PlannedInstance): boolean {
 /** Returns the handlers that are directly followed on their host by another handler of the same kind. */
 function findFollowedHandlers({
   others,
-  fleets,
-}: Pick<PlanningResult, "others" | "fleets">): ReadonlySet<PlannedInstance> {
+  hostSchedules,
+}: Pick<PlanningResult, "others" | "hostSchedules">): ReadonlySet<PlannedInstance> {
   const followed = new Set<PlannedInstance>();
   const latest = new Map<string, PlannedInstance>();
   for (const instance of others) {
     const { circuit = "", host } = instance.subject;
-    const fleet = fleets.get(circuit);
+    const fleet = hostSchedules.get(circuit);
     // With `on_failure = "stop"`, a failure must stop other hosts in time. With `order = "host"`, a host must not wait
     // for the watches of other hosts.
     if (instance.decision.action === "none" || fleet?.onFailure === "stop" || fleet?.order === "host")

@@ -72,13 +72,13 @@ function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSche
   const anyTypes = new Map(
     [...evalContext.constraints.keys()].map((variable) => [variable, anyTypeConstraint]),
   );
-  const given = createScopes({ variables: evalContext.given, constraints: anyTypes });
+  const rawScopes = createScopes({ variables: evalContext.rawVariables, constraints: anyTypes });
   const ssh = schema.provider.blocks.ssh!;
   return ({ hosts }, module) => {
     const scope = scopes.scope({}, undefined, module);
     const { locals } = module.configuration;
     return {
-      ...checkHosts({ hosts, locals, scope, rawScope: given.scope({}, undefined, module), ssh }),
+      ...checkHosts({ hosts, locals, scope, rawScope: rawScopes.scope({}, undefined, module), ssh }),
       scope,
     };
   };

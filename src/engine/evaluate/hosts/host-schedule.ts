@@ -99,8 +99,8 @@ const checkFirstPatterns = (
     .map((problem) => ({ ...problem, range: rollout!.first! }));
 
 /** Converts host schedules to the `rollouts` field of a plan. Circuits with a single batch are omitted. */
-export function toPlanRollouts(fleets: Iterable<HostSchedule>): Pick<Plan, "rollouts"> {
-  const rollouts = [...fleets]
+export function toPlanRollouts(hostSchedules: Iterable<HostSchedule>): Pick<Plan, "rollouts"> {
+  const rollouts = [...hostSchedules]
     .filter(({ batches }) => batches > 1)
     .map(({ circuit, batchOf }) => ({
       circuit,

@@ -14,7 +14,7 @@ export interface EvaluationContext {
   /** The values of the root module's variables. */
   readonly variables: ReadonlyMap<string, Value>;
   /** The raw values of the root module's variables, before type conversion. */
-  readonly given: ReadonlyMap<string, Value>;
+  readonly rawVariables: ReadonlyMap<string, Value>;
   /** The type constraints of the variables in all modules. */
   readonly constraints: ReadonlyMap<Variable, Constraint>;
   /**

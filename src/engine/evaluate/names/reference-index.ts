@@ -52,7 +52,7 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
   const read = new Map<string, readonly string[]>();
   const ranges = new Map<string, SourceRange>();
   /** Resolves a `depends_on` list. `passed` holds the names of the empty modules that were already skipped. */
-  const waitedFor = (
+  const resolveDependsOn = (
     module: ModuleInstance,
     dependsOn: readonly string[],
     passed: readonly string[] = [],
@@ -66,30 +66,28 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
       // The last member of a circuit depends on all earlier members, so it represents the whole module. An empty module
       // passes on its own dependencies to preserve the caller's order.
       const last = instances.flatMap((instance) =>
-        waitedFor(
+        resolveDependsOn(
           instance,
           instance.configuration.circuits.flatMap(({ sequence }) => sequence.slice(-1)),
         ),
       );
       if (last.length > 0 || passed.includes(name)) return last;
-      return waitedFor(module, call.dependsOn, [...passed, name]);
+      return resolveDependsOn(module, call.dependsOn, [...passed, name]);
     });
   for (const module of moduleInstances(root)) {
     // The position of a module call in a circuit orders only its steps. The module's values do not depend on earlier
     // members.
     const callWaits = listCallers(module).flatMap(({ module: from, call }) =>
-      call.member === undefined ? waitedFor(from, call.dependsOn) : [],
+      call.member === undefined ? resolveDependsOn(from, call.dependsOn) : [],
     );
-    for (const { name, range, expressions, scopeModule: seenFrom, dependsOn } of listValueDeclarations(
-      module,
-    )) {
-      const found = expressions.map((expression) => classifyReferences(expression, seenFrom));
+    for (const { name, range, expressions, scopeModule, dependsOn } of listValueDeclarations(module)) {
+      const found = expressions.map((expression) => classifyReferences(expression, scopeModule));
       direct.set(
         name,
         found.flatMap(({ values }) => values),
       );
       const resources = found.flatMap((one) => one.resources);
-      own.set(name, [...resources, ...waitedFor(seenFrom, dependsOn), ...callWaits]);
+      own.set(name, [...resources, ...resolveDependsOn(scopeModule, dependsOn), ...callWaits]);
       read.set(name, resources);
       ranges.set(name, range);
     }
@@ -100,7 +98,7 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
   const isEmpty = (name: string) => (all.get(name)?.size ?? 0) === 0;
   return {
     isFixed: (name) => isEmpty(name) && isEmpty(validationNodeName(name)),
-    resolveDependsOn: waitedFor,
+    resolveDependsOn,
     resourcesOf: createResourceFinder(all),
     valuesOf: createResourceFinder(propagateResources(read, direct, names)),
   };

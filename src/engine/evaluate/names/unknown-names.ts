@@ -22,10 +22,10 @@ import { unknownValue } from "../../../values/value.ts";
 export function createUnknownNameResolver(
   configuration: Configuration,
 ): (root: string, steps: readonly PathStep[]) => Resolution | undefined {
-  const { foreign, skipped } = configuration;
+  const { unsupportedBlocks, skipped } = configuration;
   const isMissing = skipped === undefined ? () => false : createLostNameCheck(configuration, skipped);
-  const addresses = new Set(foreign.flatMap(({ block }) => blockAddress(block) ?? []));
-  const types = new Set(foreign.flatMap(({ block }) => otherProviderType(block) ?? []));
+  const addresses = new Set(unsupportedBlocks.flatMap(({ block }) => blockAddress(block) ?? []));
+  const types = new Set(unsupportedBlocks.flatMap(({ block }) => otherProviderType(block) ?? []));
   const declared = new Set(configuration.resources.map(({ type }) => type));
   // The compiler has already reported references to undeclared resource types.
   const isUndeclared = (root: string): boolean => root.includes("_") && !declared.has(root);

@@ -35,7 +35,7 @@ export interface VariableOptions {
   /** Whether a variable without a value or default is an error or evaluates to an unknown value. */
   readonly unset: "error" | "unknown";
   /** Receives the raw value of each variable, before type conversion. */
-  readonly given?: Map<string, Value>;
+  readonly rawVariables?: Map<string, Value>;
 }
 
 /** Returns the type constraint of a variable, including its attribute defaults. Reports an invalid type expression. */
@@ -139,11 +139,11 @@ function valueOrDefault(
   variable: Variable,
   input: EvaluatedInput | undefined,
   constraint: Constraint,
-  { functions, unset, given: asGiven }: Omit<VariableOptions, "constraints">,
+  { functions, unset, rawVariables }: Omit<VariableOptions, "constraints">,
   problems: Problems,
 ): Value {
   const pending = unknownValue(constraint.type);
-  if (input !== undefined) asGiven?.set(variable.name, input.value);
+  if (input !== undefined) rawVariables?.set(variable.name, input.value);
   const given = input === undefined ? undefined : convertInput(input, variable, constraint, problems);
   if (input !== undefined && given === undefined) return pending;
   // Passing null to a non-nullable variable selects its default.
@@ -164,7 +164,7 @@ function valueOrDefault(
   }
   const { value, diagnostics } = evaluate(variable.default, createScope({}, functions));
   if (!problems.reportAll(diagnostics)) return pending;
-  asGiven?.set(variable.name, value);
+  rawVariables?.set(variable.name, value);
   const fitted = convertInput(
     { value, source: "its default", rangeOf: (path) => findSubexpression(variable.default!, path) },
     variable,

@@ -35,7 +35,7 @@ export function loadKnownConfiguration(
 ): KnownConfiguration {
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
-  const withoutForeign = { ...configuration, foreign: [], diagnostics: [] };
+  const withoutForeign = { ...configuration, unsupportedBlocks: [], diagnostics: [] };
   const options = { configuration: withoutForeign, schema: providerSchema, variables, functions, planTime };
   const loaded = loadForEvaluation({ ...options, unset: "unknown" }, new Problems());
   return {

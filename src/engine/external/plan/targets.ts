@@ -99,7 +99,9 @@ function addPrecedingInstances(
   const own = instances.filter(({ subject }) => selected.has(subject.address));
   const hosts = new Set(own.map(({ subject }) => subject.host));
   const earlier = new Set(
-    [...new Set(own.map(({ resource }) => resource))].flatMap((one) => resources.get(one)?.allAfter ?? []),
+    [...new Set(own.map(({ resource }) => resource))].flatMap(
+      (one) => resources.get(one)?.allPredecessors ?? [],
+    ),
   );
   const preceding = instances.filter(
     ({ resource, subject }) => earlier.has(resource) && hosts.has(subject.host),
@@ -256,7 +258,7 @@ export function withEmptyTargets(
   );
   const originOf = (address: string) => resources.get(address)?.resource.origin;
   const untargetedSteps = [...targeted].flatMap((address) =>
-    (resources.get(address)?.allAfter ?? []).filter((earlier) => {
+    (resources.get(address)?.allPredecessors ?? []).filter((earlier) => {
       const { ownKeys, runOnce, circuit } = originOf(earlier) ?? {};
       return ownKeys && !runOnce && circuit === originOf(address)?.circuit && !targeted.has(earlier);
     }),

@@ -33,7 +33,7 @@ export interface EngineCommand {
    * Requests a forced stop that abandons running operations. The engine has a few seconds to save the state before it
    * is killed.
    */
-  readonly hurry?: AbortSignal | undefined;
+  readonly forceSignal?: AbortSignal | undefined;
 }
 
 /**
@@ -65,10 +65,10 @@ export function runEngine({
   input,
   onLine,
   signal,
-  hurry,
+  forceSignal,
 }: EngineCommand): Promise<ProcessResult> {
   // Do not start a new process after the user has interrupted the run.
-  if (signal?.aborted || hurry?.aborted)
+  if (signal?.aborted || forceSignal?.aborted)
     return Promise.resolve({ status: interruptedStatus, stdout: "", stderr: "" });
   return new Promise((resolve) => {
     const child = spawnEngine(program, args, environment);
@@ -88,7 +88,7 @@ export function runEngine({
     const forceStop = (): void =>
       void timers.push(setTimeout(stop, forcedStopDelays.first), setTimeout(kill, forcedStopDelays.second));
     signal?.addEventListener("abort", stop, { once: true });
-    hurry?.addEventListener("abort", forceStop, { once: true });
+    forceSignal?.addEventListener("abort", forceStop, { once: true });
     process.on("exit", kill);
     child.stdout.on("data", stdout.add);
     child.stderr.on("data", stderr.add);
@@ -98,11 +98,11 @@ export function runEngine({
     });
     child.on("close", (status, killedBy) => {
       signal?.removeEventListener("abort", stop);
-      hurry?.removeEventListener("abort", forceStop);
+      forceSignal?.removeEventListener("abort", forceStop);
       for (const timer of timers) clearTimeout(timer);
       // An interrupted engine can leave child processes behind. Signal the whole group, as Ctrl-C on a terminal would
       // have done.
-      if (signal?.aborted) signalGroup(child.pid, hurry?.aborted ? "SIGKILL" : "SIGTERM");
+      if (signal?.aborted) signalGroup(child.pid, forceSignal?.aborted ? "SIGKILL" : "SIGTERM");
       process.off("exit", kill);
       if (failure !== undefined) resolve({ status: 127, stdout: "", stderr: failure });
       else resolve({ status: status ?? signalStatus(killedBy), stdout: stdout.end(), stderr: stderr.end() });

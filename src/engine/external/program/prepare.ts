@@ -74,8 +74,8 @@ function collectConfigurations(
  * Checks whether `init` must run, which is the case if the configuration uses other providers, modules or a backend.
  * The Conn3x provider runs in this process and needs no installation.
  */
-export const needsInitialising = ({ foreign, modules, backend }: Configuration): boolean =>
-  foreign.length > 0 || modules.size > 0 || backend !== undefined;
+export const needsInitialising = ({ unsupportedBlocks, modules, backend }: Configuration): boolean =>
+  unsupportedBlocks.length > 0 || modules.size > 0 || backend !== undefined;
 
 /**
  * Runs the engine's `init` to install other providers and modules and to configure the backend. Returns errors if it

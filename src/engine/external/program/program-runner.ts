@@ -44,7 +44,7 @@ export interface ProgramRunnerOptions {
   readonly isHostDiagnostic: (diagnostic: Diagnostic) => boolean;
   readonly findUnsentFields: FindUnsentFields;
   readonly signal: AbortSignal | undefined;
-  readonly hurry: AbortSignal | undefined;
+  readonly forceSignal: AbortSignal | undefined;
 }
 
 export function createProgramRunner({
@@ -54,7 +54,7 @@ export function createProgramRunner({
   isHostDiagnostic,
   findUnsentFields,
   signal,
-  hurry,
+  forceSignal,
 }: ProgramRunnerOptions): ProgramRunner {
   const subjects = createSubjectResolver(configuration);
   const read = createDiagnosticReader(configuration, subjects, {
@@ -68,7 +68,14 @@ export function createProgramRunner({
     isStopped: () => signal?.aborted === true,
     async stream(args, events) {
       const lines = createJsonOutputParser({ subjects, read, events });
-      const result = await runEngine({ program, args, environment: env, onLine: lines.add, signal, hurry });
+      const result = await runEngine({
+        program,
+        args,
+        environment: env,
+        onLine: lines.add,
+        signal,
+        forceSignal,
+      });
       // An interrupted engine is expected to exit without reporting an error.
       const problem = signal?.aborted ? [] : diagnoseUnreportedFailure(program, args, result, lines);
       const rescued = lines.dumpedState === undefined ? [] : [await rescueState(lines.dumpedState)];
@@ -78,9 +85,9 @@ export function createProgramRunner({
         status: result.status,
       };
     },
-    run: (args, input) => runEngine({ program, args, input, environment: env, signal, hurry }),
+    run: (args, input) => runEngine({ program, args, input, environment: env, signal, forceSignal }),
     query: (args, input) =>
-      runEngine({ program, args, input, environment: queryEnvironment(environment), signal, hurry }),
+      runEngine({ program, args, input, environment: queryEnvironment(environment), signal, forceSignal }),
   };
 }
 

@@ -31,7 +31,7 @@ export interface SessionOptions {
   /** Aborted by the first Ctrl-C. Running operations finish, but no new ones start. */
   readonly signal?: AbortSignal;
   /** Aborted by the second Ctrl-C. Running operations are abandoned. */
-  readonly hurry?: AbortSignal;
+  readonly forceSignal?: AbortSignal;
 }
 
 /** An external engine that is ready to run commands with the Conn3x provider attached. */
@@ -95,7 +95,7 @@ function checkEncryption(configuration: Configuration): Diagnostic | undefined {
  * being thrown.
  */
 export async function openSession(options: SessionOptions, setup: SessionSetup): Promise<OpenedSession> {
-  const { configuration, engine, sessions, signal, hurry } = options;
+  const { configuration, engine, sessions, signal, forceSignal } = options;
   keepHeapSmallWhileWaiting();
   const found = findProgram(engine);
   if ("problem" in found) return { problems: [found.problem] };
@@ -127,7 +127,7 @@ export async function openSession(options: SessionOptions, setup: SessionSetup):
       isHostDiagnostic: attached.log.isHostDiagnostic,
       findUnsentFields: attached.findUnsentFields,
       signal,
-      hurry,
+      forceSignal,
     });
     const needsInit = setup.isInit !== true && needsInitialising(configuration);
     const problems = needsInit ? await initialise(runner) : [];
@@ -145,8 +145,8 @@ export async function openSession(options: SessionOptions, setup: SessionSetup):
 /** Loads the stored instances for prefetching while the engine starts. A failure here only makes the refresh slower. */
 async function preloadStoredInstances(
   program: EngineProgram,
-  { statePath, signal, hurry }: SessionOptions,
+  { statePath, signal, forceSignal }: SessionOptions,
 ): Promise<readonly EngineStateInstance[]> {
-  const { text = "" } = await readStateText({ program, statePath, signal, hurry });
+  const { text = "" } = await readStateText({ program, statePath, signal, forceSignal });
   return parseStateInstances(text);
 }

@@ -106,12 +106,12 @@ export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
 function findCircuitDependencies({ configured }: RolloutSource): Stage["after"] {
   const circuitOf = (resource: string) => configured.resources.get(resource)?.resource.origin?.circuit;
   const before = new Map<string, Set<string>>();
-  for (const [address, { allAfter }] of configured.resources) {
+  for (const [address, { allPredecessors }] of configured.resources) {
     const circuit = circuitOf(address);
     if (circuit === undefined) continue;
     const others = before.get(circuit) ?? new Set();
     before.set(circuit, others);
-    for (const other of allAfter.map(circuitOf))
+    for (const other of allPredecessors.map(circuitOf))
       if (other !== undefined && other !== circuit) others.add(other);
   }
   return (circuit) => (circuit === undefined ? undefined : before.get(circuit)) ?? new Set();

@@ -133,9 +133,9 @@ type StoredInstancesResult =
  */
 async function readStoredInstances(
   program: EngineProgram,
-  { statePath, signal, hurry }: SessionOptions,
+  { statePath, signal, forceSignal }: SessionOptions,
 ): Promise<StoredInstancesResult> {
-  const { text, problem: unread } = await readStateText({ program, statePath, signal, hurry });
+  const { text, problem: unread } = await readStateText({ program, statePath, signal, forceSignal });
   if (unread !== undefined) return { problem: unread };
   const { problem } = readState(text, statePath ?? `Output of ${program.path} state pull`);
   return problem === undefined ? { stored: parseStateInstances(text) } : { problem };

@@ -22,7 +22,7 @@ export interface EngineStateSource {
   /** The path of the state file, or undefined to use the engine's configured backend. */
   readonly statePath?: string | undefined;
   readonly signal?: AbortSignal | undefined;
-  readonly hurry?: AbortSignal | undefined;
+  readonly forceSignal?: AbortSignal | undefined;
 }
 
 export type StateText =
@@ -34,10 +34,10 @@ export async function readStateText({
   program,
   statePath,
   signal,
-  hurry,
+  forceSignal,
 }: EngineStateSource): Promise<StateText> {
   if (statePath !== undefined) return readStateFileText(statePath);
-  const command = { program, args: ["state", "pull"], environment: queryEnvironment(), signal, hurry };
+  const command = { program, args: ["state", "pull"], environment: queryEnvironment(), signal, forceSignal };
   const pulled = await runEngine(command);
   return pulled.status === 0
     ? { text: extractJson(pulled.stdout) }

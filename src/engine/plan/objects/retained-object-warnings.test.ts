@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { retainedObjectWarnings } from "./retained-object-warnings.ts";
 
-const pair = (address: string, holder: string) => ({ address, holder });
+const pair = (address: string, retainedBy: string) => ({ address, retainedBy });
 const warningTexts = (...staying: Parameters<typeof retainedObjectWarnings>[0]) =>
   retainedObjectWarnings(staying).map(({ summary, detail, address }) => `${address}: ${summary}: ${detail}`);
 
@@ -41,8 +41,8 @@ test.each([
     undefined,
   ],
   ["does not suggest a moved block for a resource outside any circuit", "conn3x_file.plain", undefined],
-])("%s", (_, holder, advice) => {
-  const [found] = warningTexts(pair('conn3x_file.web__old["web1"]', holder));
+])("%s", (_, retainedBy, advice) => {
+  const [found] = warningTexts(pair('conn3x_file.web__old["web1"]', retainedBy));
   if (advice === undefined) expect(found).not.toContain("moved block");
   else expect(found).toContain(advice);
 });

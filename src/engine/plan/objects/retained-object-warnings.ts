@@ -19,7 +19,7 @@ import { instanceLocation } from "../instance-reporter.ts";
  */
 export interface RetainedObject {
   readonly address: string;
-  readonly holder: string;
+  readonly retainedBy: string;
   readonly keeps?: KeepReason;
   /** The planned action of the instance that releases the object. It is `update` if its `when` becomes false. */
   readonly action?: Action;
@@ -40,11 +40,11 @@ const displayNameFromAddress = (address: string): string => displayName(subjectF
 
 const locationFromAddress = (address: string) => instanceLocation(subjectFromAddress(address));
 
-const retainedDirectoryWarning = ({ address, holder }: RetainedObject): Diagnostic =>
+const retainedDirectoryWarning = ({ address, retainedBy }: RetainedObject): Diagnostic =>
   warningDiagnostic(
     "directory-not-deleted",
     "Directory will not be deleted",
-    `The directory of ${displayNameFromAddress(address)} stays on the host with all of its contents, because ${displayNameFromAddress(holder)} manages a path in it. To delete the directory, remove both steps in the same run.`,
+    `The directory of ${displayNameFromAddress(address)} stays on the host with all of its contents, because ${displayNameFromAddress(retainedBy)} manages a path in it. To delete the directory, remove both steps in the same run.`,
     locationFromAddress(address),
   );
 
@@ -68,12 +68,12 @@ interface Rename {
   readonly to: string;
 }
 
-function retainedObjectWarning({ address, holder }: RetainedObject): Diagnostic {
-  const rename = detectRename({ address, holder });
+function retainedObjectWarning({ address, retainedBy }: RetainedObject): Diagnostic {
+  const rename = detectRename({ address, retainedBy });
   const detail =
-    address === holder
+    address === retainedBy
       ? `${displayNameFromAddress(address)} is being replaced, but the old and new instances manage the same object on the host. The object will be updated and will not be deleted afterwards.`
-      : `${displayNameFromAddress(address)} is being removed, but ${displayNameFromAddress(holder)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : movedBlockHint(rename)}`;
+      : `${displayNameFromAddress(address)} is being removed, but ${displayNameFromAddress(retainedBy)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : movedBlockHint(rename)}`;
   return warningDiagnostic(
     "object-not-deleted",
     "Object will not be deleted from the host",
@@ -103,8 +103,8 @@ const formatReference = (noun: string, name: string): string =>
  * Detects a rename, which is a pair of addresses that differ only in the name of one host, step or module in a circuit.
  * Addresses are compared because the state has no other record of the old instance's identity.
  */
-function detectRename({ address, holder }: RetainedObject): Rename | undefined {
-  const [old, now] = [parseAddress(address), parseAddress(holder)];
+function detectRename({ address, retainedBy }: RetainedObject): Rename | undefined {
+  const [old, now] = [parseAddress(address), parseAddress(retainedBy)];
   if (old === undefined || now === undefined || old.modules.length !== now.modules.length) return undefined;
   const [before, after] = [splitNamedParts(old), splitNamedParts(now)];
   const [at, ...more] = [...before.keys()].filter((i) => before[i]!.name !== after[i]!.name);

@@ -28,7 +28,7 @@ test("keeps a removed line only if another step manages the same line of the fil
     new Map(),
   );
   expect(findSharedObjects([line("old", "10.0.0.2 db")], [line("new", "10.0.0.2 db")])).toEqual(
-    new Map([["old", { holder: "new", keeps: "shared" }]]),
+    new Map([["old", { retainedBy: "new", keeps: "shared" }]]),
   );
 });
 
@@ -53,7 +53,7 @@ test.each<[kind: string, settings: PlainObject, path: string]>([
 ])("keeps the file of a %s step %j that becomes a file step, and the reverse", (kind, settings, path) => {
   const named = planned(kind, "named", { id: "ops", ...settings });
   const plain = file("plain", "x", { id: path, path });
-  expect(findSharedObjects([named], [plain]).get("named")).toEqual({ holder: "plain", keeps: "shared" });
-  expect(findSharedObjects([plain], [named]).get("plain")).toEqual({ holder: "named", keeps: "shared" });
+  expect(findSharedObjects([named], [plain]).get("named")).toEqual({ retainedBy: "plain", keeps: "shared" });
+  expect(findSharedObjects([plain], [named]).get("plain")).toEqual({ retainedBy: "named", keeps: "shared" });
   expect(findSharedObjects([named], [file("other", "x")]).size).toBe(0);
 });

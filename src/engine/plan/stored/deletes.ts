@@ -27,7 +27,7 @@ export async function planDeletes(
   const { loaded, mode, refreshed, provider } = planning;
   const toDelete: RefreshedInstance[] = [];
   // Objects from an interrupted create are also managed by Conn3x, so they are deleted like any other object.
-  for (const [address, instances] of [...refreshed, ...planning.begun]) {
+  for (const [address, instances] of [...refreshed, ...planning.interruptedCreates]) {
     const kept = new Set(planning.planned.get(address)?.map(({ key }) => key));
     for (const [key, instance] of instances) {
       const { subject } = instance;

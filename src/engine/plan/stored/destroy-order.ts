@@ -51,12 +51,12 @@ function creationDependencies(
   const dependencies = new Map<string, readonly string[]>();
   const resolveStored = createDependencyResolver(byResource.keys());
   for (const [resource, instances] of byResource) {
-    const all = new Set(loaded.resources.get(resource)?.allAfter);
+    const all = new Set(loaded.resources.get(resource)?.allPredecessors);
     const stored = new Set(instances.flatMap(({ existing }) => existing?.stored.dependencies ?? []));
     for (const name of [...stored].flatMap((dependency) => resolveStored(resource, dependency))) {
       // A stored dependency is dropped if the configuration has since reversed it (as when a step now waits for a
       // handler), because keeping both would form a cycle.
-      if (!all.has(name) && !loaded.resources.get(name)?.allAfter.includes(resource)) all.add(name);
+      if (!all.has(name) && !loaded.resources.get(name)?.allPredecessors.includes(resource)) all.add(name);
     }
     dependencies.set(
       resource,

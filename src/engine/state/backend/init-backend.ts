@@ -31,7 +31,7 @@ import { type BackendSpec, parseStringSettings, readBodySettings, type Settings 
 import { checkStateRestrictions } from "./state-restrictions.ts";
 
 export interface InitBackendOptions {
-  readonly configuration: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">;
+  readonly configuration: Pick<Configuration, "backend" | "incomplete" | "unsupportedBlocks" | "diagnostics">;
   readonly environment: NodeJS.ProcessEnv;
   /** The values of the `-backend-config` options. Each is `NAME=VALUE` or the path of a settings file. */
   readonly given: readonly string[];

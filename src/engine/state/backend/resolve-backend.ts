@@ -16,7 +16,7 @@ import { checkDefaultWorkspace } from "./workspace.ts";
  * @param statePath a state file to use instead of the configured backend and workspace
  */
 export async function resolveBackend(
-  configuration: Pick<Configuration, "backend" | "incomplete" | "foreign" | "diagnostics">,
+  configuration: Pick<Configuration, "backend" | "incomplete" | "unsupportedBlocks" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
   statePath?: string,
 ): Promise<StateBackend> {
@@ -35,9 +35,9 @@ export async function resolveBackend(
  */
 function checkBackendSupport({
   backend,
-  foreign,
-}: Pick<Configuration, "backend" | "foreign">): Diagnostic | undefined {
-  const isCloud = hasSettingsBlock({ foreign }, "cloud");
+  unsupportedBlocks,
+}: Pick<Configuration, "backend" | "unsupportedBlocks">): Diagnostic | undefined {
+  const isCloud = hasSettingsBlock({ unsupportedBlocks }, "cloud");
   const isElsewhere = backend !== undefined && !isSupportedBackend(backend.type);
   if (!isCloud && !isElsewhere) return undefined;
   const name = isElsewhere ? `the ${quoted(backend.type)} backend` : "the cloud block";

@@ -10,7 +10,7 @@ import type { Block } from "../../../lang/hcl/tree.ts";
  * @returns the error, or undefined if the state may be used
  */
 export function checkStateRestrictions(
-  configuration: Pick<Configuration, "foreign" | "diagnostics">,
+  configuration: Pick<Configuration, "unsupportedBlocks" | "diagnostics">,
   environment: NodeJS.ProcessEnv,
 ): Diagnostic | undefined {
   // OpenTofu also treats a blank value as unset. The value holds keys, so it is never shown.
@@ -31,15 +31,15 @@ export function checkStateRestrictions(
 
 /** Tests whether a `terraform` block contains a block that the embedded engine does not support. */
 export const hasSettingsBlock = (
-  configuration: Pick<Configuration, "foreign">,
+  configuration: Pick<Configuration, "unsupportedBlocks">,
   type: "cloud" | "encryption",
 ): boolean =>
   settingsBlocks(configuration).some(({ body }) =>
     body.items.some((item) => item.kind === "block" && item.type === type),
   );
 
-const settingsBlocks = ({ foreign }: Pick<Configuration, "foreign">): readonly Block[] =>
-  foreign.map(({ block }) => block).filter(({ type }) => type === "terraform" || type === "tofu");
+const settingsBlocks = ({ unsupportedBlocks }: Pick<Configuration, "unsupportedBlocks">): readonly Block[] =>
+  unsupportedBlocks.map(({ block }) => block).filter(({ type }) => type === "terraform" || type === "tofu");
 
 const unsupportedEncryption = (source: string): Diagnostic =>
   errorDiagnostic(

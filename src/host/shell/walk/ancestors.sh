@@ -1,4 +1,4 @@
-# Determines which users can modify a directory or the path that leads to it. Needs $c3x_euid from go.sh.
+# Determines which users can modify a directory or the path that leads to it. Needs $c3x_euid from safe-walk.sh.
 
 # c3x_stat FORMAT [-L] NAME...
 # Runs stat(1) with the option that the host's implementation needs: -c on Linux, -f on BSD.

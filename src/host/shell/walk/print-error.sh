@@ -1,4 +1,4 @@
-# Reports a refused path on standard error. Needs go.sh.
+# Reports a refused path on standard error. Needs safe-walk.sh.
 
 # c3x_print_error SUBJECT REASON
 # Prints both arguments on one line. If the last walk has set $c3x_cause, the cause line of diagnostics/failure-cause.ts follows.

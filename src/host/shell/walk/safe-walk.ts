@@ -1,5 +1,5 @@
 /**
- * @module Reaches a path safely on a host where other users own directories. `go.sh` describes the rules.
+ * @module Reaches a path safely on a host where other users own directories. `safe-walk.sh` describes the rules.
  */
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { lines, raw, type Script, script } from "../script.ts";
@@ -7,16 +7,16 @@ import { registerFragment } from "../shared-fragments.ts";
 import ancestorsLibrary from "./ancestors.sh";
 import newDirectoryLibrary from "./new-directory.sh";
 import printErrorLibrary from "./print-error.sh";
-import goLibrary from "./safe-walk.sh";
+import safeWalkLibrary from "./safe-walk.sh";
 import { squattedParentCheck } from "./squatting-check.ts";
 
 /**
- * Defines the functions of `go.sh`, `ancestors.sh`, `new-directory.sh` and `print-error.sh`, and {@link squattedParentCheck}.
+ * Defines the functions of `safe-walk.sh`, `ancestors.sh`, `new-directory.sh` and `print-error.sh`, and {@link squattedParentCheck}.
  * The main ones are `c3x_cd DIR`, `c3x_cd_create DIR` and `c3x_cd_parent PATH FOLLOW`. They change the working directory.
  */
 export const walkFunctions: Script = registerFragment(
   lines([
-    raw(goLibrary),
+    raw(safeWalkLibrary),
     raw(ancestorsLibrary),
     raw(newDirectoryLibrary),
     raw(printErrorLibrary),

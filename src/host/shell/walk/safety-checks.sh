@@ -1,4 +1,4 @@
-# Decides which operations are safe on an object that another user may have moved or linked to where it was found. Needs go.sh.
+# Decides which operations are safe on an object that another user may have moved or linked to where it was found. Needs safe-walk.sh.
 #
 # A user who can rename entries of a directory can move another user's file or directory there, even one that they cannot read or
 # modify. Only its owner reveals that. If that user (or everyone, if there are several such users) could already read the object,

@@ -1,12 +1,12 @@
 /**
- * @module Decides which operations are safe on an object that another user may have moved or linked. `held.sh` describes the rules.
+ * @module Decides which operations are safe on an object that another user may have moved or linked. `safety-checks.sh` describes the rules.
  */
 
 import { raw, type Script } from "../script.ts";
 import { registerFragment } from "../shared-fragments.ts";
-import heldLibrary from "./safety-checks.sh";
+import safetyChecksLibrary from "./safety-checks.sh";
 
 /**
- * Defines `c3x_is_safe_to`, `c3x_with_open_file` and the other functions of `held.sh`. It must follow `walkFunctions`.
+ * Defines `c3x_is_safe_to`, `c3x_with_open_file` and the other functions of `safety-checks.sh`. It must follow `walkFunctions`.
  */
-export const safetyCheckFunctions: Script = registerFragment(raw(heldLibrary));
+export const safetyCheckFunctions: Script = registerFragment(raw(safetyChecksLibrary));

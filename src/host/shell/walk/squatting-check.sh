@@ -1,4 +1,4 @@
-# Detects an object that another user may have created in advance in a directory such as /tmp. Needs go.sh.
+# Detects an object that another user may have created in advance in a directory such as /tmp. Needs safe-walk.sh.
 
 # c3x_is_squatted PARENT OBJECT
 # Succeeds if PARENT is sticky and world-writable (0x202), and OBJECT belongs neither to root, nor to the effective user, nor to

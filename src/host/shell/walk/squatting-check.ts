@@ -3,10 +3,10 @@
  */
 
 import { raw, type Script, script } from "../script.ts";
-import squattedTestLibrary from "./squatting-check.sh";
+import squattingCheckLibrary from "./squatting-check.sh";
 
 /** Defines `c3x_is_squatted PARENT OBJECT`. It must follow `walkFunctions`. */
-export const squattingCheckFunctions: Script = raw(squattedTestLibrary);
+export const squattingCheckFunctions: Script = raw(squattingCheckLibrary);
 
 /**
  * Returns the explanation for a squatted object, which is one that another user may have created in advance. In a

@@ -25,7 +25,7 @@ export interface FactRequest extends ShellRequest {
   /** Whether the script is read-only and therefore counts against the host's read budget. */
   readonly reads: boolean;
   /** The size limit of the response in bytes (default: 16 MiB). */
-  readonly most?: number | undefined;
+  readonly maxBytes?: number | undefined;
   resolve(result: CommandResult): void;
   reject(error: HostError): void;
 }
@@ -96,9 +96,9 @@ export async function openFactShell(
     const [first] = waiting.values();
     if (first === undefined) return;
     receivedBefore = shell.received();
-    const most = toTimerDelay(timeoutSeconds(first));
-    if (!first.reads) timer = setTimeout(onTimeout, most);
-    else timer = setTimeout(onTimeout, isSlow ? time.left() : Math.min(most, time.left()));
+    const timeoutDelay = toTimerDelay(timeoutSeconds(first));
+    if (!first.reads) timer = setTimeout(onTimeout, timeoutDelay);
+    else timer = setTimeout(onTimeout, isSlow ? time.left() : Math.min(timeoutDelay, time.left()));
   };
   const onTimeout = (): void => {
     const [late] = waiting.values();
@@ -158,7 +158,7 @@ export async function openFactShell(
     {
       mark: results.mark,
       maxBytes: () =>
-        Math.max(maxResponseBytes, ...[...waiting.values()].map(({ most = 0 }) => most)) -
+        Math.max(maxResponseBytes, ...[...waiting.values()].map(({ maxBytes = 0 }) => maxBytes)) -
         results.bufferedBytes(),
       flooded() {
         if (over) return;

@@ -22,27 +22,27 @@ function queue() {
 }
 
 test("sends identical queued queries once unless a change is queued between them", async () => {
-  const { askOnce, mutate: act, flushes } = queue();
+  const { queryOnce, mutate, flushes } = queue();
   const results = await Promise.all([
-    askOnce("look"),
-    askOnce("look"),
-    act("do"),
-    askOnce("look"),
-    askOnce("look"),
+    queryOnce("look"),
+    queryOnce("look"),
+    mutate("do"),
+    queryOnce("look"),
+    queryOnce("look"),
   ]);
   expect(flushes).toEqual([["look", "do", "look"]]);
   expect(results.map(({ stdout }) => stdout.toString())).toEqual(["1", "1", "2", "3", "3"]);
 });
 
 test("never deduplicates changes", async () => {
-  const { mutate: act, flushes } = queue();
-  await Promise.all([act("do"), act("do")]);
+  const { mutate, flushes } = queue();
+  await Promise.all([mutate("do"), mutate("do")]);
   expect(flushes).toEqual([["do", "do"]]);
 });
 
 test("includes requests from the next event loop tick in the same write", async () => {
-  const { mutate: act, askOnce, flushes } = queue();
-  const next = new Promise((resolve) => setImmediate(resolve)).then(() => askOnce("look"));
-  await Promise.all([act("do"), next]);
+  const { mutate, queryOnce, flushes } = queue();
+  const next = new Promise((resolve) => setImmediate(resolve)).then(() => queryOnce("look"));
+  await Promise.all([mutate("do"), next]);
   expect(flushes).toEqual([["do", "look"]]);
 });

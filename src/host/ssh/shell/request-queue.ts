@@ -14,7 +14,7 @@ export interface RequestQueue {
   /** Queues a script that changes the host. Later queries are not deduplicated against earlier ones. */
   mutate(script: string, link?: PipelineSlot): Promise<CommandResult>;
   /** Queues a read-only script, or shares the result of an identical query that has not been sent yet. */
-  askOnce(script: string, options?: Pick<FactRequest, "most" | "isTidy">): Promise<CommandResult>;
+  queryOnce(script: string, options?: Pick<FactRequest, "maxBytes" | "isTidy">): Promise<CommandResult>;
   /** Returns requests that were sent but never started to the front of the queue. */
   requeue(requests: readonly FactRequest[]): void;
   /** Rejects all requests that have not been sent yet. */
@@ -76,7 +76,7 @@ export function createRequestQueue(
       queuedQueries = new Map();
       return add({ script, reads: false, link });
     },
-    askOnce(script, options) {
+    queryOnce(script, options) {
       const result = queuedQueries.get(script) ?? add({ script, reads: true, ...options });
       queuedQueries.set(script, result);
       return result;

@@ -86,7 +86,7 @@ export async function runCommand(
   const shell: Shell = await openShell(open, login, options, {
     mark: results.mark,
     maxBytes: () => maxResponseBytes - results.bufferedBytes(),
-    flooded: () => outcome.reject(outputLimitError(login, request.ours === true)),
+    flooded: () => outcome.reject(outputLimitError(login, request.isBuiltIn === true)),
     exited(status) {
       const end = performance.now() + toTimerDelay(login.connectTimeout);
       const whenQuiet = (): void => {
@@ -141,12 +141,12 @@ function buildCommandLine(script: string, input: Input, { environment, limit, ma
 const inputSize = ({ stdin, stdinSize }: RunRequest): number =>
   Buffer.isBuffer(stdin) ? stdin.length : (stdinSize ?? 0);
 
-function outputLimitError({ host }: Login, isOurs: boolean): HostError {
-  const most = `${maxResponseBytes / 2 ** 20} MiB`;
-  if (isOurs) return excessOutputError(host, `${host} sent a response larger than ${most}`);
+function outputLimitError({ host }: Login, isBuiltIn: boolean): HostError {
+  const limitText = `${maxResponseBytes / 2 ** 20} MiB`;
+  if (isBuiltIn) return excessOutputError(host, `${host} sent a response larger than ${limitText}`);
   const advice =
     "Conn3x stopped reading the output, but the command may still be running. Redirect its output to a file.";
-  return excessOutputError(host, `The command on ${host} printed more than ${most}`, advice);
+  return excessOutputError(host, `The command on ${host} printed more than ${limitText}`, advice);
 }
 
 function commandTimeoutError(login: Login, limit: number): HostError {

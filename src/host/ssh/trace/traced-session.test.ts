@@ -36,7 +36,7 @@ function createTracedSession(
     put: work,
     putNew: work,
     access: noAccess,
-    leftRunning: work,
+    findOrphanedCommand: work,
     closeIfIdle: async () => false,
     reset: async () => undefined,
     close: async () => undefined,
@@ -49,7 +49,7 @@ describe("a traced request", () => {
   test("emits one event when it is sent and one when it completes", async () => {
     const { session, events } = createTracedSession(commandResult("out", "err"));
     expect(await session.query(raw("stat /srv"), { purpose: "look" })).toEqual(commandResult("out", "err"));
-    await session.run({ script: "id", ours: true });
+    await session.run({ script: "id", isBuiltIn: true });
     await session.mutate(raw("mkdir /srv"), { purpose: "make" });
     expect(events).toMatchObject([
       { host: "web1", kind: "asked", id: 1, request: "facts", purpose: "look", text: "stat /srv" },
@@ -96,7 +96,7 @@ describe("a traced request", () => {
     await session.put({ path: "/a", content: Buffer.from(""), follow: true, validate: "grep planted %s" });
     expect(JSON.stringify(events)).not.toContain("planted");
     expect(events[0]).toMatchObject({ purpose: "run the command", text: hiddenFromLog.text });
-    await session.run({ script: "ours", ours: true });
+    await session.run({ script: "ours", isBuiltIn: true });
     expect(events[4]).toMatchObject({ text: "ours" });
   });
 

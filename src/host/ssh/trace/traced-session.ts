@@ -84,12 +84,12 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
 
   return {
     ...session,
-    query: (script, written, most) =>
+    query: (script, written, maxBytes) =>
       traceRequest(
         "facts",
         script.text,
         written ?? {},
-        () => session.query(script, written, most),
+        () => session.query(script, written, maxBytes),
         unchangedResult,
       ),
     mutate: (script, written, link) =>
@@ -101,9 +101,9 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
         unchangedResult,
       ),
     run(request) {
-      const written = effectiveLogOptions(request.written, request.ours !== true);
+      const written = effectiveLogOptions(request.written, request.isBuiltIn !== true);
       const text = withSettings(request, written.text ?? request.script);
-      const kind = request.ours ? "script" : "command";
+      const kind = request.isBuiltIn ? "script" : "command";
       return traceRequest(kind, text, { ...written, text }, () => session.run(request), unchangedResult);
     },
     put: (request, onQueued) =>
@@ -124,12 +124,12 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
         () => session.putNew(files, link),
         ({ error }) => (error === undefined ? {} : { stderr: Buffer.from(describeError(error)) }),
       ),
-    leftRunning: (requests) =>
+    findOrphanedCommand: (requests) =>
       traceRequest(
         "facts",
         "check whether the command is still running from an earlier run",
         {},
-        () => session.leftRunning(requests),
+        () => session.findOrphanedCommand(requests),
         (runs) => ({ stdout: Buffer.from(runs ? "still running" : "not running") }),
       ),
   };

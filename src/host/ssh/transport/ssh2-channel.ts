@@ -13,7 +13,7 @@ export interface ChannelContext {
   /** The stream that carries the connection. */
   readonly socket: Duplex;
   /** Returns the error that ended the connection, or undefined while it is open. */
-  whyDead(): HostError | undefined;
+  getCloseError(): HostError | undefined;
   /** Returns the error for a request that failed because the connection ended. */
   endError(): HostError;
   /** Closes the connection because the host has violated the protocol. */
@@ -74,7 +74,7 @@ export function openStream(
   return new Promise((resolve, reject) => {
     const failed = (error: Error & { reason?: unknown }): void =>
       reject(
-        context.whyDead() !== undefined || error.reason === undefined
+        context.getCloseError() !== undefined || error.reason === undefined
           ? context.endError()
           : new ChannelRefusedError(printableExcerpt(error.message)),
       );
@@ -108,7 +108,7 @@ function bufferEvents(stream: ClientChannel, context: ChannelContext): BufferedS
   };
   const open = { stdout: true, stderr: true, channel: true };
   const closed = (): void => {
-    report((events) => events.closed(context.whyDead()));
+    report((events) => events.closed(context.getCloseError()));
     reported = true;
   };
   const over = (part: keyof typeof open): void => {
@@ -150,7 +150,7 @@ export function wrapStream(early: BufferedStream, events: ChannelEvents, context
       if (open) event(events);
     }),
   );
-  const usable = (): boolean => open && !context.whyDead() && stream.writable;
+  const usable = (): boolean => open && !context.getCloseError() && stream.writable;
   /** Runs a stream operation and closes the connection if it throws, which `ssh2` does when it can no longer send. */
   const attempt = (work: () => void): void => {
     try {
@@ -177,7 +177,7 @@ export function wrapStream(early: BufferedStream, events: ChannelEvents, context
     close() {
       if (!open) return;
       open = false;
-      if (!context.whyDead()) attempt(() => stream.close());
+      if (!context.getCloseError()) attempt(() => stream.close());
     },
   };
 }

@@ -91,7 +91,7 @@ export function wrapClient(client: Client, wire: MonitoredSocket, login: Effecti
     socket,
     endError,
     fail,
-    whyDead: () => (isDead ? endError() : undefined),
+    getCloseError: () => (isDead ? endError() : undefined),
     recordRequestedBytes: traffic.recordRequestedBytes,
   };
   return {
@@ -160,7 +160,7 @@ function openForward(
   return new Promise((resolve, reject) => {
     try {
       context.client.forwardOut("127.0.0.1", 0, address, port, (error, stream) => {
-        if (error) return reject(context.whyDead() ?? forwardingError(login, address, port, error));
+        if (error) return reject(context.getCloseError() ?? forwardingError(login, address, port, error));
         if (hasTinyPacketSize(stream)) context.fail("the host requested a packet size that is too small");
         // The stream is paused so that no data is lost before its reader is attached.
         stream.pause();

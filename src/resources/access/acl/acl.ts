@@ -93,7 +93,7 @@ export const aclKind = defineStep({
       const { type, name } = parseEntry(planned.entry)!;
       return type === "other" || !/\D/.test(name) || planned.state === "absent"
         ? []
-        : [{ what: type, name, attribute: "entry" }];
+        : [{ type, name, attribute: "entry" }];
     },
     sideEffects: ({ planned, facts }) => ({ text: listLostPermissions(planned, facts) }),
   },
@@ -260,7 +260,7 @@ c3x_act() { ${buildEditCommand(edit)} "$1"; }`,
     do: "script",
     script: editScript,
     purpose,
-    own: editScript !== pathScript,
+    dedicatedChannel: editScript !== pathScript,
   }));
 }
 
@@ -291,7 +291,7 @@ function removeEntry({
 }: DeleteRequest<AclSettings, AclFacts>): readonly Operation[] {
   if (prior.state === "absent") return [];
   if (isBaseEntry(prior.entry))
-    return [{ do: "script", script: reportKept, purpose: "keep the default ACL", own: false }];
+    return [{ do: "script", script: reportKept, purpose: "keep the default ACL", dedicatedChannel: false }];
   // The facts only show whether all files in the tree have the entry. Some files may still have it, so the tree is
   // always visited.
   const differsBelow = facts.isDirectory && facts.lacks === undefined;

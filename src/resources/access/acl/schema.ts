@@ -21,7 +21,7 @@ const toLongForm = (text: string): string => {
 export type AclSettings = typeof aclSettings;
 
 export const aclSettings = {
-  path: absolutePath(() => ({ what: "nothing", followsLinks: true })),
+  path: absolutePath(() => ({ fileType: "nothing", followsLinks: true })),
   entry: string({
     required: true,
     identity: true,

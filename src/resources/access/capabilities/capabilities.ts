@@ -122,5 +122,7 @@ set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
 setcap ${`${names.join(",")}=${sortFlags(settings.flags)}`} "./$c3x_name"`;
   const change = script`${enterParentDirectory(path, true)}
 ${names.length === 0 ? script`setcap -r "./$c3x_name"` : grant}`;
-  return [{ do: "script", script: change, purpose: `set the capabilities of ${path}`, own: false }];
+  return [
+    { do: "script", script: change, purpose: `set the capabilities of ${path}`, dedicatedChannel: false },
+  ];
 }

@@ -253,7 +253,7 @@ const toScriptOperation = (purpose: string, script: Script): Operation => ({
   do: "script",
   script,
   purpose,
-  own: true,
+  dedicatedChannel: true,
 });
 
 function applyCertificate({
@@ -303,6 +303,6 @@ function removeCertificate({
     do: "script",
     script: removeFileAt(path, { follow: false }),
     purpose: `remove ${path}`,
-    own: false,
+    dedicatedChannel: false,
   }));
 }

@@ -77,11 +77,14 @@ const validateNameOrId = matching(/^[^:\n]+$/, "a name or a numeric ID");
 export type CertificateSettings = typeof certificateSettings;
 
 export const certificateSettings = {
-  path: { ...absolutePath(() => ({ what: "file", followsLinks: false })), inheritsHostValue: true } as const,
+  path: {
+    ...absolutePath(() => ({ fileType: "file", followsLinks: false })),
+    inheritsHostValue: true,
+  } as const,
   key_path: string({
     optional: true,
     oneOf: "key",
-    occupies: () => ({ what: "file", followsLinks: true }),
+    occupies: () => ({ fileType: "file", followsLinks: true }),
     description:
       "The path of the private key on the host. The key is generated if it is missing, and an existing key is never replaced. Removing the step deletes a generated key only if `on_remove` is `delete`.",
     check: hostPath,

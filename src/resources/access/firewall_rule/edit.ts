@@ -79,6 +79,6 @@ export function buildEditOperations(firewall: Firewall, edit: RuleEdit): readonl
     rulesToLoad.some(({ action }) => action !== "allow") || remove.some(({ action }) => action === "allow");
   const change: Operation = blocksMoreTraffic
     ? { do: "trial", change: lines([script`set -e`, save, apply]), undo, purpose }
-    : { do: "script", script: lines([script`set -e`, apply]), purpose, own: true };
+    : { do: "script", script: lines([script`set -e`, apply]), purpose, dedicatedChannel: true };
   return [change, ...store];
 }

@@ -133,6 +133,13 @@ ${commands(optionsToAdd(stored), optionsToRemove(stored), "--permanent")}`;
   return {
     apply: commands(optionsToAdd(running), optionsToRemove(running)),
     undo: commands(optionsToRemove(running), optionsToAdd(running)),
-    store: [{ do: "script", script: permanent, purpose: "make the firewall rule permanent", own: true }],
+    store: [
+      {
+        do: "script",
+        script: permanent,
+        purpose: "make the firewall rule permanent",
+        dedicatedChannel: true,
+      },
+    ],
   };
 }

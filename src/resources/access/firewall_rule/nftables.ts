@@ -179,7 +179,7 @@ function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
     do: "script",
     script: script`systemctl enable --quiet --now ${unit}`,
     purpose: "enable loading the firewall rules at boot",
-    own: true,
+    dedicatedChannel: true,
   };
   return [put(rulesFile, text), ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
 }
@@ -189,7 +189,7 @@ const removeFiles: Operation = {
   script: script`[ ! -e ${unitFile} ] || systemctl disable --quiet --now ${unit} || exit
 rm -f ${unitFile} ${rulesFile}`,
   purpose: "remove the firewall configuration files",
-  own: true,
+  dedicatedChannel: true,
 };
 
 /** A fragment for `buildSectionsScript` that lists all nftables chains. */

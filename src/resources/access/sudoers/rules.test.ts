@@ -31,6 +31,6 @@ test.each<[{ users?: string[]; run_as?: string }, string[]]>([
   [{ run_as: "ALL:ALL" }, []],
 ])("finds that the rule %j refers to the accounts %j", (settings, accounts) =>
   expect(
-    listRuleAccounts(settings.users ?? null, settings.run_as).map(({ what, name }) => `${what} ${name}`),
+    listRuleAccounts(settings.users ?? null, settings.run_as).map(({ type, name }) => `${type} ${name}`),
   ).toEqual(accounts),
 );

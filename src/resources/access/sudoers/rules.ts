@@ -34,12 +34,12 @@ export function listRuleAccounts(
   const [asUsers = "", asGroups = ""] = runAs?.split(":") ?? [];
   const toRequirements = (
     attribute: string,
-    defaultType: AccountRequirement["what"],
+    defaultType: AccountRequirement["type"],
     members: readonly string[],
   ) =>
     members.flatMap((member): AccountRequirement[] => {
       const [, sign, name] = /^!?(%?)([a-z_][\w.@$ -]*)$/.exec(member.trim()) ?? [];
-      return name === undefined ? [] : [{ what: sign ? "group" : defaultType, name, attribute }];
+      return name === undefined ? [] : [{ type: sign ? "group" : defaultType, name, attribute }];
     });
   return [
     ...toRequirements("users", "user", knownStrings(users)),

@@ -98,11 +98,13 @@ export const userKind = defineStep({
  * useradd(8), Conn3x picks new IDs itself, so it needs a fresh read after each earlier user.
  */
 function predictFacts({
-  step: { want, found },
+  step: { desired, found },
   earlierOfKind,
 }: BatchPredictRequest<UserSettings, UserFacts>): ReadResult<UserFacts> | undefined {
   const hostChoosesIds = found.state === "present" && found.facts.database.hasShadowUtils;
-  return earlierOfKind.every((other) => hostChoosesIds && other.want.name !== want.name) ? found : undefined;
+  return earlierOfKind.every((other) => hostChoosesIds && other.desired.name !== desired.name)
+    ? found
+    : undefined;
 }
 
 function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): PartialValues<UserSettings> {

@@ -43,7 +43,7 @@ export const containerKind = defineStep({
     paths: Object.values(quadletPaths("{name}")).map((pattern) => ({
       pattern,
       occupies: (known: SettingReader<"quadlet">) =>
-        known("quadlet") === true ? { what: "file", followsLinks: true, whole: {} } : undefined,
+        known("quadlet") === true ? { fileType: "file", followsLinks: true, whole: {} } : undefined,
     })),
     lock: ({ settings }) => `container ${settings.name}`,
   },

@@ -95,7 +95,7 @@ export const hasSameEntries = (a: Plain, b: Plain): boolean =>
 /** Creates an operation that runs a script of container engine commands. */
 export const engineOperation = (purpose: string, text: Script, advice?: string): ScriptOperation => ({
   do: "script",
-  own: true,
+  dedicatedChannel: true,
   purpose,
   script: text,
   ...(advice && { advice }),

@@ -25,7 +25,7 @@ describe("operate", () => {
   test("reboots when the step is first applied and waits for a new boot ID", () => {
     const operations = rebootKind.operate(rebootObject({}), bootReadResult());
     expect(operations).toMatchObject([
-      { do: "script", own: true, endsConnection: true },
+      { do: "script", dedicatedChannel: true, endsConnection: true },
       { do: "wait", reconnect: true, timeout: 600 },
     ]);
     expect((operations[1] as WaitOperation).probe).toMatchObject({

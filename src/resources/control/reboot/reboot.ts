@@ -132,7 +132,7 @@ const startReboot: Operation = {
   script: script`if [ -d /run/systemd/system ]; then systemctl reboot
 else setsid sh -c 'sleep 1; reboot || shutdown -r now' </dev/null >/dev/null 2>&1 & fi`,
   purpose: "reboot the host",
-  own: true,
+  dedicatedChannel: true,
   timeout: 60,
   endsConnection: true,
 };

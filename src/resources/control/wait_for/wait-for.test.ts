@@ -79,9 +79,9 @@ describe("probe run in a local shell", () => {
     rmSync(root, { recursive: true, force: true });
   });
   const isConditionMet = (settings: PlainObject) => {
-    const { probe: question } = waitOperation(settings);
-    if (question.type === "url") throw new Error("not for a shell");
-    const text = question.type === "command" ? question.script : question.script.text;
+    const { probe } = waitOperation(settings);
+    if (probe.type === "url") throw new Error("not for a shell");
+    const text = probe.type === "command" ? probe.script : probe.script.text;
     return spawnSync("/bin/sh", ["-c", text]).status === 0;
   };
 

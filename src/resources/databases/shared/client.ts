@@ -100,7 +100,14 @@ export const executeSql = (
 ): readonly Operation[] =>
   statements.length === 0
     ? []
-    : [{ do: "script", own: true, purpose, script: client(login, statements.join("\n"), "write") }];
+    : [
+        {
+          do: "script",
+          dedicatedChannel: true,
+          purpose,
+          script: client(login, statements.join("\n"), "write"),
+        },
+      ];
 
 /**
  * Returns a script that exits if the path of the socket leads through a world-writable directory, unless the entry there exists and

@@ -79,7 +79,10 @@ export const limitsKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [
-      { pattern: limitsPath("{name}"), occupies: () => ({ what: "file", followsLinks: true, whole: {} }) },
+      {
+        pattern: limitsPath("{name}"),
+        occupies: () => ({ fileType: "file", followsLinks: true, whole: {} }),
+      },
     ],
     lock: file.lock,
   },
@@ -177,7 +180,7 @@ function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnosti
 function requireDomainAccount({ domain }: Planned<LimitsSettings>): readonly AccountRequirement[] {
   if (typeof domain !== "string" || /[*%:]/.test(domain)) return [];
   return [
-    { what: domain.startsWith("@") ? "group" : "user", name: domain.replace(/^@/, ""), attribute: "domain" },
+    { type: domain.startsWith("@") ? "group" : "user", name: domain.replace(/^@/, ""), attribute: "domain" },
   ];
 }
 

@@ -28,8 +28,8 @@ type EditSetting = (typeof editSettings)[number];
  */
 const describeOccupiedFile: Occupies<EditSetting | "follow"> = (known) => {
   const edits = createChangeTest(known);
-  const what = known("state") === "absent" ? "nothing" : "file";
-  return { what, followsLinks: known("follow") === true, ...(edits && { edits }) };
+  const fileType = known("state") === "absent" ? "nothing" : "file";
+  return { fileType, followsLinks: known("follow") === true, ...(edits && { edits }) };
 };
 
 /**

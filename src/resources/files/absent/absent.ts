@@ -36,7 +36,7 @@ type AbsentSettings = typeof absentSettings;
 
 const absentSettings = {
   path: {
-    ...absolutePath(() => ({ what: "absent", followsLinks: false })),
+    ...absolutePath(() => ({ fileType: "absent", followsLinks: false })),
     inheritsHostValue: true,
   } as const,
   recurse: bool({
@@ -149,8 +149,8 @@ function checkPath({ config }: ValidateRequest<AbsentSettings>): Problems {
 }
 
 function deleteEntry(path: string, { kind }: LinkFacts): Operation {
-  const operation = { do: "script", purpose: `remove ${path}`, own: false } as const;
-  if (kind === "directory") return { ...operation, script: removeWithContents(path), own: true };
+  const operation = { do: "script", purpose: `remove ${path}`, dedicatedChannel: false } as const;
+  if (kind === "directory") return { ...operation, script: removeWithContents(path), dedicatedChannel: true };
   if (kind === "empty")
     return {
       ...operation,

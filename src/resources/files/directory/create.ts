@@ -31,7 +31,7 @@ export const createDirectory = (settings: PathSettings & MetadataSettings): Scri
   do: "script",
   script: buildCreateScript(settings),
   purpose: `create the directory ${settings.path}`,
-  own: false,
+  dedicatedChannel: false,
 });
 
 /**
@@ -85,5 +85,5 @@ ${safetyCheckFunctions}
 ${change.at(".")}
 )`,
   purpose: `set the owner and mode of ${settings.path}`,
-  own: false,
+  dedicatedChannel: false,
 });

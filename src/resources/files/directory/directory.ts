@@ -244,14 +244,14 @@ const purgeContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
   script: removeExtraEntries(desired),
   purpose: `remove unmanaged files from ${desired.path}`,
-  own: true,
+  dedicatedChannel: true,
 });
 
 const setContents = (desired: Desired<DirectorySettings>): Operation => ({
   do: "script",
   script: setMetadataRecursively(desired),
   purpose: `set the owner and mode of the contents of ${desired.path}`,
-  own: true,
+  dedicatedChannel: true,
 });
 
 /** Returns the operations that remove the directory. A file or link that has replaced the directory is kept. */
@@ -262,9 +262,10 @@ function removeDirectory({
   if (facts === null) return [];
   const purpose = `remove the directory ${path}`;
   if (facts.kind !== "directory" || facts.link)
-    return [{ do: "script", script: reportKept, purpose, own: false }];
-  if (on_remove === "delete") return [{ do: "script", script: removeWithContents(path), purpose, own: true }];
-  return [{ do: "script", script: removeIfEmpty(path), purpose, own: false }];
+    return [{ do: "script", script: reportKept, purpose, dedicatedChannel: false }];
+  if (on_remove === "delete")
+    return [{ do: "script", script: removeWithContents(path), purpose, dedicatedChannel: true }];
+  return [{ do: "script", script: removeIfEmpty(path), purpose, dedicatedChannel: false }];
 }
 
 /**

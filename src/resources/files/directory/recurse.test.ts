@@ -173,7 +173,7 @@ describe("directory step with recurse", () => {
     });
     expect(directoryKind.operate(object, { state: "present", facts: uniform })).toEqual([]);
     expect(directoryKind.operate(object, { state: "present", facts: other })).toMatchObject([
-      { own: true, purpose: `set the owner and mode of the contents of /srv/tree` },
+      { dedicatedChannel: true, purpose: `set the owner and mode of the contents of /srv/tree` },
     ]);
   });
 

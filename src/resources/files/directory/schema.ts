@@ -29,7 +29,10 @@ const followSetting = follow(
 export type DirectorySettings = typeof directorySettings;
 
 export const directorySettings = {
-  path: absolutePath<"follow">((known) => ({ what: "directory", followsLinks: known("follow") === true })),
+  path: absolutePath<"follow">((known) => ({
+    fileType: "directory",
+    followsLinks: known("follow") === true,
+  })),
   follow: followSetting,
   mode: fileMode("0755"),
   owner,

@@ -1,6 +1,6 @@
 # Appends find(1) tests to "$@" that exclude the mount points below the working directory $d, and sets $v to the device
 # number of $d.
-# Requires go.sh and mounts.sh. IFS must be a newline, and globbing must be off.
+# Requires safe-walk.sh and mounts.sh. IFS must be a newline, and globbing must be off.
 
 if [ -d /proc/1 ]; then
   [ -r /proc/self/mountinfo ] || { echo 'cannot check for mount points: /proc/self/mountinfo is not readable' >&2; exit 1; }

@@ -109,7 +109,7 @@ export function listFileRequirements({
   const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
   if (bytes <= spaceCheckThreshold) return owners;
   const space: Requirement<FileFacts> = {
-    what: "space",
+    type: "space",
     path: planned.path,
     bytes,
     attribute,

@@ -44,7 +44,7 @@ export type FileSettings = typeof fileSettings;
 export const fileSettings = {
   path: absolutePath<ContentSetting | "drift" | "follow">((known) => {
     const whole = getEnforcedContent(known);
-    return { what: "file", followsLinks: known("follow") === true, ...(whole && { whole }) };
+    return { fileType: "file", followsLinks: known("follow") === true, ...(whole && { whole }) };
   }),
   content: string({
     optional: true,

@@ -1,4 +1,4 @@
-# Lists the parts of an assembled file. Needs go.sh.
+# Lists the parts of an assembled file. Needs safe-walk.sh.
 
 # c3x_list DIRECTORY
 # Prints a slash, and then the name of each entry that is not a directory, followed by a slash. If the directory cannot be read,

@@ -22,7 +22,7 @@ export type FragmentsSettings = typeof fragmentsSettings;
 
 export const fragmentsSettings = {
   path: absolutePath<"follow">((known) => ({
-    what: "file",
+    fileType: "file",
     followsLinks: known("follow") === true,
     whole: {},
   })),

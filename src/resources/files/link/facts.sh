@@ -1,4 +1,4 @@
-# Reports the entries at the paths of links. Needs go.sh and squatted-test.sh.
+# Reports the entries at the paths of links. Needs safe-walk.sh and squatting-check.sh.
 
 # c3x_print_links DIRECTORY NAME TARGET...
 # For each NAME and TARGET pair, prints a word that gives the type of the entry. TARGET is empty for a symbolic link.

@@ -144,9 +144,10 @@ function warnAboutConflictingEntry({
 function removeLink({ prior, facts }: DeleteRequest<LinkSettings, LinkFacts | null>): readonly Operation[] {
   const purpose = `remove the link ${prior.path}`;
   const isHard = prior.kind === "hard";
-  if (facts?.kind === "file" && isHard) return [{ do: "script", script: reportKept, purpose, own: false }];
+  if (facts?.kind === "file" && isHard)
+    return [{ do: "script", script: reportKept, purpose, dedicatedChannel: false }];
   if (facts?.kind !== "link" && facts?.kind !== "same") return [];
-  return [{ do: "script", script: removeLinkAt(prior.path, isHard), purpose, own: false }];
+  return [{ do: "script", script: removeLinkAt(prior.path, isHard), purpose, dedicatedChannel: false }];
 }
 
 const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause): Refusal => ({

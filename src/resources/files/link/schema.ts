@@ -9,9 +9,9 @@ export const linkSettings = {
   path: absolutePath<"kind" | "target">((known) => {
     const kind = known("kind");
     if (kind === undefined) return undefined;
-    if (kind === "hard") return { what: "file", followsLinks: false };
+    if (kind === "hard") return { fileType: "file", followsLinks: false };
     const target = known("target");
-    return { what: "link", followsLinks: false, ...(typeof target === "string" && { leadsTo: target }) };
+    return { fileType: "link", followsLinks: false, ...(typeof target === "string" && { leadsTo: target }) };
   }),
   target: string({
     required: true,

@@ -49,7 +49,14 @@ export function setPermissions(
     raw("}"),
   ]);
   const purpose = `set the owner and mode of ${path}`;
-  return [{ do: "script", script: changePinnedPath(path, action, change.operation), purpose, own: false }];
+  return [
+    {
+      do: "script",
+      script: changePinnedPath(path, action, change.operation),
+      purpose,
+      dedicatedChannel: false,
+    },
+  ];
 }
 
 /**

@@ -33,7 +33,11 @@ export type PermissionsSettings = typeof permissionsSettings;
  * changes that other steps make in the same run.
  */
 export const permissionsSettings = {
-  path: absolutePath(() => ({ what: "nothing", followsLinks: true, adjusts: ["mode", "owner", "group"] })),
+  path: absolutePath(() => ({
+    fileType: "nothing",
+    followsLinks: true,
+    adjusts: ["mode", "owner", "group"],
+  })),
   mode: string({
     optional: true,
     observed: true,

@@ -1,4 +1,4 @@
-# Reports the entries of a tree. Needs sections.sh, go.sh, held.sh, enter.sh and c3x_report_squatter.
+# Reports the entries of a tree. Needs sections.sh, safe-walk.sh, safety-checks.sh, enter.sh and c3x_report_squatter.
 
 # c3x_refuse REASON
 # Reports the tree as unreadable with $c3x_cause, and ends its subshell.

@@ -118,7 +118,7 @@ function writeEntries(tree: Tree, existing: TreeFacts["entries"]): readonly Oper
   );
   const others = all
     .filter((one) => one.do !== "put")
-    .map((one) => (one.do === "script" ? { ...one, chained: true } : one));
+    .map((one) => (one.do === "script" ? { ...one, pipelined: true } : one));
   return [...others, ...all.filter((one) => one.do === "put")];
 }
 
@@ -177,7 +177,12 @@ function removeEntries(tree: Tree, entries: Entries): readonly Operation[] {
     removeNames(entries.map(([name]) => Buffer.from(name))),
   ]);
   return [
-    { do: "script", script: remove, purpose: `remove copied files from ${getRootPath(tree)}`, own: true },
+    {
+      do: "script",
+      script: remove,
+      purpose: `remove copied files from ${getRootPath(tree)}`,
+      dedicatedChannel: true,
+    },
   ];
 }
 
@@ -196,7 +201,9 @@ function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
     removeNames([...leaves, ...parents]),
   ]);
   const purpose = `remove unmanaged files from ${getRootPath(tree)}`;
-  return [{ do: "script", script: buildSearchScript(tree, "purge", remove), purpose, own: true }];
+  return [
+    { do: "script", script: buildSearchScript(tree, "purge", remove), purpose, dedicatedChannel: true },
+  ];
 }
 
 /**
@@ -218,7 +225,7 @@ export function removeTree({
     do: "script",
     script: removeIfEmpty(root),
     purpose: `remove the directory ${root}`,
-    own: false,
+    dedicatedChannel: false,
   };
   return [...removeEntries(prior, copiedEntries), ...(createdContainer ? [removeRoot] : [])];
 }

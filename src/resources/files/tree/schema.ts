@@ -27,7 +27,7 @@ export type TreeSettings = typeof treeSettings;
 
 export const treeSettings = {
   path: absolutePath<"follow">((known) => ({
-    what: "directory",
+    fileType: "directory",
     followsLinks: known("follow") === true,
     fills: true,
   })),

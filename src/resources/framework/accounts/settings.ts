@@ -30,8 +30,8 @@ export const fileUnlessAbsent =
   (content: Pick<Occupant, "whole"> = {}): Occupies<"state"> =>
   (setting) =>
     setting("state") === "absent"
-      ? { what: "nothing", followsLinks: true }
-      : { what: "file", followsLinks: true, ...content };
+      ? { fileType: "nothing", followsLinks: true }
+      : { fileType: "file", followsLinks: true, ...content };
 
 /**
  * Validates a user or group name. It accepts the names that useradd(8) accepts, plus `@` for names from a directory
@@ -55,12 +55,12 @@ export const checkAccountId = (id: number): string | undefined =>
 export const requireAccounts = <K extends string>(
   settings: NoInfer<Presence & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>>,
   attribute: K,
-  what: AccountRequirement["what"],
+  type: AccountRequirement["type"],
 ): readonly AccountRequirement[] => {
   const names: MaybeUnknown<string | readonly string[]> | null = settings[attribute];
   return isDesiredAbsent(settings)
     ? []
-    : knownStrings([names].flat()).map((name) => ({ what, name, attribute }));
+    : knownStrings([names].flat()).map((name) => ({ type, name, attribute }));
 };
 
 /** Returns the home directory that a user has on most hosts. Use it when the user's passwd entry has not been read. */

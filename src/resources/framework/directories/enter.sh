@@ -1,4 +1,4 @@
-# Enters a directory that a step manages. Requires go.sh and c3x_refuse.
+# Enters a directory that a step manages. Requires safe-walk.sh and c3x_refuse.
 
 # c3x_cd_entry
 # Enters "./$c3x_name" after c3x_cd_parent, or calls c3x_refuse if it is not a directory. A symbolic link is refused even if it

@@ -1,5 +1,5 @@
 # Prevents an attack in which a user moves another user's directory to the managed path, so that root deletes content
-# that the attacker could not delete. Requires go.sh and c3x_refuse.
+# that the attacker could not delete. Requires safe-walk.sh and c3x_refuse.
 
 # c3x_not_moved
 # Call it inside the directory. It calls c3x_refuse if an untrusted user can rename the directory, does not own it, and the

@@ -1,5 +1,5 @@
 # Applies an action to directory entries while preventing other users from swapping those entries.
-# Requires go.sh, held.sh and one-by-one.sh. The caller must define:
+# Requires safe-walk.sh, safety-checks.sh and one-by-one.sh. The caller must define:
 #   c3x_act NAME...  The action.
 #   $c3x_operation   The effect of the action, as an OPERATION of c3x_is_safe_to.
 #   $c3x_private     An unpredictable name for a temporary directory.

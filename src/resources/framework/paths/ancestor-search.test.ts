@@ -26,7 +26,7 @@ test("path queries terminate for a path that is not absolute", () => {
     const scripts = [
       buildPathsScript([[path, true]], true),
       linkQuery.buildScript([[path, ""]], false),
-      requirementsQuery.buildScript([{ what: "space", name: path }], false),
+      requirementsQuery.buildScript([{ type: "space", name: path }], false),
     ];
     for (const { text } of scripts) expect(shell(text).error).toBeUndefined();
   }

@@ -1,4 +1,4 @@
-# Prints the contents of small files, without separators. Requires go.sh, held.sh and path-survey.sh.
+# Prints the contents of small files, without separators. Requires safe-walk.sh, safety-checks.sh and path-survey.sh.
 # The caller sets $c3x_max_size to the size in bytes above which a file is skipped.
 
 # c3x_print_content PATH

@@ -1,4 +1,4 @@
-# Describes one path that other users may be able to modify. Requires go.sh, held.sh and squatted-test.sh. The caller sets:
+# Describes one path that other users may be able to modify. Requires safe-walk.sh, safety-checks.sh and squatting-check.sh. The caller sets:
 #   c3x_follow       "y" to follow a trusted symbolic link at the path.
 #   c3x_hashes       "y" or "n": whether the hash of a readable file is printed.
 #   c3x_print_up_to  The size in bytes up to which the content of a file is printed. If it is empty, no content is printed.

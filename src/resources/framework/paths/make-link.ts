@@ -44,7 +44,7 @@ c3x_rename "./$t" "./$c3x_name"
 rm -f -- "./$t"
 trap - EXIT`,
     purpose: `create the link ${path}`,
-    own: false,
+    dedicatedChannel: false,
   };
 }
 

@@ -1,4 +1,4 @@
-# Describes many paths with one process per tool. Requires go.sh, path-survey.sh and inspect-path.sh.
+# Describes many paths with one process per tool. Requires safe-walk.sh, path-survey.sh and inspect-path.sh.
 # Call the three functions in order with the same arguments. c3x_needs_walk documents the format of a WORD and sets $p
 # to its path.
 

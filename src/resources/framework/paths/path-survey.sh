@@ -1,5 +1,5 @@
-# Determines which of many paths need the safe walk of go.sh, with one stat(1) over all their ancestors. If each ancestor of a path
-# belongs to a trusted user and no other user can write to it, the path can be used by name. Requires go.sh.
+# Determines which of many paths need the safe walk of safe-walk.sh, with one stat(1) over all their ancestors. If each ancestor of a path
+# belongs to a trusted user and no other user can write to it, the path can be used by name. Requires safe-walk.sh.
 
 c3x_nl='
 '

@@ -4,7 +4,7 @@
  *
  * One `stat` call covers the ancestors of all paths. If every ancestor of a path belongs to root or the effective user
  * and is not writable by others, no other user can replace the object, so it can be accessed by name. All other paths
- * use the safe walk in `go.sh`.
+ * use the safe walk in `safe-walk.sh`.
  */
 
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";

@@ -30,8 +30,8 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
       const problem = canonicalPath(path, show);
       if (problem !== undefined) return problem;
       // A path with a trailing slash can only refer to a directory.
-      const { what } = occupies(() => undefined) ?? {};
-      if (path.length > 1 && path.endsWith("/") && what === "file")
+      const { fileType } = occupies(() => undefined) ?? {};
+      if (path.length > 1 && path.endsWith("/") && fileType === "file")
         return `must not end with "/"${show(`, as "${path}" does`)}, because a trailing slash denotes a directory`;
       return path === "/" ? 'must not be the root directory "/"' : undefined;
     },
@@ -183,9 +183,9 @@ function observePrincipal(prior: unknown, name: string, id: number): string {
 
 /** Returns the configured owner and group as requirements. ID 0 is omitted because it exists on every host. */
 export function requireOwnerAndGroup(settings: MetadataSettings): readonly AccountRequirement[] {
-  const need = (what: "user" | "group", attribute: "owner" | "group"): readonly AccountRequirement[] => {
+  const need = (type: "user" | "group", attribute: "owner" | "group"): readonly AccountRequirement[] => {
     const name = definiteValue(settings[attribute]);
-    return name === undefined || /^0+$/.test(name) ? [] : [{ what, name, attribute }];
+    return name === undefined || /^0+$/.test(name) ? [] : [{ type, name, attribute }];
   };
   return [...need("user", "owner"), ...need("group", "group")];
 }
@@ -269,7 +269,12 @@ export function adjustMetadata(
   const change = planMetadataChange(settings, facts);
   if (change === undefined) return [];
   return [
-    { do: "script", script: change.at(path), purpose: `set the owner and mode of ${path}`, own: false },
+    {
+      do: "script",
+      script: change.at(path),
+      purpose: `set the owner and mode of ${path}`,
+      dedicatedChannel: false,
+    },
   ];
 }
 

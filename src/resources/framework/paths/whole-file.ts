@@ -175,6 +175,11 @@ export function deleteWholeFile({
     prior.secret_intact === true ||
     (facts.sha256 !== undefined && facts.sha256 === prior.sha256);
   return [
-    { do: "script", script: isWritten ? remove : reportKept, purpose: `remove ${prior.path}`, own: false },
+    {
+      do: "script",
+      script: isWritten ? remove : reportKept,
+      purpose: `remove ${prior.path}`,
+      dedicatedChannel: false,
+    },
   ];
 }

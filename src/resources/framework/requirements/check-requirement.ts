@@ -34,17 +34,17 @@ export function reportUnmetRequirement<F>(
   if (found.state !== "present") return [];
   const attribute = { attribute: at(need.attribute) };
   const { facts } = found;
-  if (need.what === "space") {
-    if (facts.what !== "space" || need.bytes <= facts.bytes || need.isMet(object)) return [];
+  if (need.type === "space") {
+    if (facts.type !== "space" || need.bytes <= facts.bytes || need.isMet(object)) return [];
     const diagnostic = othersChange ? warningDiagnostic : errorDiagnostic;
     const detail = `${need.path} requires ${formatSize(need.bytes)}, but its file system on the host has only ${formatSize(facts.bytes)} free. Free up space, or choose another path.`;
     return [diagnostic("insufficient-space", "Not enough disk space", detail, attribute)];
   }
-  if (facts.what === "space" || facts.exists) return [];
+  if (facts.type === "space" || facts.exists) return [];
   if (/^\d+$/.test(need.name))
     return facts.nearest === undefined ? [] : [numericIdWarning(need, facts.nearest)];
   // Creating a user also creates a group with the same name.
-  const types = need.what === "user" ? ["conn3x_user"] : ["conn3x_group", "conn3x_user"];
+  const types = need.type === "user" ? ["conn3x_user"] : ["conn3x_group", "conn3x_user"];
   const plannedNames = types.map((type) => provided?.(type) ?? new Set<string>());
   if (plannedNames.some((names) => names.has(need.name))) return [];
   const suggestedName =
@@ -62,9 +62,9 @@ export function reportUnmetRequirement<F>(
   const diagnostic = mayBeRight ? warningDiagnostic : errorDiagnostic;
   return [
     diagnostic(
-      need.what === "user" ? "unknown-user" : "unknown-group",
-      `Unknown ${need.what}`,
-      `The ${need.what} ${need.name} does not exist on the host. ${advice}`,
+      need.type === "user" ? "unknown-user" : "unknown-group",
+      `Unknown ${need.type}`,
+      `The ${need.type} ${need.name} does not exist on the host. ${advice}`,
       attribute,
     ),
   ];
@@ -75,16 +75,16 @@ export function reportUnmetRequirement<F>(
  * hosts.
  */
 const numericIdWarning = (
-  { what, name, attribute }: AccountRequirement,
+  { type, name, attribute }: AccountRequirement,
   suggestedName: string,
 ): Diagnostic => ({
   ...warningDiagnostic(
     "numeric-id-has-name",
-    `Numeric ${what} ID has a name`,
-    `On this host, ${what} ID ${name} belongs to ${quoted(suggestedName)}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, set ${attribute} = ${quoted(suggestedName)}.`,
+    `Numeric ${type} ID has a name`,
+    `On this host, ${type} ID ${name} belongs to ${quoted(suggestedName)}, but on other hosts it may belong to a different ${type}. If you mean that ${type}, set ${attribute} = ${quoted(suggestedName)}.`,
     { attribute: at(attribute) },
   ),
-  withoutValues: `On this host, the ID in ${attribute} belongs to a named ${what}, but on other hosts it may belong to a different ${what}. If you mean that ${what}, use its name.`,
+  withoutValues: `On this host, the ID in ${attribute} belongs to a named ${type}, but on other hosts it may belong to a different ${type}. If you mean that ${type}, use its name.`,
 });
 
 /** Formats a number of bytes with a binary unit, such as `1.5 GiB`. */

@@ -10,12 +10,12 @@ export type RequirementFacts =
    * `nearest` is the most similar existing name if the name is missing, or the account's name if a numeric ID was
    * given.
    */
-  | { readonly what: "user" | "group"; readonly exists: boolean; readonly nearest?: string }
+  | { readonly type: "user" | "group"; readonly exists: boolean; readonly nearest?: string }
   /** `bytes` is the free space, including blocks that are reserved for root. */
-  | { readonly what: "space"; readonly bytes: number };
+  | { readonly type: "space"; readonly bytes: number };
 
 /** The name of a user or group, or the path of a file that needs space. */
-export type RequirementSubject = { readonly what: RequirementFacts["what"]; readonly name: string };
+export type RequirementSubject = { readonly type: RequirementFacts["type"]; readonly name: string };
 
 const kinds = ["user", "group", "space"] as const;
 
@@ -29,7 +29,7 @@ export const requirementsQuery: FactQuery<RequirementFacts, RequirementSubject> 
 
 function buildRequirementsScript(subjects: readonly RequirementSubject[]): Script {
   const [users, groups, paths] = kinds.map((kind) =>
-    subjects.filter((subject) => subject.what === kind).map(({ name }) => name),
+    subjects.filter((subject) => subject.type === kind).map(({ name }) => name),
   ) as [string[], string[], string[]];
   return lines([
     raw(needsLibrary),
@@ -44,7 +44,7 @@ function parseRequirements(
   subjects: readonly RequirementSubject[],
 ): readonly ReadResult<RequirementFacts>[] {
   const responseLines = stdout.toString("utf8").split("\n").slice(0, -1);
-  const of = (kind: string) => subjects.filter((subject) => subject.what === kind);
+  const of = (kind: string) => subjects.filter((subject) => subject.type === kind);
   const [users, groups, paths] = [of("user"), of("group"), of("space")];
   const named = [...users, ...groups];
   if (responseLines.length < named.length)
@@ -53,10 +53,10 @@ function parseRequirements(
   const spaces = responseLines.slice(named.length + 1);
   const found = new Map<RequirementSubject, ReadResult<RequirementFacts>>();
   for (const [i, subject] of named.entries()) {
-    const kind = subject.what === "user" ? "user" : "group";
+    const kind = subject.type === "user" ? "user" : "group";
     const [verdict, ...names] = responseLines[i]!.split(" ");
     const near = verdict === "number" ? names[0] : findClosestName(subject.name, names);
-    const facts = { what: kind, exists: verdict === "y", ...(near && { nearest: near }) } as const;
+    const facts = { type: kind, exists: verdict === "y", ...(near && { nearest: near }) } as const;
     found.set(subject, { state: "present", facts });
   }
   for (const [i, subject] of paths.entries())
@@ -74,5 +74,5 @@ function parseFreeSpace(line: string): ReadResult<RequirementFacts> {
   const fields = /\s(?<blocks>\d+)\s+(?<used>\d+)\s+(?<available>-?\d+)\s+(?:\d+%|-)\s/.exec(line)?.groups;
   if (fields === undefined) return unreadableResult;
   const left = Math.max(Number(fields.available), Number(fields.blocks) - Number(fields.used));
-  return { state: "present", facts: { what: "space", bytes: left * 1024 } };
+  return { state: "present", facts: { type: "space", bytes: left * 1024 } };
 }

@@ -25,10 +25,10 @@ function runQuery(subjects: readonly RequirementSubject[], path = process.env.PA
   return requirementsQuery.parse(stdout, subjects);
 }
 
-const user = (name: string): RequirementSubject => ({ what: "user", name });
-const group = (name: string): RequirementSubject => ({ what: "group", name });
-const space = (name: string): RequirementSubject => ({ what: "space", name });
-const exists = (what: string, is: boolean) => ({ state: "present", facts: { what, exists: is } });
+const user = (name: string): RequirementSubject => ({ type: "user", name });
+const group = (name: string): RequirementSubject => ({ type: "group", name });
+const space = (name: string): RequirementSubject => ({ type: "space", name });
+const exists = (type: string, is: boolean) => ({ state: "present", facts: { type, exists: is } });
 
 describe("the requirements query", () => {
   const me = userInfo().username;
@@ -70,7 +70,7 @@ describe("the requirements query", () => {
 
   test("reports the free space of the nearest existing directory", () => {
     const [found, same] = runQuery([space(`${folder}/a/b/c`), space(`${folder}`)]);
-    expect(found).toEqual({ state: "present", facts: { what: "space", bytes: expect.any(Number) } });
+    expect(found).toEqual({ state: "present", facts: { type: "space", bytes: expect.any(Number) } });
     expect(same).toEqual(found);
   });
 
@@ -93,22 +93,22 @@ describe("the requirements query", () => {
   ])("parses the df line %s", (line, kilobytes) => {
     const stdout = Buffer.from(`Filesystem 1024-blocks Used Available Capacity Mounted on\n${line}\n`);
     expect(requirementsQuery.parse(stdout, [space("/x")])).toEqual([
-      { state: "present", facts: { what: "space", bytes: kilobytes * 1024 } },
+      { state: "present", facts: { type: "space", bytes: kilobytes * 1024 } },
     ]);
   });
 });
 
 describe("an unmet requirement", () => {
-  const owner: AccountRequirement = { what: "user", name: "www", attribute: "owner" };
+  const owner: AccountRequirement = { type: "user", name: "www", attribute: "owner" };
   const large: Requirement = {
-    what: "space",
+    type: "space",
     path: "/srv/big",
     bytes: 3 * 1024 ** 3,
     attribute: "source",
     isMet: ({ state }) => state === "present",
   };
-  const missing = { state: "present", facts: { what: "user", exists: false } } as const;
-  const left = (bytes: number) => ({ state: "present", facts: { what: "space", bytes } }) as const;
+  const missing = { state: "present", facts: { type: "user", exists: false } } as const;
+  const left = (bytes: number) => ({ state: "present", facts: { type: "space", bytes } }) as const;
   const absent: ReadResult<unknown> = { state: "absent" };
   const present: ReadResult<unknown> = { state: "present", facts: null };
 
@@ -146,7 +146,7 @@ describe("an unmet requirement", () => {
   });
 
   test("is at most a warning if it is optional", () => {
-    const near = { state: "present", facts: { what: "user", exists: false, nearest: "www2" } } as const;
+    const near = { state: "present", facts: { type: "user", exists: false, nearest: "www2" } } as const;
     expect(reportUnmetRequirement(asOptional(owner), missing, absent, false)).toEqual([]);
     expect(reportUnmetRequirement(asOptional(owner), near, absent, false)).toMatchObject([
       { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
@@ -154,7 +154,7 @@ describe("an unmet requirement", () => {
   });
 
   test("is not reported if it is satisfied, no longer applies, or could not be checked", () => {
-    const there = { state: "present", facts: { what: "user", exists: true } } as const;
+    const there = { state: "present", facts: { type: "user", exists: true } } as const;
     expect(reportUnmetRequirement(owner, there, absent, false)).toEqual([]);
     expect(reportUnmetRequirement(owner, { state: "unreadable", why: "" }, absent, false)).toEqual([]);
     expect(reportUnmetRequirement(large, left(3 * 1024 ** 3), absent, false)).toEqual([]);

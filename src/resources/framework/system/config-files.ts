@@ -8,9 +8,9 @@ import type { WriteOptions } from "../text/write.ts";
 export const systemFile = (path: string): WriteOptions => ({ path, follow: true, parents: true });
 
 /** Declares in `occupies.paths` that a kind manages the entire content of a file. */
-export const wholeFile: Occupies<never> = () => ({ what: "file", followsLinks: true, whole: {} });
+export const wholeFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true, whole: {} });
 /** Declares in `occupies.paths` that a kind manages only a part of a file. */
-export const sharedFile: Occupies<never> = () => ({ what: "file", followsLinks: true });
+export const sharedFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true });
 
 type LineTest = (line: string) => boolean;
 

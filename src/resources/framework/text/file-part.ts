@@ -285,7 +285,7 @@ type PartSettingName<L, V> = (keyof L & string) | (keyof V & string) | "state";
 export const occupiesSystemFilePart =
   <L, V>(part: FilePart<L, V>) =>
   (known: SettingReader<PartSettingName<L, V>>): Occupant<never> => {
-    const file = { what: known("state") === "absent" ? "nothing" : "file", followsLinks: true } as const;
+    const file = { fileType: known("state") === "absent" ? "nothing" : "file", followsLinks: true } as const;
     const names = [...part.locatedBy, ...part.holds, "state" as const];
     const settings = names.map((name) => [name, known(name)] as const);
     if (settings.some(([, value]) => value === undefined)) return file;

@@ -7,7 +7,7 @@
  * | Read a file whose path is only known on the host, such as a file in a home directory | `read-dynamic-path.ts` |
  * | Split content into lines and join them, preserving unchanged bytes | `lines.ts` |
  * | Write, edit or remove a file | `write.ts` |
- * | Manage a whole file that is rendered from the settings | `rendered.ts` |
+ * | Manage a whole file that is rendered from the settings | `rendered-file.ts` |
  *
  * A kind that writes a file must set `occupies.lock` to the file's path, and declare the path in its schema (`occupies`
  * or `paths`).

@@ -120,7 +120,7 @@ export const removeText = (
           do: "script",
           script: removeFileAt(options.path, { follow: options.follow }),
           purpose: `remove ${options.path}`,
-          own: false,
+          dedicatedChannel: false,
         },
       ];
 
@@ -145,7 +145,7 @@ export function writeRemainder(
   const script = removeFileAt(path, { follow, size: backup ? 0 : old.content.length });
   return [
     ...(backup ? write : []),
-    { do: "script", script, purpose: `remove the empty file ${path}`, own: false },
+    { do: "script", script, purpose: `remove the empty file ${path}`, dedicatedChannel: false },
   ];
 }
 

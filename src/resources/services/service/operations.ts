@@ -158,14 +158,14 @@ export function detectServiceStart(
 ): ServiceStart | undefined {
   if (desired.running !== true) return undefined;
   if (before.running || before.starting || isCompletedOneshot(before, prior)) return undefined;
-  return { what: runningServiceKey(desired.name), isComplete: after.hasNoSocket === true };
+  return { serviceKey: runningServiceKey(desired.name), isComplete: after.hasNoSocket === true };
 }
 
 const serviceOperation = (verb: string, name: string, script: Script): Operation => ({
   do: "script",
   script,
   purpose: `${verb} the service ${name}`,
-  own: true,
+  dedicatedChannel: true,
   work: `service ${name}`,
   advice: `Check "systemctl status ${name}" and "journalctl -u ${name}" on the host. Without systemd, check the service's log file.`,
 });

@@ -8,7 +8,7 @@ import type { ServiceStart } from "../../framework/kind.ts";
 import { initSystems } from "../service/init-systems.ts";
 import { serviceActionKind } from "./service-action.ts";
 
-const started: ServiceStart = { what: "service web", isComplete: false };
+const started: ServiceStart = { serviceKey: "service web", isComplete: false };
 
 describe("run", () => {
   test("reloads a service only if it is running", () => {

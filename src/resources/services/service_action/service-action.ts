@@ -72,7 +72,7 @@ handler "reload" {
   run: ({ settings, started }) => runAction(settings, started),
   runInParts: ({ settings, started }) => runInParts(settings, started),
   restarts: ({ settings: { name, action } }) => ({
-    what: runningServiceKey(name),
+    serviceKey: runningServiceKey(name),
     isRestart: action !== "reload",
   }),
   display: {
@@ -116,7 +116,7 @@ const selectActionScript = (init: InitSystem, settings: Action, fresh: ServiceSt
 
 function runAction(settings: Action, fresh?: ServiceStart): readonly Operation[] {
   if (fresh?.isComplete)
-    return [{ ...actionOperation(settings, (init) => init.checkRunning ?? noOp), own: false }];
+    return [{ ...actionOperation(settings, (init) => init.checkRunning ?? noOp), dedicatedChannel: false }];
   return [actionOperation(settings, (init) => selectActionScript(init, settings, fresh))];
 }
 
@@ -150,7 +150,7 @@ function actionOperation(
       Object.fromEntries(initSystems.map((init) => [init.name, selectScript(init)(unit)])),
     ),
     purpose: `${settings.action} the service ${unit}`,
-    own: true,
+    dedicatedChannel: true,
     work: `service ${unit}`,
     advice: `Check "systemctl status ${unit}" and "journalctl -u ${unit}" on the host. Without systemd, check the service's log file.`,
   };

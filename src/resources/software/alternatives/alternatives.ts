@@ -118,7 +118,7 @@ const alternativesOperation = (purpose: string, links: readonly string[], body: 
   do: "script",
   script: lines([requireTrustedParents(links), body]),
   purpose,
-  own: true,
+  dedicatedChannel: true,
 });
 
 /** Returns the arguments of `--install`, which replaces the whole entry, or undefined if the entry is up to date. */

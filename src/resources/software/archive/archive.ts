@@ -188,7 +188,7 @@ function applyArchive({ desired, facts }: ApplyRequest<ArchiveSettings, ArchiveF
     do: "script",
     script: installArchive(desired, manifest, wanted),
     purpose: `extract the archive into ${desired.path}`,
-    own: true,
+    dedicatedChannel: true,
     timeout: getTimeout(desired),
     work: manifest,
     ...fetchAdvice(desired.authorization),
@@ -213,7 +213,7 @@ function deleteArchive({
       do: "script",
       script: uninstallArchive(path, manifest),
       purpose: `remove the archive's files from ${path}`,
-      own: true,
+      dedicatedChannel: true,
       work: manifest,
     },
   ];

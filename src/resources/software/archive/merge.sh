@@ -1,4 +1,4 @@
-# Moves an unpacked tree into place by renames. Needs c3x_rename, c3x_is_squatted, go.sh and programs.sh. The caller sets $wanted
+# Moves an unpacked tree into place by renames. Needs c3x_rename, c3x_is_squatted, safe-walk.sh and programs.sh. The caller sets $wanted
 # (UID:GID) and the message $c3x_squatted_reason.
 
 # c3x_move_here PATH...

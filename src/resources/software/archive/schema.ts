@@ -45,7 +45,7 @@ const checkOwnerName = matching(/^[^:\n]+$/, "a name or a numeric ID");
 
 export const archiveSettings = {
   path: {
-    ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
+    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true })),
     description:
       "The absolute path of the directory to extract into. It is created if it does not exist. Existing directories keep their owner and mode.",
   },

@@ -1,6 +1,6 @@
 # Manages the private staging directories in which archives are extracted. Their names start with $prefix. The owner of
 # the destination could give any directory such a name, so a staging directory must also be private, and either be
-# empty or contain the marker file. Needs go.sh.
+# empty or contain the marker file. Needs safe-walk.sh.
 
 # c3x_enter_private NAME
 # Enters a subdirectory. Fails if it is a link, belongs to another user, or has permissions for its group or others.

@@ -181,7 +181,7 @@ package=${getOwningPackage(settings)} question=${settings.question}
 ${raw(debconfLibrary)}
 ${body}`,
   purpose,
-  own: true,
+  dedicatedChannel: true,
   work: "packages",
 });
 

@@ -48,7 +48,7 @@ const divertSettings = {
   to: string({
     optional: true,
     observed: true,
-    occupies: () => ({ what: "nothing", followsLinks: false }),
+    occupies: () => ({ fileType: "nothing", followsLinks: false }),
     inheritsHostValue: true,
     description:
       "The path at which packages install their version of the file instead. Defaults to `PATH.distrib`.",
@@ -127,7 +127,11 @@ export const divertKind = defineStep({
   occupies: {
     id: pathId,
     paths: [
-      { pattern: "{path}.distrib", unless: "to", occupies: () => ({ what: "nothing", followsLinks: false }) },
+      {
+        pattern: "{path}.distrib",
+        unless: "to",
+        occupies: () => ({ fileType: "nothing", followsLinks: false }),
+      },
     ],
     lock: () => "packages",
   },
@@ -174,7 +178,7 @@ c3x_diverted=${path}
 ${raw(divertLibrary)}
 ${body}`,
   purpose,
-  own: true,
+  dedicatedChannel: true,
 });
 
 function addDiversion({ desired, facts }: ApplyRequest<DivertSettings, DivertFacts>): readonly Operation[] {

@@ -143,7 +143,7 @@ const writeOperation = (desired: Desired<DownloadSettings>, purpose: string, pro
     produceFile({ ...putRequest(toWriteOptions(desired)), parents: true }, produce),
   ]),
   purpose,
-  own: true,
+  dedicatedChannel: true,
   timeout: getTimeout(desired),
   work: `download ${desired.path}`,
 });

@@ -13,7 +13,7 @@ import {
 import { checkUrl, fetchSettings } from "./fetch.ts";
 
 export const downloadSettings = {
-  path: absolutePath(() => ({ what: "file", followsLinks: false, whole: {} })),
+  path: absolutePath(() => ({ fileType: "file", followsLinks: false, whole: {} })),
   url: string({
     required: true,
     inheritsHostValue: true,

@@ -151,7 +151,7 @@ umask 022
 flatpak ${words}`,
     purpose: `run flatpak ${words[0]} for ${desired.name}`,
     subject: `flatpak ${words[0]} for ${desired.name}`,
-    own: true,
+    dedicatedChannel: true,
     timeout: getTimeout(desired),
     work: "flatpak",
   }));

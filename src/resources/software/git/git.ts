@@ -244,7 +244,7 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
       do: "script",
       script: runAsOwner(desired, checkOut(target)),
       purpose: `check out ${path}`,
-      own: true,
+      dedicatedChannel: true,
       timeout: getTimeout(desired),
       work: `git ${path}`,
     },
@@ -266,6 +266,12 @@ c3x_as_user ${isDisposable.text} >/dev/null) || { ${reportKept}; exit; }
 ${removeWithContents(path)}`;
   const remove = prior.on_remove === "delete" ? removeWithContents(path) : ifDisposable;
   return [
-    { do: "script", script: remove, purpose: `remove the checkout ${path}`, own: true, work: `git ${path}` },
+    {
+      do: "script",
+      script: remove,
+      purpose: `remove the checkout ${path}`,
+      dedicatedChannel: true,
+      work: `git ${path}`,
+    },
   ];
 }

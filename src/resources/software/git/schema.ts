@@ -33,7 +33,7 @@ const checkoutFlags = { computed: true, observed: true, follows: ["path"] } as c
 
 export const gitSettings = {
   path: {
-    ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
+    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true })),
     inheritsHostValue: true,
   } as const,
   url: string({

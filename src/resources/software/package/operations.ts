@@ -142,7 +142,7 @@ const operation = (purpose: string, script: Script) => ({
   do: "script" as const,
   script,
   purpose,
-  own: true,
+  dedicatedChannel: true,
   timeout: operationTimeout,
   work: "packages",
 });

@@ -161,8 +161,8 @@ describe("follow-up query", () => {
 
 describe("side effects", () => {
   const effects = [
-    { does: "remove", name: "x-use1", version: "1" },
-    { does: "remove", name: "x-use2", version: "1" },
+    { action: "remove", name: "x-use1", version: "1" },
+    { action: "remove", name: "x-use2", version: "1" },
   ] as const;
   test("ignores a simulation that covered a different change", () => {
     const simulation = { of: ["p", "q"], effects };

@@ -33,7 +33,7 @@ export function listSideEffects(
   if (simulation === undefined || "impossible" in simulation) return undefined;
   const { effects } = simulation;
   const text = (["remove", "clean", "change", "install"] as const).flatMap((word) =>
-    effects.filter(({ action: does }) => does === word).map(describeEffect),
+    effects.filter(({ action }) => action === word).map(describeEffect),
   );
   return {
     text,
@@ -57,7 +57,7 @@ function describeEffect(effect: PackageEffect): string {
 }
 
 const listRemovedPackages = (simulation: Simulation | undefined): readonly string[] =>
-  getEffects(simulation).flatMap(({ action: does, name }) => (does === "remove" ? [name] : []));
+  getEffects(simulation).flatMap(({ action, name }) => (action === "remove" ? [name] : []));
 
 type RemovalPermissions = Pick<Planned<PackageSettings>, "allow_removal" | "removed_later">;
 
@@ -99,7 +99,7 @@ export function checkSideEffects(
   const unrequested = listRemovedPackages(simulation)
     .filter((name) => !matchesAnyPattern(allowed, name))
     .sort();
-  const held = getEffects(simulation).flatMap(({ action: does, name }) => (does === "held" ? [name] : []));
+  const held = getEffects(simulation).flatMap(({ action, name }) => (action === "held" ? [name] : []));
   const diagnostic = hasOtherChanges ? warningDiagnostic : errorDiagnostic;
   const attribute = at(getNameSetting(planned));
   const consequence = hasOtherChanges

@@ -7,20 +7,22 @@ import type { PackageSettings } from "./schema.ts";
 
 export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {
   group: ({ config }) => (onlyInstalls(config) ? "packages" : undefined),
-  predict({ step: { want, found }, earlierOfKind }) {
+  predict({ step: { desired, found }, earlierOfKind }) {
     if (found.state !== "present" || found.facts.interrupted) return undefined;
     const isHeld = [...found.facts.packages.values()].some(({ held }) => held);
-    const fits = earlierOfKind.every((one) => !addsSources(one.want) && haveSameOptions(one.want, want));
+    const fits = earlierOfKind.every(
+      (one) => !addsSources(one.desired) && haveSameOptions(one.desired, desired),
+    );
     return fits && !isHeld ? found : undefined;
   },
   merge({ steps }) {
     const all = steps.flatMap(({ found }) => (found.state === "present" ? [found.facts] : []));
     const packages = new Map(all.flatMap((facts) => [...facts.packages]));
-    const desired = { ...steps[0]!.want, name: null, names: [...packages.keys()] };
+    const merged = { ...steps[0]!.desired, name: null, names: [...packages.keys()] };
     // No removals are allowed, because the plan showed the removals of each step separately and not those of the merged
     // transaction.
     const removals = { named: new Set<string>(), shown: [] };
-    return changePackages(desired, { ...all[0]!, packages }, undefined, removals);
+    return changePackages(merged, { ...all[0]!, packages }, undefined, removals);
   },
 };
 

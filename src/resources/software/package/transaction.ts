@@ -112,16 +112,16 @@ export function parseSimulation(output: string): Simulation {
   return { of, effects: rows.flatMap(parseEffect) };
 }
 
-function parseEffect([does, name = "", one = "", two = ""]: readonly string[]): readonly PackageEffect[] {
-  switch (does) {
+function parseEffect([action, name = "", one = "", two = ""]: readonly string[]): readonly PackageEffect[] {
+  switch (action) {
     case "install":
     case "remove":
     case "clean":
-      return [{ action: does, name, version: one }];
+      return [{ action, name, version: one }];
     case "change":
-      return [{ action: does, name, from: one === "-" ? "" : one, to: two }];
+      return [{ action, name, from: one === "-" ? "" : one, to: two }];
     case "held":
-      return [{ action: does, name }];
+      return [{ action, name }];
     default:
       return [];
   }

@@ -172,7 +172,7 @@ function applyEnvironment(
       do: "script",
       script: install,
       purpose: `set up the environment ${path}`,
-      own: true,
+      dedicatedChannel: true,
       timeout: getTimeout(desired),
       work: `pip ${path}`,
     },
@@ -193,7 +193,7 @@ cd -P .. && rmdir -- "./$name" 2>/dev/null || ${reportKept}`;
       do: "script",
       script: remove,
       purpose: `remove the environment ${path}`,
-      own: true,
+      dedicatedChannel: true,
       work: `pip ${path}`,
     },
   ];

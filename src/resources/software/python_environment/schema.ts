@@ -33,7 +33,7 @@ const checkLocation = (url: string, show: Show) =>
 
 export const environmentSettings = {
   path: {
-    ...absolutePath(() => ({ what: "directory", followsLinks: true, fills: true })),
+    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true })),
     inheritsHostValue: true,
   } as const,
   packages: stringList({

@@ -58,7 +58,7 @@ export const repositoryKind = defineStep({
     // Which of these paths exist depends on the host.
     paths: [...pathPatterns].map((pattern) => ({
       pattern,
-      occupies: () => ({ what: "nothing", followsLinks: true }),
+      occupies: () => ({ fileType: "nothing", followsLinks: true }),
     })),
     lock: () => "packages",
     createsContainer: ({ facts }) => facts?.keySha256 === null,
@@ -86,7 +86,9 @@ export const repositoryKind = defineStep({
   apply: setUpRepository,
   delete({ prior, facts, createdContainer }) {
     const script = deleteRepository(prior, facts, createdContainer || prior.on_remove === "delete");
-    return [{ do: "script", script, purpose: `remove the repository ${prior.name}`, own: false }];
+    return [
+      { do: "script", script, purpose: `remove the repository ${prior.name}`, dedicatedChannel: false },
+    ];
   },
   import: nameImport,
 });
@@ -185,7 +187,7 @@ function setUpRepository({
       }),
       purpose: `set up the repository ${desired.name}`,
       advice: "The repository's files on the host were left in their previous state.",
-      own: true,
+      dedicatedChannel: true,
       timeout: 900,
       work: "packages",
     },

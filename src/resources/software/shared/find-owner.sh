@@ -1,4 +1,4 @@
-# Determines which user should run a tool in a directory. Needs go.sh and a function c3x_refuse.
+# Determines which user should run a tool in a directory. Needs safe-walk.sh and a function c3x_refuse.
 
 # c3x_find_owner
 # Sets $c3x_user to the name of the working directory's owner, or to an empty string for the effective user. Calls c3x_refuse if

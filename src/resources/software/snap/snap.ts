@@ -150,7 +150,7 @@ export LC_ALL=C.UTF-8
 c3x_try snap ${words}`,
     purpose: `run snap ${words[0]} for ${desired.name}`,
     subject: `snap ${words[0]} for ${desired.name}`,
-    own: true,
+    dedicatedChannel: true,
     timeout: getTimeout(desired),
     work: "snap",
   }));

@@ -124,8 +124,10 @@ function predictFacts({
   earlier,
   earlierOfKind,
 }: BatchPredictRequest<SysctlSettings, SysctlFacts>): ReadResult<SysctlFacts> | undefined {
-  const { want, found } = step;
-  const isRepeated = earlierOfKind.some((other) => dottedName(other.want.name) === dottedName(want.name));
+  const { desired, found } = step;
+  const isRepeated = earlierOfKind.some(
+    (other) => dottedName(other.desired.name) === dottedName(desired.name),
+  );
   if (found.state !== "present" || isRepeated) return undefined;
   const writing = earlier.filter(({ operations }) => operations.at(-1)!.do === "put");
   const file = predictFile(found.facts.file, step, writing);

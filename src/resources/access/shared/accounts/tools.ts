@@ -77,4 +77,11 @@ export const buildAccountOperations = (
 ): readonly ScriptOperation[] =>
   commands.length === 0
     ? []
-    : [{ do: "script", script: lines([script`set -e`, prologue, ...commands]), purpose, own: mayTakeLong }];
+    : [
+        {
+          do: "script",
+          script: lines([script`set -e`, prologue, ...commands]),
+          purpose,
+          dedicatedChannel: mayTakeLong,
+        },
+      ];

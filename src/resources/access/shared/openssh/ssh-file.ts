@@ -203,7 +203,7 @@ const createDirectory = (file: string, owner: string): Operation => ({
   script: script`${enterParentDirectory(file, false, true)}
 if [ "$c3x_created" -gt 0 ] && [ "$c3x_owner" = ${owner} ]; then chmod 0700 .; fi`,
   purpose: `create the parent directory of ${file}`,
-  own: false,
+  dedicatedChannel: false,
 });
 
 /** Returns the lines with `texts` inserted at `index`, which defaults to the end of the file. */
