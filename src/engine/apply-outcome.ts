@@ -19,7 +19,8 @@ export interface ApplyOutcome {
   /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
   readonly pendingHandlers?: readonly PendingHandler[];
   /**
-   * The addresses of instances that were unreadable during planning, but matched the state when read after the apply.
+   * The addresses of instances that could not be refreshed during planning. A second refresh after the apply confirmed
+   * that they have no drift.
    */
   readonly confirmed?: ReadonlySet<string>;
   /** The output values in the state after the apply. Sensitive values are marked. */

@@ -9,7 +9,7 @@ import type { Expression, FunctionCall } from "../lang/hcl/tree.ts";
 export interface UnwrappedTypeCalls {
   /** The expression to evaluate, without the enclosing `type` calls. */
   readonly operand: Expression;
-  /** The number of `type` calls that enclose the expression, which may be 0. */
+  /** The number of nested `type()` calls around the expression: 0 for `x`, and 2 for `type(type(x))`. */
   readonly depth: number;
   readonly problems: readonly Diagnostic[];
 }

@@ -70,7 +70,7 @@ export function openConsole(options: ConsoleOptions): {
     const { value, diagnostics } = evaluate(operand, scopes.scope({}));
     const all = [...reported, ...diagnostics];
     if (hasErrors(all)) return { value: undefined, diagnostics: all };
-    // The type of a type is "type".
+    // A nested call such as `type(type(x))` always prints "type".
     const type = depth === 0 ? {} : { type: depth > 1 ? "type" : showType(value.type) };
     return { value, ...type, diagnostics: all };
   };

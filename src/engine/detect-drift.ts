@@ -28,7 +28,9 @@ import { peekState } from "./state/peek.ts";
 import { State, type StateResource } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
 
-/** The options for drift detection. A selection limits it to the selected instances and their dependencies. */
+/**
+ * The options for drift detection. Filters such as `-target` limit it to the matching instances and their dependencies.
+ */
 export interface DriftOptions extends SelectionNames {
   readonly configuration: Configuration;
   readonly provider: Provider;
@@ -95,8 +97,8 @@ function listStoredAddresses(stored: State, loaded: LoadedConfiguration): Readon
 }
 
 /**
- * Returns the selected part of the state. The selection may also name configured instances that are not in the state
- * yet.
+ * Filters the state by options such as `-target` and `-limit`. These may also name configured instances that are not in
+ * the state yet.
  */
 function selectStoredResources(
   stored: State["resources"],
@@ -131,8 +133,8 @@ export async function buildDriftPlan(
 }
 
 /**
- * Uses the last applied objects as the baseline, so that drift which an earlier refresh saved is reported until it is
- * reverted.
+ * Makes drift detection compare against the last applied values instead of the last refreshed values. Otherwise a
+ * refresh would hide drift by saving it to the state.
  */
 const withLastAppliedBaseline = (refreshed: RefreshedInstances): RefreshedInstances =>
   new Map(

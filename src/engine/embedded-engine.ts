@@ -60,7 +60,7 @@ export const embeddedEngine: Engine = {
     return isRemote ? name : resolve(name);
   },
 
-  // This engine reports each sensitive value to the provider when it evaluates the value.
+  // A no-op, because the embedded engine registers each sensitive value as it evaluates it.
   registerSecrets: async () => {},
 
   init,
@@ -166,7 +166,7 @@ function validate({ configuration, variables: supplied }: ValidateRequest): read
   const foreign = [...walkConfigurations(configuration)].flatMap((one) =>
     findUnsupportedBlocks(one.configuration, one.path.length > 0),
   );
-  // The blocks of a module that is called twice are reported once.
+  // Deduplicate by source range, so that a module that is called twice does not produce each warning twice.
   const blocks = new Map(foreign.map((one) => [one.range, one]));
   return [...found, ...[...blocks.values()].map(unsupportedBlockWarning)];
 }
@@ -206,7 +206,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
 }
 
 async function runConsole({ project, diagnostics, report, prompt }: ConsoleRequest): Promise<boolean> {
-  // Expressions can be evaluated without a configuration.
+  // The console also works in a directory without configuration files, so ignore that error.
   const found = diagnostics.filter(({ code }) => code !== "no-configuration");
   const { file: state, problem } = await peekState(await openProjectBackend(project));
   report(problem === undefined ? found : [...found, problem]);
@@ -222,9 +222,9 @@ async function runConsole({ project, diagnostics, report, prompt }: ConsoleReque
 }
 
 /**
- * Applies an edit under the state lock. A dry run only reads the state.
+ * Edits the state while holding the state lock, as for `state rm` and `state mv`. A dry run only reads the state.
  *
- * @param operation the operation that the lock records
+ * @param operation the operation name to store in the lock info
  */
 async function editInstances(
   request: StateEditRequest,

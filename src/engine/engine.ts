@@ -17,7 +17,8 @@ import type { PeekResult } from "./state/peek.ts";
 /**
  * Plans and applies a configuration, and manages its state.
  *
- * Problems with the configuration, the state or a host are returned as diagnostics. A method rejects only because of a defect.
+ * Problems with the configuration, the state or a host are returned as diagnostics. A rejected promise always indicates
+ * a bug.
  */
 export interface Engine {
   /** The value of `-engine` that selects this engine: `embedded`, or the name or path of a program. */
@@ -29,16 +30,19 @@ export interface Engine {
   /** Returns the name of the workspace that the engine uses in the current directory. */
   workspace(): string;
   /**
-   * Returns an identifier that all runs against the same state share. Runs use it to recognize processes that an earlier
-   * run left on a host. The result is undefined if the engine cannot identify the state.
+   * Returns a stable ID for the state, or undefined if the engine cannot determine one. A run uses the ID to recognize
+   * processes that an earlier run of the same project left on a host.
    */
   projectId(project: Project): Promise<string | undefined>;
-  /** Registers the sensitive values that the engine will not report to the provider. Call it before contacting a host. */
+  /**
+   * Registers sensitive values for redaction. External engines need this because they do not tell the provider which
+   * values are sensitive. Call it before contacting a host.
+   */
   registerSecrets(project: Pick<Project, "configuration" | "variables">): Promise<void>;
 
   /** Prepares the current directory and the state backend. */
   init(request: InitRequest): Promise<InitResult>;
-  /** Returns the problems that the compiler and the reading of the variables have not already reported. */
+  /** Validates the configuration. Errors already reported while compiling it or loading variables are not repeated. */
   validate(request: ValidateRequest): Promise<readonly Diagnostic[]>;
   /** Creates a plan. The caller must close the run, which may hold the state lock. */
   startRun(request: RunRequest): Promise<Run>;
@@ -63,13 +67,16 @@ export interface Engine {
   forceUnlock(request: UnlockRequest): Promise<UnlockResult | undefined>;
 }
 
-/** The properties of an engine that affect the code around it. */
+/** The differences between engines that callers must take into account. */
 export interface EngineCapabilities {
   /** Whether the engine needs permission to start programs on this machine. */
   readonly startsPrograms: boolean;
   /** Whether the engine honors `TF_CLI_ARGS` and `TF_CLI_ARGS_name`. */
   readonly readsEnvironmentArguments: boolean;
-  /** Whether the engine reports every sensitive value to the provider. If not, logs must omit the user's commands. */
+  /**
+   * Whether the provider is informed of every sensitive value. If not, secrets cannot be redacted reliably, so logs
+   * must omit the user's commands.
+   */
   readonly reportsSensitiveValues: boolean;
 }
 
@@ -78,7 +85,10 @@ export interface Project {
   readonly configuration: Configuration;
   /** The values of input variables from all sources, lowest precedence first. */
   readonly variables: readonly VariableInput[];
-  /** The `-var` and `-var-file` options in their original order, for engines that read the other sources themselves. */
+  /**
+   * The `-var` and `-var-file` options in command-line order, to pass on to OpenTofu or Terraform. Those programs load
+   * the other variable sources themselves.
+   */
   readonly variableOptions: readonly { readonly name: string; readonly value: string }[];
   /** The path of a state file. If it is undefined, the configured backend is used. */
   readonly statePath: string | undefined;
@@ -93,7 +103,7 @@ export interface Connections {
   readonly signal?: AbortSignal;
   /** Aborted by the second interrupt. Running operations are abandoned. */
   readonly forceSignal?: AbortSignal;
-  /** Called when the engine hands the rest of the command to another program, which then handles interrupts. */
+  /** Called when the engine delegates to a child process, which handles Ctrl-C from then on. */
   readonly onDelegated?: () => void;
 }
 
@@ -119,7 +129,7 @@ export interface InitResult {
   readonly diagnostics: readonly Diagnostic[];
   /** The backend and the number of instances that were copied to it, if the engine reports them. */
   readonly backend?: { readonly type?: string; readonly name?: string; readonly copied?: number };
-  /** The program that was initialized, if the engine has one. */
+  /** The name and version of the external program (OpenTofu or Terraform). It is absent for the embedded engine. */
   readonly program?: { readonly product: string; readonly version: string };
 }
 
@@ -139,7 +149,10 @@ export interface ValidateRequest {
 export interface DriftRequest {
   readonly project: Project;
   readonly connections: Connections;
-  /** The part of the configuration to read. The engine determines which unreachable hosts it skips. */
+  /**
+   * The filters, such as `-target` and `-limit`, that restrict the drift check. `skipped` is omitted because the engine
+   * detects unreachable hosts itself.
+   */
   readonly selection: Omit<SelectionNames, "skipped">;
 }
 
@@ -160,19 +173,25 @@ export interface RunRequest extends DriftRequest {
   /** The maximum number of concurrent operations. The default is 64. */
   readonly parallelism?: number | undefined;
   readonly events: EventSink;
-  /** The operation that the state lock records. */
+  /** The operation name to store in the lock info. */
   readonly operation: "OperationTypePlan" | "OperationTypeApply";
   /** Whether the caller may call {@link Run.save}. The default is false. */
   readonly saves?: boolean;
-  /** Receives each resource as soon as it is planned. An engine that only produces complete plans never calls it. */
+  /**
+   * Called with each resource as soon as it is planned, for streaming output. Engines that cannot stream a plan never
+   * call it.
+   */
   readonly onPlanned?: ((part: PlanPart) => void) | undefined;
 }
 
 /** A saved plan that can be shown or applied. */
 export interface PlanFile {
-  /** The mode of the plan. It is `normal` if the engine does not read the file until the run starts. */
+  /** The planning mode. An engine that has not parsed the plan file yet reports `normal`. */
   readonly mode: Plan["mode"];
-  /** The variables of the plan. They are absent if the engine itself rejects conflicting values. */
+  /**
+   * The variable values stored in the plan, for detecting conflicts with new values. It is absent if the engine does
+   * that check itself.
+   */
   readonly inputs?: SavedInputs;
   /** Starts a run with the mode, variables and selection of the saved plan. No host is read. */
   startRun(request: RunRequest): Promise<Run>;
@@ -190,10 +209,12 @@ export interface ImportRequest {
 
 export interface ConsoleRequest {
   readonly project: Project;
-  /** The problems found while reading the project. The engine reports those that affect its console. */
+  /** The diagnostics from loading the configuration and variables. The engine decides which of them to report. */
   readonly diagnostics: readonly Diagnostic[];
   readonly report: (diagnostics: readonly Diagnostic[]) => void;
-  /** Runs the prompt for an engine that has none, and returns whether the session succeeded. */
+  /**
+   * Runs the interactive prompt on behalf of an engine that lacks its own. Resolves to true if the session succeeded.
+   */
   readonly prompt: (console: Console) => Promise<boolean>;
 }
 
@@ -223,16 +244,22 @@ export interface UnlockRequest extends StateSource {
 
 export interface StateCommandResult {
   readonly diagnostics: readonly Diagnostic[];
-  /** The engine's own description of the result, to be printed unchanged. */
+  /** The text that an external engine printed, to be shown to the user verbatim. */
   readonly output?: string;
 }
 
 export interface StateEditResult extends StateCommandResult {
-  /** The affected instances, with the new address of each moved one. Absent after an error, or if `output` lists them. */
+  /**
+   * The instances that were moved or removed. It is absent if the command failed, or if an external engine returned
+   * only text in `output`.
+   */
   readonly edits?: readonly { readonly address: string; readonly movedTo?: string }[];
 }
 
 export interface UnlockResult extends StateCommandResult {
-  /** The name of the unlocked state. Absent after an error, or if `output` describes the result. */
+  /**
+   * The name of the state that was unlocked. It is absent if the unlock failed, or if an external engine returned only
+   * text in `output`.
+   */
   readonly unlocked?: string;
 }

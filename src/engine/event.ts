@@ -32,10 +32,13 @@ export type Event =
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
       /**
-       * Whether a delete will leave the object on the host. The value is `perhaps` if the plan lacks this information.
+       * Whether a delete only removes the instance from the state, leaving the object on the host. `perhaps` means that
+       * the plan does not show this.
        */
       readonly kept?: true | "perhaps";
-      /** Whether a handler will run. If this field is absent, the handler runs only on create. */
+      /**
+       * Whether a handler will execute its action. If absent, assume that it does so only when its instance is created.
+       */
       readonly runs?: boolean;
       readonly at: number;
     }
@@ -51,8 +54,8 @@ export type Event =
       /** Whether an update turned out to be unnecessary once all values were known. The default is false. */
       readonly unchanged?: boolean;
       /**
-       * Whether a handler ran. If this field is absent, it ran only on create. The field is also false for a step whose
-       * guards prevented it from running.
+       * Whether a handler executed its action. If absent, assume that it did so only if its instance was created. It is
+       * also false for a command step that a guard condition skipped.
        */
       readonly runs?: boolean;
       readonly at: number;
@@ -83,7 +86,10 @@ export type EventSink = (event: Event) => void;
 /** Returns the current time of the clock that events use, in milliseconds. */
 export const now = (): number => performance.now();
 
-/** Returns a sink that drops the refresh events. A saved plan replays its reads and does not contact the hosts. */
+/**
+ * Wraps an event sink to drop refresh events. They would be misleading for a saved plan, which replays recorded reads
+ * instead of contacting hosts.
+ */
 export const withoutReads =
   (events: EventSink): EventSink =>
   (event) => {

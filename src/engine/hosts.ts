@@ -50,7 +50,7 @@ interface CircuitHost extends HostName {
   readonly isOptional: boolean;
 }
 
-/** A host of a circuit. It has no `login` if a part of the login is known only after an apply. */
+/** A host that a circuit targets. `login` is absent if some connection settings are unknown until apply. */
 export type TargetHost = CircuitHost | HostName;
 
 export interface HostsOptions {
@@ -61,11 +61,10 @@ export interface HostsOptions {
 }
 
 /**
- * Lists the hosts of every circuit in configuration order, without connecting to them. Each host has the login of its
- * first step whose login is known.
+ * Lists the hosts of every circuit in configuration order, without connecting to them. A host's connection settings are
+ * taken from the first step in which they are known.
  *
- * @param names restricts the result to the selected hosts. If it is set, blocks that require an external engine are
- *   tolerated.
+ * @param names filters the hosts. If it is set, blocks that require an external engine do not cause errors.
  */
 function listCircuitHosts(
   options: HostsOptions,
@@ -137,8 +136,8 @@ function listCircuitHosts(
 }
 
 /**
- * Returns the hosts that `-circuit` and `-limit` select, each once, without connecting to any of them. An empty result is an
- * error.
+ * Returns the deduplicated hosts that match `-circuit` and `-limit`, without connecting to them. Reports an error if no
+ * host matches.
  */
 export function selectHosts(
   options: HostsOptions,
@@ -174,7 +173,8 @@ function filterHosts(
       isHostSelected(patterns, host, inventory.groupsOf(host)),
   );
   const unique = new Map(chosen.map((one) => [targetKey(one), one]));
-  // A host may only be skipped if all its circuits allow that.
+  // An unreachable host may be skipped only if all of its circuits allow it, so prefer the entry that requires the
+  // host.
   for (const one of chosen) if ("login" in one && !one.isOptional) unique.set(targetKey(one), one);
   if (unique.size > 0) return { hosts: [...unique.values()] };
   const detail =
@@ -192,7 +192,10 @@ const targetKey = (target: TargetHost): string =>
     ? `${target.host} ${target.login.address}:${target.login.port}`
     : `${target.host} of ${target.circuit}`;
 
-/** Returns a function that finds a host's name by its address and port. Only logins that are known before planning count. */
+/**
+ * Returns a function that maps an address and port to a host name. Hosts whose connection settings are unknown before
+ * planning are not found.
+ */
 export function createHostNameLookup(options: HostsOptions): (endpoint: Endpoint) => string | undefined {
   // Blocks that only an external engine supports must not prevent the evaluation of the hosts.
   const configuration = {

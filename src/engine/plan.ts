@@ -47,8 +47,8 @@ export interface Plan {
 }
 
 /**
- * The planned changes of one resource, reported while planning is still in progress. Deletions and replacements are
- * omitted, because the rest of the plan determines whether their objects stay on the host.
+ * The planned changes of one resource, streamed while planning is still in progress. Deletions and replacements are
+ * held back until the plan is complete, because another resource may turn out to manage the same object.
  */
 export type PlanPart = Pick<Plan, "mode" | "variables" | "changes">;
 
@@ -91,9 +91,11 @@ export interface PlannedChange {
   /** The deposed key, if this change deletes an old object that a create-before-destroy replacement left behind. */
   readonly deposed?: string;
   readonly decision: Decision;
-  /** The drift that the refresh described in the host's terms. It may quote sensitive settings. */
+  /**
+   * Detailed descriptions of the drift that the refresh found, keyed by attribute. They may contain sensitive values.
+   */
   readonly differences?: Differences;
-  /** The addresses of the instances that refer to this replaced instance and that the plan updates or replaces. */
+  /** If this instance is replaced, the addresses of its dependents that the plan also updates or replaces. */
   readonly dependants?: readonly string[];
   /**
    * Whether the resource uses `count`, `for_each` or neither. It is absent if the resource is not in the configuration.

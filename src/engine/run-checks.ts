@@ -8,8 +8,8 @@ import type { PlanningResult } from "./plan/planning-result.ts";
 import type { StateFile } from "./state/state.ts";
 
 /**
- * Reports an error if a rollout or `order = "host"` would deadlock. This happens when a step depends on a resource that
- * waits for an earlier step on all hosts.
+ * Reports an error if a rollout or `order = "host"` would deadlock. For example, step 2 on the first host may depend on
+ * a resource that needs step 1 on all hosts, while the other hosts are waiting for the first to finish.
  */
 export function checkForDeadlock(
   loaded: LoadedConfiguration,

@@ -51,7 +51,7 @@ export function withSavedOptions(
   { options }: SavedPlan,
   problems: Problems,
 ): RunOptions {
-  // Each option is named, because a forged file could otherwise set any other one, such as `statePath`.
+  // Copy only these options. Otherwise a tampered plan file could override others, such as `statePath`.
   const { mode, refresh, replace } = options;
   const planned = { mode, refresh, replace, ...normalizeSelection(options) };
   // The caller only displays the plan, so the values of ephemeral variables are not required.

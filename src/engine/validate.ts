@@ -88,7 +88,10 @@ export function validateConfiguration(
   );
 }
 
-/** Adds an unknown value for each variable without an input, because an unreadable source may have set that variable. */
+/**
+ * Treats every unset variable as unknown. Use it when a variable source, such as a `.tfvars` file, could not be read
+ * and might have set them.
+ */
 export function withUnreadVariables(
   inputs: readonly VariableInput[],
   { variables }: Configuration,
@@ -169,7 +172,10 @@ interface ValidationContext {
   readonly scopes: ScopeFactory;
   readonly provider: Provider;
   readonly problems: Problems;
-  /** Collects the valid objects that depend on neither another resource nor the state, keyed by instance address. */
+  /**
+   * Caches validated configurations for planning to reuse, keyed by instance address. Configurations that depend on
+   * other resources or on the state are not cached.
+   */
   readonly validated?: Map<string, ConfiguredObject>;
   readonly visit?: InstanceVisitor | undefined;
 }
@@ -184,7 +190,7 @@ function validateResources(
   const share = createValueInterner();
   for (const resource of loaded.resources.values()) {
     const expansion = tryExpandResource(resource, context.scopes, context.problems);
-    // A resource without instances is validated through one stand-in, and references to it stay unknown.
+    // A resource with zero instances is validated using a placeholder instance. References to it stay unknown.
     if (expansion !== "unknown" && listInstanceKeys(expansion).length > 0)
       values.declare(resource.resource.address, expansion, resource.type.objectType);
     for (const instance of listInstancesToValidate(expansion))
@@ -319,7 +325,7 @@ function validateInstance(
   if (configured === undefined) return [];
   visit?.(loaded, subject, key, configured);
   const { marks } = configured;
-  // A login that instances share is checked once.
+  // Intern the `ssh` block, so that identical blocks are validated only once.
   const config = internLogin(configured.config, subject.host, share);
   const isData = resource.mode === "data";
   const invalid = isData

@@ -40,7 +40,7 @@ export interface ApplyContext extends ApplyOptions {
   readonly scopes: ScopeFactory;
   readonly failureTracker: FailureTracker;
   readonly counter: OutcomeCounter;
-  /** The re-evaluated expansions of resources whose `for_each` contained unknown values during planning. */
+  /** The re-evaluated `for_each` of each resource whose `for_each` values were unknown at plan time. */
   readonly expansions: Map<string, Expansion>;
   /** Maps each resource with planned deletions to the resources whose instances must be deleted first. */
   readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
@@ -97,8 +97,8 @@ export function journalCreate(
 }
 
 /**
- * Records in the journal that an update is starting, if the update will change the host. An unknown planned revision
- * indicates such a change.
+ * Writes a journal entry before an update changes the host, for crash recovery. Such an update is recognized by its
+ * `revision` attribute, which is unknown in the plan.
  */
 export function journalUpdate(
   { store }: ApplyContext,
@@ -126,14 +126,17 @@ export function getStopReason({ signal, store }: ApplyContext): string | undefin
   return store.problem === undefined ? undefined : "the state cannot be saved";
 }
 
-/** Marks an instance as skipped and emits the reason if the instance must not start. Returns whether it was skipped. */
+/**
+ * Skips an instance if the run is stopping or an earlier failure blocks it, and emits an event with the reason. Returns
+ * true if the instance was skipped.
+ */
 export function skipIfBlocked(
   context: ApplyContext,
   instance: PlannedInstance,
   after: Iterable<string>,
 ): boolean {
   const { failureTracker, events, counter } = context;
-  // The delete phase of this replacement failed or was skipped, and that has already been reported.
+  // This replacement's delete phase failed or was skipped, which was reported at the time. Do not report it twice.
   if (failureTracker.isFailedOrSkipped(instance)) return true;
   const because = getStopReason(context) ?? failureTracker.getSkipReason(instance, after);
   if (because === undefined) return false;
@@ -151,7 +154,7 @@ interface CompletionDetails {
   readonly kept?: boolean;
   /** Whether an update turned out to be unnecessary. */
   readonly unchanged?: boolean;
-  /** Whether a step that runs a command did not need to run it. */
+  /** Whether a command step finished without running its command, because nothing needed to be done. */
   readonly idle?: boolean;
   /** The action that was actually performed, if it differs from the action that was started. */
   readonly as?: AppliedAction;
@@ -204,8 +207,8 @@ export function emitApplyStart(
 }
 
 /**
- * Returns the `runs` field for a handler's event. By default a handler runs only on create, so the field is set only
- * for an update that runs it or a create that does not.
+ * Returns the `runs` field of a progress event for a handler. Consumers assume that a handler runs when it is created
+ * and not when it is updated, so the field is set only for exceptions to that rule.
  */
 function getRunsField(
   { subject, decision }: PlannedInstance,
@@ -270,9 +273,9 @@ export const locateDiagnostics = (
 const loginPath = at("ssh");
 
 /**
- * Checks whether an object has sensitive values that its kind is unaware of. Attributes that the schema declares
- * sensitive do not count, because the kind masks them. Login secrets do not count, because they are never passed to a
- * command.
+ * Checks whether an object contains sensitive values that its resource type would not mask, such as a sensitive
+ * variable in an ordinary attribute. Attributes that the schema declares sensitive are already masked. Login secrets
+ * are ignored because they are never passed to a command.
  */
 export const hasUndeclaredSecrets = (
   { sensitive }: Pick<LoadedType, "sensitive">,

@@ -168,8 +168,8 @@ export function handleApplyResponse(
 }
 
 /**
- * Returns the value that handlers see for an instance whose failure is ignored. The value has the previous revision, or
- * null if no revision exists. Other unknown attributes stay unknown.
+ * Returns the value that handlers see for a step that failed with `ignore_errors`. Its `revision` keeps the previous
+ * value (null for a new step), so the failure does not look like a change.
  */
 function withPriorRevision({ existing, decision }: PlannedInstance, { planned }: FinalPlan): Value {
   const before = decision.action === "update" ? getPath(existing!.object, at("revision")) : undefined;
@@ -214,7 +214,8 @@ async function applyWithRetries(
     await delay(interval, undefined, { signal }).catch(() => undefined);
     if (signal?.aborted || store.problem !== undefined) return response;
     if (!isNull(prior)) continue;
-    // Plan the create again, so that anything the failed attempt left on the host is treated as created by Conn3x.
+    // Plan the create again with the failed attempt's private data. Otherwise a partially created object would be
+    // mistaken for a pre-existing one.
     const replanned = await provider.planResource({ type, prior, config, priorPrivate: plannedPrivate });
     if (hasErrors(replanned.diagnostics)) continue;
     request = { ...request, planned: replanned.planned, plannedPrivate: replanned.private };
@@ -248,7 +249,10 @@ export function buildApplyRequest(
   };
 }
 
-/** Returns the old object's private data if a create-before-destroy replacement manages the same object on the host. */
+/**
+ * Returns the provider's private data for a create-before-destroy replacement to inherit. It is inherited only if the
+ * old and new instance manage the same object on the host, such as the same file.
+ */
 function getInheritedPrivate(
   { decided }: ApplyContext,
   instance: PlannedInstance,
@@ -281,7 +285,8 @@ export function resolveCurrentSelf(
   if (self.each === undefined || isWhollyKnown(self.each.value)) return self;
   let expansion = context.expansions.get(resource);
   const known = expansion?.kind === "each" ? expansion.entries.get(key as string) : undefined;
-  // An expansion that was cached during an earlier host batch lacks the values for the current batch.
+  // In a rollout, the cached `for_each` may date from an earlier host batch, when this host's values were still
+  // unknown. Evaluate it again in that case.
   if (expansion === undefined || (known !== undefined && !isWhollyKnown(known))) {
     const expanded = expandResource(loaded!.resource, context.scopes.scope({}, undefined, loaded!.module));
     expansion = expanded.expansion ?? context.decided.expansions.get(resource)!;

@@ -167,8 +167,8 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
 }
 
 /**
- * Runs the preflight check for a host batch, and blocks all changes to hosts that have changed since the plan (rule P5).
- * Each batch of a rollout is checked immediately before it starts.
+ * Re-reads the hosts of a batch just before applying to them, and blocks any host that has drifted since the plan was
+ * created (rule P5).
  */
 async function blockChangedHosts(context: ApplyContext, batch: string): Promise<void> {
   const instances = context.batches.get(batch) ?? [];
@@ -209,13 +209,15 @@ function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void
       if (isNull(object)) {
         const begun = store.begun.resources.get(address)?.instances.get(key);
         store.remove(address, key);
-        // Keep the journal entry for an object that an interrupted update may have created in its place.
+        // The old object is gone, but an interrupted update may have created a new one. Keep the journal entry so that
+        // the new object is still tracked.
         if (begun !== undefined) store.begin(type.name, name, begun, module);
         continue;
       }
       const unsettled = store.begun.isUpdating(address, key);
       store.put(type.name, name, refreshedToStateInstance(refreshed, loaded), module);
-      // A refresh does not resolve an interrupted update. Only applying the instance does.
+      // Keep the instance flagged as partially updated. A refresh must not clear the flag; only a successful apply
+      // does.
       if (unsettled) store.beginUpdate(address, key);
     }
   }
@@ -325,12 +327,16 @@ const groupByHostBatch = (
   );
 
 /**
- * Returns the key of a host batch. The first batches of all circuits share one key with the instances outside circuits.
+ * Returns the map key for a batch of hosts. Batch 0 of every circuit has the key "first", as do resources outside
+ * circuits.
  */
 const hostBatchKey = (circuit: string | undefined, batch: number): string =>
   batch === 0 ? "first" : `${batch} ${circuit}`;
 
-/** Reads a data source that the plan deferred. It stays unknown if it depends on something that a partial run leaves out. */
+/**
+ * Reads a data source that was deferred until apply. Its value stays unknown if a targeted run excludes one of its
+ * dependencies.
+ */
 async function readInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
   const loaded = instance.loaded!;
   if (skipIfBlocked(context, instance, loaded.allPredecessors)) return;

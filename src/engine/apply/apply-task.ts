@@ -17,7 +17,7 @@ export type ApplyTask =
   | StepBatchTask
   | { readonly taskType: "start_host_batch"; readonly fleet: HostSchedule; readonly batch: number };
 
-/** A task that applies one host's instances of a step batch. */
+/** A task that applies several adjacent steps together on one host, such as a series of package installs. */
 export interface StepBatchTask {
   readonly taskType: "step_batch";
   /** The first element of `instances`. */
@@ -36,7 +36,7 @@ export interface TaskGraphInput {
   readonly reads?: readonly PlannedRead[];
   /** The rollout settings, keyed by circuit name. */
   readonly hostSchedules: ReadonlyMap<string, HostSchedule>;
-  /** The provider's support for step batches. If it is absent, steps are not batched. */
+  /** The provider's API for applying adjacent steps together. If it is absent, each step is applied separately. */
   readonly stepBatches?: Pick<StepBatchCalls, "familyOf"> | undefined;
 }
 
@@ -64,8 +64,8 @@ export const listDeposedDeletions = ({
 ];
 
 /**
- * Checks whether an instance is a deposed object that an earlier run left behind for a resource that is still
- * configured.
+ * Checks whether an instance is a deposed object left over from an earlier run, and its resource is still in the
+ * configuration.
  */
 const isLeftoverDeposed = (
   { deposed, resource }: PlannedInstance,

@@ -42,7 +42,10 @@ export function buildDeposedGroups(work: TaskGraphInput): readonly ApplyTaskGrou
   return groups;
 }
 
-/** Groups the deletions of a resource's deposed objects by partition. The keys are task group names. */
+/**
+ * Groups a resource's deposed objects by the host or host batch that deletes them. The result is keyed by task group
+ * name.
+ */
 function groupByPartition(
   work: TaskGraphInput,
   { address, origin }: LoadedResource["resource"],
@@ -61,7 +64,8 @@ function groupByPartition(
 }
 
 /**
- * Returns the task groups of a dependent resource that must finish before a partition's deposed objects are deleted.
+ * Returns the task groups that must finish before deposed objects can be deleted, because they belong to a resource
+ * that depends on those objects.
  */
 function listPrerequisiteGroups(
   work: TaskGraphInput,

@@ -1,6 +1,5 @@
 /**
- * @module Deletes one object. The object belongs to a removed instance or to an instance that is being replaced, or it
- * is deposed.
+ * @module Destroys one object during an apply: a removed instance, the old half of a replacement, or a deposed object.
  */
 import type { ApplyResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
@@ -97,8 +96,8 @@ const unreachableHostError = ({ subject }: PlannedInstance): Diagnostic =>
   );
 
 /**
- * Returns a response that only removes the instance from the state. It is used when another instance manages the same
- * object.
+ * Returns a synthetic provider response that removes the instance from the state without touching the host. It is used
+ * when another instance still manages the same object, such as the same file.
  */
 const createForgetResponse = ({ type }: PlannedInstance): ApplyResponse => ({
   state: nullValue(type.objectType),

@@ -1,6 +1,6 @@
 /**
- * @module Limits the effect of a failure. A failure stops the circuit on that host, and any instance that refers to the
- * failed one. Other hosts continue.
+ * @module Isolates failures during an apply. When a step fails, the remaining steps on that host are skipped, as are
+ * instances that refer to the failed one. Other hosts continue.
  */
 import type { InstanceKey } from "../../values/address.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
@@ -17,7 +17,7 @@ export class FailureTracker {
   readonly #resources = new Map<string, ResourceFailures>();
   /** The host names of each circuit. */
   readonly #members = new Map<string, Set<string>>();
-  /** The reason why each stopped circuit may not start more work. */
+  /** Maps each stopped circuit to the reason why it was stopped. */
   readonly #stopped = new Map<string, string>();
   readonly #stopAll: ReadonlySet<string>;
   /** The failures of steps with `ignore_errors`, keyed by resource address and then by instance key. */
@@ -59,8 +59,8 @@ export class FailureTracker {
   }
 
   /**
-   * Records that an instance failed and blocks all further work of its circuit on that host, including instances of the
-   * same step.
+   * Records a failure and skips all of the circuit's remaining work on that host. Unlike an ordinary failure, this also
+   * skips other instances of the same step.
    */
   blockHost(instance: PlannedInstance, because: string): void {
     this.recordFailure(instance, because);
@@ -111,8 +111,8 @@ export class FailureTracker {
   }
 
   /**
-   * Returns the failure reason of an instance that this instance refers to, if any. Ignored failures do not affect a
-   * handler, because it refers to all of its notifying steps and must still run for the others.
+   * If an instance refers to a failed instance, returns the reason for that failure. Handlers disregard failures of
+   * steps with `ignore_errors`, because another step may still have notified them.
    */
   #referredTo({ accesses, subject }: PlannedInstance): string | undefined {
     const isHandler = subject.role === "handler";
@@ -127,8 +127,9 @@ export class FailureTracker {
   }
 
   /**
-   * Finds a failure in the resources that an instance depends on. A failure on one of the circuit's own hosts affects
-   * only that host, even if it occurred in another circuit. A failure on any other host affects the whole circuit.
+   * Finds a failed dependency that blocks an instance. If the dependency failed on a host that this circuit also
+   * targets, only that host is blocked. If it failed elsewhere, such as on a separate database server, all of the
+   * circuit's hosts are blocked.
    */
   #before({ subject }: PlannedInstance, after: Iterable<string>): Failure | undefined {
     const { circuit, host } = subject;

@@ -154,7 +154,10 @@ function checkPlanConsistency(
     : [inconsistentPlanError(displayName(subject), formatPath(found))];
 }
 
-/** Returns the originally planned changes that the new plan omits because the value turned out to be unchanged (rule X5). */
+/**
+ * Returns the attribute changes that were in the original plan but proved to be no-ops once their values were known
+ * (rule X5).
+ */
 function findOmittedEdits(
   edits: readonly PropertyChange[],
   { planned, decision }: PlanResponse,

@@ -12,11 +12,11 @@ import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
 /**
- * Reads previously unreadable instances again and adds the results to the outcome. Only hosts with applied changes are
- * read, to avoid a second timeout on a host that is down. Drift is reported but not reverted, because the plan did not
- * show it.
+ * After an apply, retries the refreshes that failed during planning and adds the results to the outcome. Hosts on which
+ * nothing was applied are skipped, to avoid a second timeout on a host that is down. Any drift is only reported,
+ * because the user has not approved reverting it.
  *
- * @param read reads one instance, or returns undefined if the instance cannot be read
+ * @param read refreshes one instance, or returns undefined on failure
  */
 export async function withLateReads(
   outcome: ApplyOutcome,

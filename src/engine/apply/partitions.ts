@@ -10,7 +10,8 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 export interface Partition {
   readonly batch: number;
   /**
-   * The host name, if the circuit has `order = "host"`. The empty string covers instances on hosts outside every batch.
+   * The host name, if the circuit has `order = "host"`. The empty string is a catch-all for hosts that are not in any
+   * batch.
    */
   readonly host: string | undefined;
 }
@@ -38,8 +39,8 @@ export const applyGroupName = (resource: string, partition: Partition): string =
   `make ${resource} ${formatPartition(partition)}`;
 
 /**
- * Returns the name of the barrier group that completes when a resource has been applied in all host batches up to
- * `batch`. Dependents wait for this one group instead of listing every partition.
+ * Returns the name of the barrier that is reached once a resource has been applied in host batches 0 through `batch`.
+ * Dependents wait for this single barrier instead of for each host or batch.
  */
 export const appliedBarrierName = (resource: string, batch: number): string => `made ${resource} ${batch}`;
 

@@ -1,6 +1,6 @@
 /**
- * @module Finds steps that failed while a handler was still pending on their host. A step that needs the handler to run
- * first, such as a health check, fails in every run until the user adds the handler to its `depends_on`.
+ * @module Detects steps that failed while a notified handler had not yet run. For example, a health check that runs
+ * before the restart handler fails in every run, until the user adds the handler to its `depends_on`.
  */
 import { formatModulePath, parseAddress, resourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -11,7 +11,10 @@ import type { LoadedConfiguration } from "../evaluate/load.ts";
 import { listCallers } from "../evaluate/modules/module-instance.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 
-/** Adds the pending handlers to the outcome of an apply. This works for any engine. */
+/**
+ * Adds the handlers that were notified but had not run to the outcome of an apply. Both the embedded and the external
+ * engines use it.
+ */
 export function withPendingHandlers(
   outcome: ApplyOutcome,
   { changes }: Plan,
@@ -36,8 +39,8 @@ export function withPendingHandlers(
 }
 
 /**
- * Checks whether an earlier step notified the handler, and whether the failed step or an enclosing module could depend
- * on that handler.
+ * Checks whether a handler had been notified but had not yet run when a step failed. Only handlers in the step's module
+ * or a parent module count, because `depends_on` cannot refer to any others.
  */
 function wasPending(
   handler: PlannedChange,
@@ -62,7 +65,8 @@ function wasPending(
   const { notifiers, allPredecessors } = handlerResource;
   if (notifiers.includes(getResourceAddress(step)) || !allPredecessors.includes(getResourceAddress(step)))
     return false;
-  // A handler that is missing from the state has been pending since an earlier run.
+  // A handler that is not in the state was notified in an earlier run, so its notifying steps count even if they are
+  // unchanged now.
   return done
     .filter(({ decision }) => action === "create" || decision.action !== "none")
     .map(getResourceAddress)

@@ -23,11 +23,10 @@ export interface PreflightFailure {
 }
 
 /**
- * Reads every object that the plan changes. This takes one round trip per host, with the same host concurrency as
- * planning.
+ * Re-reads every object that the plan will change, to detect drift since planning. This takes one round trip per host.
  *
  * @param instances the planned instances, which may include unchanged ones
- * @returns the instances that could not be read, or that match neither the planned prior state nor the desired state
+ * @returns the instances that are unreadable or have drifted. An object that already has its desired state passes.
  */
 export async function runPreflightCheck(
   instances: readonly PlannedInstance[],
@@ -69,7 +68,8 @@ async function checkStoredObject(
   const { state, diagnostics } = await readAgain(instance, provider);
   if (hasErrors(diagnostics))
     return { instance, diagnostics: withoutSecrets(diagnostics, existing!.object, existing!.marks) };
-  // An unreachable host yields a warning and the stored object. Its changes will fail later with their own errors.
+  // An unreachable host also passes here, because the provider returns the stored object with a warning. The apply
+  // reports the connection error later.
   if (valuesEqual(state, existing!.object)) return undefined;
   const differing = findChangesSincePlan(type.schema, {
     prior: getFields(existing!.object)!,

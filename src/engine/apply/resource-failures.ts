@@ -18,8 +18,8 @@ export class ResourceFailures {
   /** The hosts with failures, in the order of their first failure. */
   readonly #hosts: (string | undefined)[] = [];
   /**
-   * Caches the search for a failure outside each set of hosts: the number of hosts checked so far, and the failure if
-   * one was found.
+   * Memoizes {@link findOutside} for each set of hosts. `checked` counts the failed hosts already examined, so that a
+   * later call resumes from there.
    */
   readonly #outside = new Map<ReadonlySet<string>, { checked: number; failure: Failure | undefined }>();
 

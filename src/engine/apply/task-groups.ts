@@ -41,7 +41,10 @@ const deleteGroupName = (resource: string, batch: number): string => `end ${reso
 const deletedBarrierName = (circuit: string, batch: number): string => `ended ${circuit} ${batch}`;
 const gateName = (circuit: string, batch: number): string => `open ${circuit} ${batch}`;
 
-/** The name of the barrier group that completes after all deletions outside circuits with several host batches. */
+/**
+ * The name of the barrier that is reached when all deletions have finished. It excludes deletions in multi-batch
+ * rollouts, which run batch by batch.
+ */
 const allDeletedBarrier = "ended";
 
 /**
@@ -121,8 +124,8 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
 }
 
 /**
- * Builds one barrier group per host batch of a resource. Each barrier waits for its batch's partitions and for the
- * previous barrier.
+ * Builds one barrier per host batch of a resource. A barrier is reached when the resource has been applied in that
+ * batch and all earlier ones.
  */
 function buildAppliedBarriers(
   address: string,
@@ -136,7 +139,9 @@ function buildAppliedBarriers(
   return after.map((names, batch) => ({ name: appliedBarrierName(address, batch), after: names, tasks: [] }));
 }
 
-/** Returns the task groups of a dependency that must finish before a partition of this resource starts. */
+/**
+ * Returns the task groups of a dependency that must finish before this resource starts on a given host or host batch.
+ */
 function listPrerequisiteGroups(
   work: TaskGraphInput,
   { origin }: LoadedResource["resource"],
@@ -180,7 +185,7 @@ function buildGateGroups(groups: readonly Group[], { hostSchedules }: TaskGraphI
   );
 }
 
-/** Returns the name of the gate for the host batch that follows an instance's batch. */
+/** Returns the name of the task group that starts the next host batch after this instance's batch. */
 function nextGateName(
   { subject: { circuit, host = "" } }: PlannedInstance,
   hostSchedules: ReadonlyMap<string, HostSchedule>,

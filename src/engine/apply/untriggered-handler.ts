@@ -10,8 +10,8 @@ import type { ApplyContext } from "./apply-context.ts";
 import type { FinalPlan } from "./final-plan.ts";
 
 /**
- * Plans a handler again now that all of its triggers are known, and skips it if they are unchanged. A handler is never
- * skipped if it is replaced for another reason or if its last run failed.
+ * Plans a handler again during the apply, and skips it if none of its notifying steps actually changed. This does not
+ * apply if its last run failed or its replacement was forced, for example with `-replace`.
  *
  * @returns the response to save for the skipped handler, or undefined if the handler must run
  */
@@ -20,7 +20,8 @@ export async function skipUntriggeredHandler(
   { decision, subject, existing, type }: PlannedInstance,
   { config }: FinalPlan,
 ): Promise<ApplyResponse | undefined> {
-  // If no attribute forces the replacement, then the user requested it or the last apply failed.
+  // An empty `requiresReplace` means that the user forced the replacement or the last apply failed, so the handler must
+  // run.
   if (subject.role !== "handler" || decision.action !== "replace" || decision.requiresReplace.length === 0)
     return undefined;
   const { object: prior, private: priorPrivate } = existing!;

@@ -1,6 +1,6 @@
 /**
- * @module Adds the affected hosts to an error in an expression that is evaluated once per host, unless the expression
- * fails in the same way on every host.
+ * @module Adds host names to errors from expressions that are evaluated once per host. The names are omitted if every
+ * host has the same error.
  */
 
 import { isHostsLocalName } from "../../compiler/index.ts";

@@ -113,8 +113,7 @@ export interface LoadOptions {
  */
 export function loadForEvaluation(options: LoadOptions, problems: Problems): LoadedConfiguration {
   const { configuration, schema, functions } = options;
-  // Only the compiler's errors are repeated here, because they prevent evaluation. The compiler reports its own
-  // warnings.
+  // Copy the compiler's errors, because they prevent evaluation. Its warnings are reported elsewhere.
   const errors = configuration.diagnostics.filter(({ severity }) => severity === "error");
   problems.reportAll(errors);
   // If compilation failed, further static errors are discarded because the compiler has reported them more precisely.
@@ -188,8 +187,7 @@ const listCircuits = (module: ModuleInstance): readonly (readonly [string, Loade
     });
 
 /**
- * Caches the loaded types, because one command loads the configuration several times with the same seventy or so
- * schemas.
+ * Memoizes the resource types per provider schema, because a single command may load the configuration several times.
  */
 const loadedTypes = new WeakMap<object, ReadonlyMap<string, LoadedType>>();
 

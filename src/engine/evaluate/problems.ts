@@ -27,8 +27,8 @@ interface ExpressionError {
 }
 
 /**
- * A collection of diagnostics without duplicates. Two diagnostics are duplicates if they have the same message and
- * source location (even on different hosts), or the same message and host (even for different instances).
+ * A deduplicated collection of diagnostics. A message is reported only once per source location, even if it occurs on
+ * several hosts. It is also reported only once per host, even if it affects several instances.
  */
 export class Problems {
   readonly #found: ProblemEntry[] = [];
@@ -142,8 +142,8 @@ function locationKey({ severity, summary, detail, range, attribute, address, hos
 }
 
 /**
- * Returns the key for detecting duplicates on one host, or undefined if the diagnostic has no host or concerns a
- * specific attribute.
+ * Returns the key for deduplicating diagnostics per host. Diagnostics without a host, and those about a specific
+ * attribute, have no such key.
  */
 const hostKey = ({ severity, summary, detail, attribute, host }: Diagnostic): string | undefined =>
   host === undefined || attribute !== undefined

@@ -31,7 +31,8 @@ export function withoutSecrets(
   for (const text of [...secrets, ...findRegisteredSecrets(secrets)].flatMap(secretVariants))
     listSecretEncodings(text).forEach(hidden.add);
   const { hide } = hidden;
-  // A very short secret also occurs inside ordinary words and cannot be masked, so the entire detail is replaced.
+  // Masking a very short secret would also mask parts of ordinary words, so replace the diagnostic's entire detail
+  // instead.
   const hidesSetting = ({ attribute = [] }: Diagnostic): boolean =>
     marks.some(
       ({ path }) =>

@@ -68,7 +68,10 @@ function classifyRemoval({ decision: { keeps }, role }: PlannedChange): Effect {
 
 const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
-/** Checks whether a change modifies the host. An update that keeps the revision only changes the state. */
+/**
+ * Checks whether a change modifies the host. An update that leaves the `revision` attribute unchanged affects only the
+ * state.
+ */
 export function changesHost({ before, after, decision }: PlannedChange): boolean {
   if (decision.action !== "update") return decision.action !== "none";
   const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));

@@ -11,7 +11,10 @@ import { settingRange } from "../evaluate/resources/setting-range.ts";
 import type { WrittenSetting } from "./snapshot.ts";
 
 export interface Declaration {
-  /** The `allow_findings` entries of the resource, followed by those of the enclosing circuits and module blocks. */
+  /**
+   * The analyzer findings that `allow_findings` suppresses. The resource's entries come first, then the entries of
+   * enclosing circuits and modules.
+   */
   readonly allowances: readonly Allowance[];
   /**
    * The settings that appear in the source, or null if the source is unavailable. Settings in `ssh` blocks have the key

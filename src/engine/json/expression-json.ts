@@ -60,11 +60,11 @@ function listReferencePrefixes({ root, steps }: Reference): readonly string[] {
 }
 
 interface ReferenceParts {
-  /** The most specific addressable object in the reference. */
+  /** The address that the reference points to, such as `var.a`, `a.b["c"]` or `module.m.out`. */
   readonly subject: string;
-  /** The attribute and index steps that follow the subject. */
+  /** The attribute and index accesses after the address, such as `.d` in `a.b["c"].d`. */
   readonly rest: readonly PathStep[];
-  /** The address of the resource or module instance that contains the subject, if any. */
+  /** The enclosing resource or module instance, if any, such as `a.b` for `a.b["c"]`. */
   readonly containers: readonly string[];
 }
 
@@ -83,7 +83,7 @@ function splitReference(root: string, steps: readonly PathStep[]): ReferencePart
   return { subject: one, rest: afterKey, containers: key === undefined ? [] : [first] };
 }
 
-/** The reference roots whose members cannot have instance keys. */
+/** The reference prefixes that never take an instance key. In `var.a[0]`, for example, `[0]` is an ordinary index. */
 const rootsWithoutInstances = new Set(["var", "local", "each", "count", "path", "terraform", "tofu", "self"]);
 
 const getStepKey = (step: PathStep | undefined): string | number | undefined =>

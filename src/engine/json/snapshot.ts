@@ -5,7 +5,9 @@
 
 import type * as tree from "../../values/json/json-tree.ts";
 
-/** Analyzers receive a snapshot as `JSON.parse` returns it, so its numbers are doubles. */
+/**
+ * A JSON value in the plan that analyzers receive. It comes from `JSON.parse`, so numbers have only double precision.
+ */
 export type Json = tree.Json<number>;
 export type JsonObject = tree.JsonObject<number>;
 
@@ -62,19 +64,20 @@ export interface ResourceChange {
      */
     readonly effect: string;
     /**
-     * Whether the instance is in effect after the apply, meaning that it is not removed and its `when` is not false.
+     * Whether the instance is still managed after the apply. It is false if the instance is removed or its `when` is
+     * false.
      */
     readonly active: boolean;
     /**
-     * The settings that appear in the configuration, or null if the source is unavailable. Other values in `after` come
-     * from the host.
+     * The arguments that the user set explicitly, or null if the source is unavailable. All other values in `after`
+     * were read from the host.
      */
     readonly written: Readonly<Record<string, WrittenSetting>> | null;
     /** The names of the handlers and steps that a change to this instance triggers. */
     readonly notifies: readonly string[];
     /**
-     * The rules that `allow_findings` lists for this instance. Only rules that count instances need to check this
-     * field.
+     * The analyzer rules that `allow_findings` suppresses for this instance. Most rules can ignore this field; it
+     * matters only to rules that count instances.
      */
     readonly allowed: readonly string[];
     /** The existing object on the host that a create adopts, if any. */

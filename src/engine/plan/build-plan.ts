@@ -93,8 +93,8 @@ function pendingRemovals({ selection, refreshed, planned }: PlanningState): read
 }
 
 /**
- * Adds a result for every configured check to the plan. A check without a result is unknown in a partial or destroy
- * run. In a full run it passes, because it has no instances.
+ * Adds a result for every configured check to the plan. A check that was not evaluated is `unknown` in a targeted or
+ * destroy run. In a full run it can only be a check with zero instances, so it passes.
  */
 function withChecks(
   plan: Plan,
@@ -117,7 +117,7 @@ const emptyPlanResult = {
   forgotten: new Set<string>(),
 } satisfies Partial<PlanningResult>;
 
-/** The stored, interrupted and deposed instances after the refresh, with the helpers that planning reuses. */
+/** The refreshed instances, plus the host concurrency limiter and login cache that planning reuses. */
 type RefreshResult = Pick<PlanningState, "refreshed" | "interruptedCreates" | "deposed" | "window" | "share">;
 
 async function readHosts(options: PlanningOptions, problems: Problems): Promise<RefreshResult> {
@@ -247,9 +247,8 @@ export function checkReplaceAddresses(
 }
 
 /**
- * Filters the objects left by an interrupted run to those that now represent their instances. An object from an
- * interrupted create is always kept. An object from an interrupted update is kept only if the stored object no longer
- * exists on the host.
+ * Selects the objects from an interrupted run that planning should take into account. These are all partially created
+ * objects, plus any object from an interrupted update whose predecessor no longer exists on the host.
  */
 function filterInterruptedObjects(
   interruptedCreates: RefreshedInstances,

@@ -3,7 +3,7 @@
  * once and holding all of their responses in memory, while the queries for one host are still sent together.
  */
 
-/** The default number of concurrent hosts. It is far more than the controller's CPU can keep busy. */
+/** The default number of hosts to process concurrently. This is already enough to saturate the controller's CPU. */
 const defaultMaxHosts = 128;
 
 /** Runs tasks while limiting the number of hosts that are active at the same time. */

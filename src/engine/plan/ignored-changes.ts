@@ -47,8 +47,8 @@ function copyStoredValue(value: Value, stored: Value, path: Path): Value {
 }
 
 /**
- * Copies one element from the stored map. The element is added if it is only stored, and removed if it is only
- * configured.
+ * Applies `ignore_changes` to one map key by copying its value from the state. If the state lacks the key, it is
+ * removed from the result.
  */
 function copyStoredElement(map: Value, stored: Value, step: PathStep): Value {
   const name = stepKey(step);

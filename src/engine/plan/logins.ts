@@ -1,6 +1,6 @@
 /**
- * @module Determines the logins for refreshing and deleting objects. They come from the current configuration whenever
- * it can be evaluated before planning.
+ * @module Determines the SSH settings for refreshing and deleting objects. The current configuration is preferred to
+ * the state whenever it can be evaluated before planning.
  */
 
 import { type Endpoint, getEndpoint } from "../../host/login/index.ts";
@@ -32,9 +32,9 @@ export interface LoginLookup {
    */
   forHost(circuit: string, host: string): Value | undefined;
   /**
-   * Returns a current login for an instance that was removed from the configuration, because the stored keys may have
-   * been rotated. The login is borrowed from another instance of the same circuit on the same host, which is matched by
-   * name or, after a rename, by address. The become settings and command timeout are taken from the stored object.
+   * Returns SSH settings for an instance that was removed from the configuration. Its stored credentials may have been
+   * rotated, so they are borrowed from another step on the same host. The host is matched by name, or by address if it
+   * was renamed. The become settings and command timeout still come from the state.
    *
    * @param stored the instance's object in the state
    */

@@ -1,6 +1,6 @@
 /**
- * @module Plans one resource instance. It calls the provider in the same way as OpenTofu core, then adds the
- * information that only the engine has.
+ * @module Plans one resource instance. It calls the provider as OpenTofu core does, then accounts for forced
+ * replacements, lifecycle settings and changing dependencies.
  */
 
 import {
@@ -167,8 +167,8 @@ function toPlannedInstance(
 }
 
 /**
- * Combines an instance's marks with the sensitive paths of its schema. Most instances have no marks and share the
- * resource type's array.
+ * Adds the attributes that the schema declares sensitive to an instance's sensitive paths. Most instances have no paths
+ * of their own and share one array to save memory.
  */
 function withSchemaMarks(
   marks: readonly MarkedPath[],
@@ -285,7 +285,8 @@ async function requestPlans(
     sensitivePaths: marks.map(({ path }) => path),
   };
   if (existing === undefined || forcedReplacement(existing, instance.replacing) !== undefined) {
-    // Planning a new object does not compare the recorded UUID, so it would accept the wrong disk.
+    // A replacement is planned without prior state, which would bypass the disk UUID check. Plan against the existing
+    // object first, so that the wrong disk is rejected.
     if (existing !== undefined && hasIdentityError(existing.object)) {
       const checked = await provider.planResource({ ...createRequest, prior: existing.object });
       if (hasErrors(checked.diagnostics)) return { first: checked, final: checked };

@@ -102,8 +102,8 @@ async function planResource(
 }
 
 /**
- * Returns the instances that this run selects. Reports an error and returns undefined if one of them needs a value from
- * an unselected instance that has never been applied.
+ * Returns the instances that this run targets. Reports an error and returns undefined if one of them refers to an
+ * excluded instance that is not in the state yet.
  */
 function selectInstances(
   planning: PlanningState,

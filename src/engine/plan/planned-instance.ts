@@ -49,7 +49,10 @@ export interface PlannedInstance {
   readonly decision: Decision;
   /** The resources and instances that the instance's configuration refers to. */
   readonly accesses: readonly ResourceAccess[];
-  /** The names that the host uses for the object, if they differ from the configured name. */
+  /**
+   * The object's canonical names on the host, if they differ from the configured name. For example, `/var/run/x`
+   * resolves to `/run/x`.
+   */
   readonly realNames?: RealNames;
   /** The names of the settings that are reverted whenever they drift. */
   readonly wanted?: ReadonlySet<string>;
@@ -80,8 +83,8 @@ export const objectName = ({
   deposed === undefined ? address : `${address} (deposed object ${deposed})`;
 
 /**
- * Applies marks to an object for display and for use in expressions. Null and missing values are not marked, because
- * they reveal nothing.
+ * Marks the sensitive attributes of an object. Null and missing attributes stay unmarked, because they contain nothing
+ * to hide.
  */
 export function markedObject(type: LoadedType, object: Value, marks: readonly MarkedPath[]): Value {
   const set = withDerivedMarks(type.schema, marks).filter(({ path }) => {

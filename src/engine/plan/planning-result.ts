@@ -32,7 +32,7 @@ export interface PlanningResult {
   /** All instances that are not deleted, including unchanged ones, in dependency order. */
   readonly others: readonly PlannedInstance[];
   readonly reads: readonly PlannedRead[];
-  /** The step instances that notify a planned handler but are not selected and have never been applied. */
+  /** The steps that would notify a planned handler, but are excluded from this run and are not in the state yet. */
   readonly unappliedNotifiers: readonly InstanceToPlan[];
   readonly expansions: ReadonlyMap<string, Expansion>;
   /**

@@ -7,8 +7,8 @@ import { compareText } from "../../values/set-order.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /**
- * Returns the updated or replaced instances that an instance refers to, directly or through named values, sorted by
- * address.
+ * Returns an instance's dependencies that the plan updates or replaces, sorted by address. References through locals,
+ * variables and outputs are included.
  */
 export function changingDependencies(
   instance: Pick<PlannedInstance, "accesses" | "subject">,
@@ -41,7 +41,7 @@ function indexChangingInstances(instances: readonly PlannedInstance[]): Map<Inst
 }
 
 /**
- * Adds to each instance's decision the addresses of the instances that caused it.
+ * Annotates each planned change with the addresses of the changing dependencies that caused it.
  *
  * @param others must include every instance that `instances` refer to
  */

@@ -1,4 +1,4 @@
-/** @module Handles the effects that unselected instances have on the instances that a partial run plans. */
+/** @module Handles dependencies on instances that a targeted run excludes. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { at } from "../../values/path.ts";
@@ -29,7 +29,7 @@ export class UnappliedInstances {
     return [...this.#instances.values()].flatMap((onHosts) => [...onHosts.values()].flat());
   }
 
-  /** Returns an error if the given instance needs a value from an unapplied instance. */
+  /** Returns an error if the given instance refers to an excluded instance that is not in the state yet. */
   neededBy({ loaded, subject }: InstanceToPlan, { resources }: LoadedConfiguration): Diagnostic | undefined {
     for (const address of loaded.uses) {
       const onHosts = this.#instances.get(address);
@@ -48,7 +48,9 @@ export class UnappliedInstances {
     return undefined;
   }
 
-  /** Returns the unapplied instances that would notify the given handler on its host. */
+  /**
+   * Returns the steps that would notify the given handler, but are excluded from the run and have never been applied.
+   */
   notifying({ loaded, subject }: Pick<PlannedInstance, "loaded" | "subject">): readonly InstanceToPlan[] {
     return (
       loaded?.notifiers.flatMap((address) => this.#instances.get(address)?.get(subject.host) ?? []) ?? []
@@ -79,8 +81,8 @@ function unappliedValue({ objectType }: LoadedType): Value {
 export type PendingRemoval = Pick<PlannedChange, "address" | "member" | "before">;
 
 /**
- * Returns an error for each selected handler that a pending removal would notify. A handler runs as soon as the step
- * disappears from its triggers, so it would run now instead of after the object is removed.
+ * Returns an error if the run includes a handler but excludes the deletion of a step that notifies it. The handler
+ * would run too early, before the step's object is removed.
  */
 export function checkMissedNotifications(
   changes: readonly PlannedChange[],

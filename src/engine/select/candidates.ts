@@ -13,7 +13,10 @@ import type { LoadedConfiguration, LoadedResource } from "../evaluate/load.ts";
 import { circuitNames, getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
 import { parseStepPath, type StepPath } from "./step-pattern.ts";
 
-/** The part of a state that a selection needs: instances and their dependencies, by resource address. */
+/**
+ * The part of the state that options such as `-target` need: instances and their dependencies, keyed by resource
+ * address.
+ */
 export interface StoredResources {
   readonly resources: ReadonlyMap<
     string,
@@ -62,5 +65,5 @@ function listSelectableAddresses(resource: string): readonly string[] {
   return names;
 }
 
-/** Checks whether a candidate is the resource that the compiler adds for `host.facts`. */
+/** Checks whether a resource is the generated one that gathers `host.facts`. */
 export const isFacts = ({ configured }: Candidate): boolean => configured?.resource.origin?.kind === "facts";

@@ -1,6 +1,6 @@
 /**
- * @module Converts selection options into criteria. A criterion tests whole resources, to find their dependencies, and
- * also tests individual instances.
+ * @module Converts options such as `-target`, `-step` and `-tags` into filters. Each filter can test a whole resource
+ * (for following dependencies) or a single instance.
  */
 import { parseAddress, withKey } from "../../values/address.ts";
 import { getInstanceSubject, type InstanceSubject } from "../evaluate/resources/subject.ts";
@@ -51,10 +51,7 @@ export function byStep(patterns: readonly string[]): Criterion {
   };
 }
 
-/**
- * Combines criteria so that all of them must match. At most one may restrict the hosts, which only the address
- * criterion does.
- */
+/** Combines filters with a logical AND. At most one of them may be limited to specific hosts. */
 export const allOf = (criteria: readonly Criterion[]): Criterion => ({
   hosts(candidate) {
     const narrower = criteria.map((one) => one.hosts(candidate)).filter((hosts) => hosts !== "all");

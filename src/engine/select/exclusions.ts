@@ -36,8 +36,8 @@ export function computeExclusions(context: SelectionContext): Exclusions {
 }
 
 /**
- * Returns the relation along which exclusions propagate. They normally propagate to resources that refer to the
- * excluded one. A destroy reverses the direction, so that a remaining resource keeps its dependencies.
+ * Returns the direction in which `-exclude` propagates. It normally also excludes a resource's dependents. In a destroy
+ * run it excludes the dependencies instead, because the remaining resource still needs them.
  */
 const getExclusionRelation = ({ destroys, relations }: SelectionContext): Relation =>
   destroys ? relations.used : relations.users;
@@ -60,8 +60,8 @@ function computeStepExclusions(context: SelectionContext): Exclusions {
 }
 
 /**
- * Returns the exclusions that result from excluded or skipped hosts. A circuit that contains such a host loses only
- * that host. A resource outside those circuits is excluded entirely if it needs the host's instances.
+ * Determines which instances to exclude when a host is excluded or skipped. Circuits that target the host still run on
+ * their other hosts. Any other resource that depends on that host is excluded entirely.
  */
 function computeHostExclusions(context: SelectionContext): Exclusions {
   const { names, candidates, inventory } = context;
@@ -87,8 +87,8 @@ function computeHostExclusions(context: SelectionContext): Exclusions {
 }
 
 /**
- * Extends the excluded resources with handlers that no remaining step notifies, and with facts that no remaining
- * resource uses.
+ * Also excludes handlers whose notifying steps are all excluded, and skips fact gathering if no remaining resource uses
+ * the facts.
  */
 function addUnusedResources(
   omitted: readonly Candidate[],

@@ -2,8 +2,8 @@
 import { stripPatternPrefix } from "../evaluate/hosts/host-pattern.ts";
 
 /**
- * The selection options of a run. An instance must match at least one entry in each list. An empty or absent list
- * imposes no restriction.
+ * The options that filter a run, such as `-target` and `-limit`. Different options are combined with AND, and the
+ * entries of one option with OR. An empty or absent option matches everything.
  */
 export interface SelectionNames {
   /** The addresses of modules, resources or instances to select. As in OpenTofu, their dependencies are included. */
@@ -61,7 +61,7 @@ export const isSelective = (names: SelectionNames): boolean =>
 export const selectsIndividualSteps = ({ step = [], tags = [] }: SelectionNames): boolean =>
   step.length + tags.length > 0;
 
-/** Checks whether a selection can omit a step while including a later step on the same host. */
+/** Checks whether the options can skip a step but still run a later step on the same host, as `-tags` can. */
 export const mayLeaveGaps = (names: SelectionNames): boolean =>
   selectsIndividualSteps(names) || (names.skipTags?.length ?? 0) + (names.exclude?.length ?? 0) > 0;
 

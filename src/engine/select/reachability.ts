@@ -45,8 +45,8 @@ export function buildRelations(
   const notifiers: Relation = ({ configured }) => all(configured?.notifiers);
   const notified = invertRelation(notifiers, candidates);
   const later = invertRelation(earlier, candidates);
-  // The `notify` list of a removed step is no longer available, so select all handlers of its circuit. Only those that
-  // the step notified will run.
+  // A deleted step's `notify` list is no longer in the configuration, so include all handlers of its circuit. A handler
+  // still runs only if the step used to notify it.
   const handlersAfter: Relation = ({ circuit, role }) =>
     [...candidates.values()].filter(
       (one) =>
@@ -79,9 +79,9 @@ export class ReachableSet {
   readonly #hosts = new Map<Candidate, "all" | Set<string>>();
 
   /**
-   * Computes the resources that are reachable from the seeds through a relation. A seed is included only if it is
-   * itself reachable. An edge within a circuit keeps the same hosts, and an edge into another circuit reaches all
-   * hosts.
+   * Traverses the dependency graph from the `seeds`, which are not themselves included unless an edge leads to them.
+   * Within a circuit, a dependency applies only to the same hosts. A dependency on another circuit applies to all of
+   * its hosts.
    */
   constructor(seeds: Iterable<readonly [Candidate, HostScope]>, relation: Relation) {
     const pending = [...seeds];

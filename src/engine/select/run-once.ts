@@ -72,8 +72,8 @@ export function runOnceWarnings(
 }
 
 /**
- * Finds another host on which a step's `when` is true, if it is false on the step's own host. Only values that are
- * known without reading a host are considered.
+ * If a `run_once` step's `when` is false on its assigned host, finds another host where it is true. No host is
+ * contacted.
  */
 function findOtherEnabledHost(
   { resource: { body, origin }, module }: LoadedResource,

@@ -23,7 +23,8 @@ export interface Selection {
   readonly isPartial: boolean;
   includes(resource: string, subject: InstanceSubject): boolean;
   /**
-   * Returns errors for names that match nothing. Only instances that were passed to {@link includes} are considered.
+   * Returns errors for values of options such as `-target` that matched nothing. Call it after passing all instances to
+   * {@link includes}.
    */
   unknownNames(): readonly Diagnostic[];
   /**
@@ -31,7 +32,7 @@ export interface Selection {
    * partial.
    */
   coverage(): Coverage | undefined;
-  /** Adds the coverage to a plan, and moves the unselected instances to `leftOut`. */
+  /** Marks a plan as partial: records how many steps and hosts it covers, and moves excluded instances to `leftOut`. */
   narrow(plan: Plan): Plan;
 }
 
@@ -93,8 +94,8 @@ export function createSelection(
 }
 
 /**
- * Passes every configured instance to a selection. Commands that do not plan need this, so that instances which are not
- * in the state yet count as valid names.
+ * Registers all configured instances as valid values for options such as `-target`. Otherwise commands that do not plan
+ * would reject instances that are not in the state yet.
  */
 export function registerConfiguredInstances(selection: Selection, loaded: LoadedConfiguration): void {
   if (!selection.isPartial) return;
@@ -144,7 +145,10 @@ function createSelectionPredicate(context: SelectionContext): Criterion["matches
   };
 }
 
-/** Returns the relations through which a selected resource adds other resources to the selection. */
+/**
+ * Returns the graph edges to follow from a targeted resource to find others that must be included, such as its
+ * dependencies.
+ */
 function getInclusionRelations({ names, relations, destroys }: SelectionContext): readonly Relation[] {
   const order = destroys ? relations.later : relations.earlier;
   if (!selectsIndividualSteps(names)) return [order];

@@ -20,10 +20,10 @@ export const parseStepPath = (text: string): StepPath =>
   });
 
 /**
- * Creates a predicate that checks whether a pattern's segments occur consecutively in a step path. A match on the
- * circuit name alone does not count, because a step often has the same name as its circuit.
+ * Creates a matcher for a `-step` pattern. For example, `nginx/site` matches the step `web/nginx/site`. A pattern that
+ * matches only the circuit name is not a match, because a step often has the same name as its circuit.
  *
- * @returns a predicate whose `anyOwnKey` argument ignores the step's own key, for matching a whole resource
+ * @returns a predicate. Its `anyOwnKey` argument makes it ignore the step's `for_each` key.
  */
 export function createStepMatcher(pattern: string): (path: StepPath, anyOwnKey: boolean) => boolean {
   const parts = parseStepPath(pattern);

@@ -18,17 +18,20 @@ import type { StepBatchTask } from "../apply-task.ts";
 import { type FinalPlan, reuseOriginalPlan } from "../final-plan.ts";
 
 /**
- * The maximum number of instances to send together. It limits the wait after the first Ctrl-C, and the number of
- * journal entries that a killed run leaves open.
+ * The maximum number of instances per request to a host. A small batch keeps Ctrl-C responsive, and limits the number
+ * of operations that need recovery after a crash.
  */
 const maxBatchSize = 32;
-/** The minimum number of instances to read ahead, which applies after attempts that sent nothing. */
+/**
+ * The minimum number of instances to offer to the provider at once. The number shrinks to this floor if batching keeps
+ * failing.
+ */
 const minReadAhead = 4;
 
 /**
- * Applies one host's instances of a step batch.
+ * Applies several adjacent steps on one host, batching their instances into as few requests as possible.
  *
- * @param applyAlone applies a single instance or reports why it is skipped, and never rejects
+ * @param applyAlone the fallback that applies or skips a single instance. It must never reject.
  */
 export async function applyStepBatch(
   context: ApplyContext,
@@ -49,12 +52,15 @@ export async function applyStepBatch(
       sent > 0 ? [] : instances.slice(next, next + share).filter((one) => one.resource === resource);
     await Promise.all(alone.map(applyAlone));
     next += sent + alone.length;
-    // Instances that were read ahead but not sent must be read again, so scale the window to the number that were sent.
+    // Preparing instances that the provider then declines is wasted work, so adapt the next batch size to the number it
+    // accepted.
     ahead = Math.min(maxBatchSize, Math.max(minReadAhead, Math.ceil(ahead * 0.75), 4 * sent));
   }
 }
 
-/** Returns the instances that precede the first one that must be skipped. */
+/**
+ * Returns the leading instances of the list, stopping at the first one that is blocked by a failure or an interrupt.
+ */
 function takeUnblocked(
   context: ApplyContext,
   instances: readonly PlannedInstance[],
@@ -90,7 +96,8 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
       withdrawals[i]!();
       left.push(instance);
     } else {
-      // For every instance but the first, the response is the earliest evidence that it started.
+      // Only the first instance's start event was emitted up front. For the others, emit it now that the response shows
+      // they ran.
       const instanceApply = { instance, self: resolveCurrentSelf(context, instance), plan: plans[i]! };
       handleApplyResponse(
         context,
@@ -111,7 +118,7 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
     const requests = instances.map((one, i) => buildApplyRequest(context, one, plans[i]!));
     await context.provider.stepBatches!.apply(requests, { begin, ended });
   } catch (error) {
-    // The journal entries of these instances stay open, as if the process had been killed.
+    // The outcome on the host is unknown, so keep the journal entries. The next run recovers as it would after a crash.
     for (const one of instances.slice(responseCount, withdrawals.length || 1))
       failInstance(context, one, [internalErrorDiagnostic(error)]);
   }
@@ -119,9 +126,9 @@ async function sendBatch(context: ApplyContext, instances: readonly PlannedInsta
 }
 
 /**
- * Records in the journal that an instance is starting.
+ * Writes a journal entry before an instance is applied, for crash recovery.
  *
- * @returns a function that removes the entry, unless an earlier run had already left it open
+ * @returns a function that undoes the write if the instance never starts. An entry from an earlier run is preserved.
  */
 function journalStart(context: ApplyContext, instance: PlannedInstance, plan: FinalPlan): () => void {
   const { store } = context;

@@ -1,6 +1,6 @@
 /**
- * @module Finds step batches. A step batch is a sequence of adjacent steps of the same family that each host can apply
- * without waiting for other hosts between the steps.
+ * @module Finds step batches: adjacent steps of a similar type, such as several packages, that can be sent to a host
+ * together. Hosts do not wait for each other between the steps of a batch.
  */
 import { instanceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -85,8 +85,9 @@ const startStepBatch = (family: string, { resource, allPredecessors }: LoadedRes
 });
 
 /**
- * Returns the step family that all instances of a resource share. Returns undefined if they differ, or if the engine
- * must evaluate something between this step and the next.
+ * Returns a resource's step family, which identifies the steps that it can be batched with. Returns undefined if it
+ * cannot be batched, because its instances have different families or the engine must evaluate something before the
+ * next step.
  */
 function getStepFamily(
   { stepBatches }: TaskGraphInput,
@@ -105,8 +106,8 @@ function getStepFamily(
 }
 
 /**
- * Checks whether a resource can join a step batch. The resource must add no new dependencies, and must not refer to the
- * batch's changes on another host.
+ * Checks whether a resource can be appended to a batch of steps. It cannot if it has a dependency that the batch lacks,
+ * or if it uses a value that the batch changes on another host.
  */
 function canJoinStepBatch(
   { head, covered, changing, hosts }: StepBatch,

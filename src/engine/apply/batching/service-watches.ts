@@ -1,7 +1,7 @@
 /**
- * @module Tracks handlers that have run and are still monitoring their service. Later handlers of the same circuit and
- * kind may start in the meantime, so that several services are monitored concurrently. All other dependent work waits
- * for the result.
+ * @module Tracks handlers that are still monitoring a service, for example to confirm that it stays up after a restart.
+ * The circuit's next handler of the same type may start in the meantime, so the monitoring periods overlap. All other
+ * dependent tasks wait for the result.
  */
 
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
@@ -16,7 +16,7 @@ export interface ServiceWatches {
    * @returns a promise that resolves when the task has finished or is only monitoring its service
    */
   runAfterWatches(work: ApplyTask, runTask: (onWatching?: () => void) => Promise<void>): Promise<void>;
-  /** Resolves when all service watches have finished. */
+  /** Resolves when all handlers have finished monitoring their services. */
   waitForAll(): Promise<unknown>;
 }
 
@@ -25,7 +25,8 @@ export function createServiceWatches(
 ): ServiceWatches {
   const followed = findFollowedHandlers(decided);
   /**
-   * For each handler resource, one of its instances and a promise that resolves when all of its watches have finished.
+   * The handlers that are monitoring a service, keyed by resource. `over` resolves when monitoring has ended on all
+   * hosts.
    */
   const open = new Map<string, { readonly handler: PlannedInstance; readonly over: Promise<unknown> }>();
   return {
@@ -55,7 +56,7 @@ function mustWaitFor(work: ApplyTask, handler: PlannedInstance): boolean {
   );
 }
 
-/** Returns the handlers that are directly followed on their host by another handler of the same kind. */
+/** Returns each handler whose successor on the same host is a handler of the same resource type. */
 function findFollowedHandlers({
   others,
   hostSchedules,
@@ -65,8 +66,8 @@ function findFollowedHandlers({
   for (const instance of others) {
     const { circuit = "", host } = instance.subject;
     const fleet = hostSchedules.get(circuit);
-    // With `on_failure = "stop"`, a failure must stop other hosts in time. With `order = "host"`, a host must not wait
-    // for the watches of other hosts.
+    // Do not overlap handlers in these modes. `on_failure = "stop"` must detect a failure before other hosts proceed,
+    // and `order = "host"` must not make one host wait for another.
     if (instance.decision.action === "none" || fleet?.onFailure === "stop" || fleet?.order === "host")
       continue;
     const before = latest.get(`${circuit}/${host}`);

@@ -31,8 +31,8 @@ export function checkCircuitHosts(
 }
 
 /**
- * Replacement values for the local values that hold invalid hosts, indexed by module and local name. The invalid parts
- * are unknown.
+ * Overrides for the locals that contain invalid host definitions, keyed by module and local name. Each invalid part is
+ * replaced by an unknown value so that validation can continue.
  */
 export type UsableHosts = ReadonlyMap<ModuleInstance, ReadonlyMap<string, Value>>;
 
@@ -64,8 +64,7 @@ export function findUsableHosts(
 type HostsChecker = (circuit: Circuit, module: ModuleInstance) => CheckedHosts & { readonly scope: Scope };
 
 function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsChecker {
-  // These scopes use a separate cache, because values that are computed before any resource is known must not be
-  // reused.
+  // Use a throwaway cache. All resources are still unknown here, so these results must not leak into planning.
   const createScopes = (changed: Partial<EvaluationContext>): ScopeFactory =>
     createScopeFactory({ ...evalContext, ...changed, fixed: new Map() }, unknownResources, () => undefined);
   const scopes = createScopes({});

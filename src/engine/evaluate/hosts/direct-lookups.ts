@@ -1,8 +1,7 @@
 /**
- * @module Resolves references to the instances of a step on one host. For external engines, the compiler emits such a
- * reference as a `for` expression over the instances on all hosts. Evaluating that for every host would take quadratic
- * time, so the embedded engine uses the equivalent direct lookup that the compiler attaches as the expression's
- * `meaning`.
+ * @module Optimizes references to a step's instances on the current host. The compiler emits them as `for` expressions
+ * that filter the instances of all hosts, which takes quadratic time overall. It also attaches an equivalent direct
+ * lookup (the `meaning` property), which the embedded engine evaluates instead.
  */
 import {
   instancesOnHostRoot,
@@ -37,16 +36,16 @@ export function toDirectLookups(expression: Expression): Expression {
 }
 
 /**
- * Checks whether a root name is one of the internal names used by direct lookups. Such a name is followed by a resource
- * address.
+ * Checks whether a reference starts with one of the internal names that the compiler uses to look up a step's instances
+ * by host.
  */
 export const isDirectLookupRoot = (root: string): boolean =>
   root === instancesOnHostRoot || root === runOnceInstancesRoot;
 
 /**
- * Resolves a direct lookup of a step's instances, and records the access in `accesses`.
+ * Looks up a step's instances on one host, and records the dependency in `accesses`.
  *
- * @param steps the resource address, followed by the host name if it is known
+ * @param steps the parts of the reference: the resource address, then the host name if it is known
  */
 export function resolveDirectLookup(
   resources: ResourceValues,

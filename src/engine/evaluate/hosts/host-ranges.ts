@@ -30,8 +30,8 @@ export function createHostRanges(
   locals: ReadonlyMap<string, NamedExpression>,
 ): HostRanges {
   /**
-   * Finds the object item with the given key. `seen` holds the local values that were already searched, which are
-   * skipped.
+   * Finds the key-value pair for `key` in an object expression. `seen` tracks the locals already searched, to avoid
+   * infinite recursion.
    */
   const findItem = (object: Expression, key: string, seen: Set<string>): ObjectItem | undefined => {
     switch (object.kind) {

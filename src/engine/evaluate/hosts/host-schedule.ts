@@ -110,7 +110,8 @@ export function toPlanRollouts(hostSchedules: Iterable<HostSchedule>): Pick<Plan
 }
 
 /**
- * Sorts hosts by the first pattern in `first` that they match, and then by name. Hosts that match no pattern come last.
+ * Sorts hosts in the order of the `rollout.first` patterns that they match, and then by name. Hosts that match no
+ * pattern come last.
  */
 function sortInRolloutOrder(
   hosts: readonly string[],

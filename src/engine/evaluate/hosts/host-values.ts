@@ -1,6 +1,6 @@
 /**
- * @module Validates each host in a circuit's `hosts` argument. An invalid value is reported once at the host's
- * definition, instead of at the login of every step that runs on the host.
+ * @module Validates each host in a circuit's `hosts` argument. An invalid value is reported once, where the host is
+ * defined, instead of once for every step.
  */
 
 import type { NamedExpression } from "../../../compiler/index.ts";
@@ -76,8 +76,8 @@ export function checkHosts({ hosts, locals, scope, rawScope: given, ssh }: Hosts
 }
 
 /**
- * Returns the entries of a map or object, or undefined for an unknown value or another type. Those cases are reported
- * when the step's instances are expanded.
+ * Returns the entries of a map or object. Returns undefined for any other type or an unknown value, which `for_each`
+ * evaluation reports later.
  */
 function knownEntries(value: Value): ReadonlyMap<string, Value> | undefined {
   const { data } = unmark(value);

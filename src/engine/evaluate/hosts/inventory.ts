@@ -1,4 +1,6 @@
-/** @module Collects the host names and groups of all circuits that can be evaluated without reading any resource. */
+/**
+ * @module Builds the inventory: the host names and groups of all circuits, as far as they are known before planning.
+ */
 import { hostsLocalName } from "../../../compiler/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { containsAnyMark } from "../../../values/marks.ts";

@@ -10,8 +10,8 @@ import { matchesHost, patternSyntaxHint, stripPatternPrefix } from "./host-patte
 import type { Inventory } from "./inventory.ts";
 
 /**
- * Returns an error if a pattern matches no host or group, or if it depends on groups that are unknown. Returns
- * undefined for a valid pattern.
+ * Validates a host pattern. Returns an error if it matches no host or group, or if it cannot be resolved because group
+ * membership is not known yet.
  */
 export function checkHostPattern(
   pattern: string,
@@ -50,7 +50,7 @@ export const unknownGroupsError = (name: string, { incomplete }: Inventory): Dia
       );
 
 /**
- * Returns the error for a name that selects nothing, with the most similar known name as a suggestion.
+ * Returns the error for a name that matches nothing, and suggests the closest known name in case of a typo.
  *
  * @param advice a hint to show instead of the suggestion
  */

@@ -28,8 +28,8 @@ export function withCallSettings(
 }
 
 /**
- * Points inherited login settings to their source range in the caller, so that an invalid setting is reported once
- * instead of at every step that inherits it.
+ * Sets the source range of each inherited SSH setting to its definition in the calling module. An invalid setting is
+ * then reported once, instead of for every step that inherits it.
  */
 function withLoginRanges(body: Body, ranges: ReadonlyMap<string, SourceRange>): Body {
   const items = body.items.map((ssh) => {

@@ -32,7 +32,8 @@ export function evaluateMapEntry(
   if (step === undefined || !("key" in step) || map.kind !== "for" || map.grouped) return undefined;
   const { key, keyName, valueName, collection, condition, file, start, end } = map;
   if (key?.kind !== "variable" || key.name !== keyName) return undefined;
-  // A numeric string could also index a list, but the `for` expression would then bind its keys as numbers.
+  // Fall back to full evaluation for keys such as "0". The collection could be a list, whose `for` keys are numbers
+  // instead of strings.
   if (!Number.isNaN(Number(step.key))) return undefined;
   const own: ResourceAccess[] = [];
   const bound = new Map([[keyVariableName, stringValue(step.key)]]);
@@ -53,8 +54,8 @@ export function evaluateMapEntry(
 }
 
 /**
- * The variable name for the requested key. It is not a valid identifier, so it cannot shadow a name that the collection
- * uses.
+ * The name of the temporary variable that holds the map key being looked up. The space prevents collisions with
+ * user-defined names.
  */
 const keyVariableName = "wanted key";
 

@@ -52,8 +52,8 @@ export function resolveModule(
 }
 
 /**
- * Evaluates a single entry of a map output. Returns undefined if the whole output must be evaluated, or if the output
- * is constant for the entire run.
+ * Evaluates a single entry of a map output, such as `module.a.ports["web1"]`. Returns undefined if the caller should
+ * evaluate the whole output instead, for example because it is constant and can be cached.
  */
 function evaluateOutputEntry(
   { evalContext, scope }: ValueResolver,

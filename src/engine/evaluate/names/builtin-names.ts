@@ -5,7 +5,10 @@ import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { InstanceBindings } from "./instance-bindings.ts";
 import { missingRepetitionError, unsupportedAttributeError } from "./reference-errors.ts";
 
-/** The root names that are valid only in steps and handlers, where the compiler replaces them before evaluation. */
+/**
+ * The reference prefixes, such as `host` in `host.name`, that are valid only in steps and handlers. The compiler
+ * rewrites them before evaluation.
+ */
 export const circuitOnlyRoots = new Set(["host", "step", "handler", "circuit"]);
 
 export const circuitOnlyError = (root: string): Resolution => ({
@@ -14,7 +17,7 @@ export const circuitOnlyError = (root: string): Resolution => ({
   detail: `The "${root}" object is available only in the steps and handlers of a circuit.`,
 });
 
-/** The root names that the language reserves. */
+/** The reference prefixes that the language reserves, such as `var` in `var.region`. */
 export const reservedRoots = new Set([
   "var",
   "local",
@@ -28,7 +31,7 @@ export const reservedRoots = new Set([
   "self",
 ]);
 
-/** Yields the built-in root names that are available to an instance. */
+/** Yields the built-in reference prefixes, such as `var` and `local`, that an instance's expressions may use. */
 export function* rootNames(self: InstanceBindings): Iterable<string> {
   yield* ["var", "local", "module", "path", "terraform", "tofu"];
   if (self.each !== undefined) yield "each";

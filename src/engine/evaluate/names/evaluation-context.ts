@@ -34,17 +34,17 @@ export interface EvaluationContext {
     steps: readonly PathStep[],
     module: ModuleInstance,
   ) => Resolution | undefined;
-  /** The cache for named values that do not depend on any resource. */
+  /** The cache for locals, variables and outputs that do not depend on any resource. */
   readonly fixed: Map<string, CachedValue>;
 }
 
-/** A cached named value, with the resource accesses that were recorded while evaluating it. */
+/** The cached value of a local, variable or output, together with the resources that were read to compute it. */
 export interface CachedValue {
   readonly value: Value;
   readonly accesses: readonly ResourceAccess[];
   /**
-   * The sum of the versions of the accessed resources at evaluation time. It is set only for partly unknown values, to
-   * detect when they are stale.
+   * A stamp for cache invalidation: the sum of the version counters of the resources that were read. Only partly
+   * unknown values have one, because only they can change.
    */
   readonly version?: number;
 }

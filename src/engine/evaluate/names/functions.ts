@@ -36,8 +36,8 @@ export const createFunctions = (
   });
 
 /**
- * Wraps a provider function and caches its results. A call in a step is evaluated once per host, and each call would
- * otherwise read the inventory files of all hosts.
+ * Wraps a provider function and memoizes it. Otherwise a call in a step would re-read all inventory files once per
+ * host.
  */
 function wrapProviderFunction(providerFunction: ProviderFunction, directory: string): FunctionDefinition {
   const results = new Map<string, ReturnType<typeof callProviderFunction>>();

@@ -15,7 +15,7 @@ import type { ResourceAccess, ResourceValues } from "../resources/resource-value
 import type { CachedValue, EvaluationContext } from "./evaluation-context.ts";
 import type { InstanceBindings } from "./instance-bindings.ts";
 
-/** Evaluates named values and caches them for one phase. */
+/** Evaluates locals, module variables and module outputs, and caches them for one phase (plan or apply). */
 export interface ValueResolver {
   readonly evalContext: EvaluationContext;
   scope(self: InstanceBindings, accesses?: ResourceAccess[], module?: ModuleInstance): Scope;
@@ -32,7 +32,7 @@ export interface ValueResolver {
     accesses: ResourceAccess[] | undefined,
     find: (accesses: ResourceAccess[], cache: Map<string, CachedValue>) => Value,
   ): Value;
-  /** Checks whether a named value is already cached. */
+  /** Checks whether a local, variable or output is already cached. */
   isFound(name: string): boolean;
 }
 
@@ -81,7 +81,10 @@ export function evaluateInModule(
   return value;
 }
 
-/** Removes duplicate accesses. Otherwise the list would double with every value that refers to another value twice. */
+/**
+ * Deduplicates the list of resource reads. Otherwise it could grow exponentially along a chain of locals that each use
+ * the previous one twice.
+ */
 function uniqueAccesses(accesses: readonly ResourceAccess[]): readonly ResourceAccess[] {
   if (accesses.length < 2) return accesses;
   const byText = new Map(accesses.map((access) => [JSON.stringify(access), access]));

@@ -18,7 +18,7 @@ interface ResourceEntry {
   readonly instances: Map<InstanceKey, PackedValue>;
   /** The combined value of all instances, which is built on first use. */
   whole: Value | undefined;
-  /** For each host, an object of its instances keyed by the step's own `for_each` key. It is built on first use. */
+  /** A lazily built index of the step's instances, keyed by host name and then by the key of the user's `for_each`. */
   onHosts: ReadonlyMap<string, Value> | undefined;
 }
 
@@ -104,7 +104,7 @@ function groupInstancesByHost(known: ResourceEntry): ReadonlyMap<string, Value> 
   return new Map([...hosts].map(([host, onHost]) => [host, objectValue(onHost)]));
 }
 
-/** Returns the host, own key and value of each instance of a step that has its own `for_each`. */
+/** Returns the host, `for_each` key and value of each instance of a step that sets `for_each`. */
 const listKeyedInstances = (known: ResourceEntry) =>
   [...known.keys].flatMap((key) => {
     const { host, own } = getHostKey(known.expansion, key) ?? {};

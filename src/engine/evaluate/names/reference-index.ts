@@ -21,9 +21,9 @@ import type { Problems } from "../problems.ts";
 import { hasKey } from "../resources/expansion.ts";
 import { instanceKeyFromStep } from "./traversal.ts";
 
-/** Looks up the resources that expressions and named values depend on. */
+/** Looks up the resources that expressions, locals, variables and outputs depend on. */
 export interface ReferenceIndex {
-  /** Checks whether a named value is independent of all resources, both directly and indirectly. */
+  /** Checks whether a local, variable or output has no direct or indirect dependency on a resource. */
   isFixed(name: string): boolean;
   /** Returns the addresses of the resources that the given expressions in a module depend on. */
   resourcesOf(module: ModuleInstance, expressions: readonly Expression[]): readonly string[];
@@ -51,7 +51,10 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
   const own = new Map<string, readonly string[]>();
   const read = new Map<string, readonly string[]>();
   const ranges = new Map<string, SourceRange>();
-  /** Resolves a `depends_on` list. `passed` holds the names of the empty modules that were already skipped. */
+  /**
+   * Resolves a `depends_on` list to resource addresses. `passed` tracks the empty modules already visited, to prevent
+   * infinite recursion.
+   */
   const resolveDependsOn = (
     module: ModuleInstance,
     dependsOn: readonly string[],
@@ -63,8 +66,8 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
       const instances = [...(module.called(name)?.instances.values() ?? [])];
       const call = module.configuration.modules.get(name);
       if (call?.member === undefined) return instances.flatMap(allResources);
-      // The last member of a circuit depends on all earlier members, so it represents the whole module. An empty module
-      // passes on its own dependencies to preserve the caller's order.
+      // Steps run in sequence, so waiting for a module's last step is the same as waiting for the whole module. If the
+      // module is empty, wait for the module call's dependencies instead.
       const last = instances.flatMap((instance) =>
         resolveDependsOn(
           instance,
@@ -75,8 +78,8 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
       return resolveDependsOn(module, call.dependsOn, [...passed, name]);
     });
   for (const module of moduleInstances(root)) {
-    // The position of a module call in a circuit orders only its steps. The module's values do not depend on earlier
-    // members.
+    // A module call inside a circuit implicitly depends on the preceding steps. That delays only the module's steps,
+    // not the evaluation of its variables, locals and outputs.
     const callWaits = listCallers(module).flatMap(({ module: from, call }) =>
       call.member === undefined ? resolveDependsOn(from, call.dependsOn) : [],
     );
@@ -108,9 +111,9 @@ export function buildReferenceIndex(root: ModuleInstance, problems: Problems): R
 type ResourcesByValue = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
- * Computes the resources that each named value depends on, including the dependencies of the values that it refers to.
+ * Computes the transitive resource dependencies of each local, variable and output.
  *
- * @param names the value names in dependency order
+ * @param names the names of those values, in dependency order
  */
 function propagateResources(
   own: ReadonlyMap<string, readonly string[]>,

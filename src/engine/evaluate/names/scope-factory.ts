@@ -23,7 +23,10 @@ import { resolveLocal } from "./local-values.ts";
 import { createValueResolver } from "./named-values.ts";
 import { incompleteReferenceError } from "./reference-errors.ts";
 
-/** Creates evaluation scopes that share the resource values and the named value cache of one phase. */
+/**
+ * Creates the scopes for evaluating expressions in one phase (plan or apply). All of them share the same resource
+ * values and cache.
+ */
 export interface ScopeFactory {
   /**
    * Returns the scope for evaluating the expressions of one instance.

@@ -38,8 +38,8 @@ export function toTraversal(expression: Expression): Traversal | undefined {
 }
 
 /**
- * Converts a traversal expression to a path whose first attribute is the root name. Returns undefined if the expression
- * is not a traversal or an index is not a literal.
+ * Converts a reference such as `network[0].name` to an attribute path. Returns undefined for other expressions, or if
+ * an index is not a literal.
  */
 export function literalPath(expression: Expression): Path | undefined {
   const traversal = toTraversal(expression);
@@ -65,8 +65,8 @@ function literalStep(step: TraversalStep): PathStep | undefined {
 }
 
 /**
- * Converts the path step after a resource or module name to an instance key. Returns undefined if the step cannot be a
- * key for that kind of repetition.
+ * Converts the index in a reference such as `a.b[0]` or `a.b["x"]` to an instance key. Returns undefined if it is not a
+ * valid key for the block's `count` or `for_each`.
  */
 export function instanceKeyFromStep(shape: "count" | "each", step: PathStep | undefined): InstanceKey {
   if (step === undefined) return undefined;

@@ -44,7 +44,7 @@ export function createUnknownNameResolver(
   };
 }
 
-/** The root names that the language defines without any declaration. */
+/** The reference prefixes that need no declaration, such as `each` in `each.key`. */
 const builtinRoots: ReadonlySet<string> = new Set(["each", "count", "self", "path", "terraform", "tofu"]);
 
 /**
@@ -70,8 +70,8 @@ function createLostNameCheck(
 const alwaysUnknownRoots: ReadonlySet<string> = new Set(["data", "ephemeral"]);
 
 /**
- * Returns the address of an unsupported `resource` or `module` block. These need individual addresses because other
- * blocks of the same type may be supported.
+ * Returns the full address of an unsupported `resource` or `module` block. The type alone would be ambiguous, because
+ * other blocks of that type may be supported.
  */
 function blockAddress({ type, labels }: Block): string | undefined {
   const names = labels.map(({ value }) => value).join(".");

@@ -99,7 +99,8 @@ export function createBodyDecoder(
     else readers.push([name, decoder === undefined ? () => absent : decoder.decode]);
   }
   const inner = [...blocks.values(), ...[...repeated.values()].flat()];
-  // Thousands of objects can share one type, unless a dynamic attribute makes the type depend on the values.
+  // Share one type object across all instances to save memory. This is impossible if the schema has a dynamically typed
+  // attribute.
   const type = hasDynamicType(schema) ? undefined : schemaType(schema);
   return {
     problems: [...problems, ...inner.flatMap((decoder) => decoder.problems)],

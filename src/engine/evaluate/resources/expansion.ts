@@ -33,8 +33,8 @@ export type Expansion =
       /** The value of `each.value` for each instance key, sorted by key. */
       readonly entries: ReadonlyMap<string, Value>;
       /**
-       * Set for steps and handlers. The entries are either hosts keyed by name, or `{ host, key, value }` objects if
-       * the step has its own `for_each`.
+       * Describes the entries of a step or handler. `hosts` means one entry per host. `pairs` means one
+       * `{ host, key, value }` entry for each combination of host and `for_each` element.
        */
       readonly of?: "hosts" | "pairs";
     };
@@ -60,8 +60,8 @@ export function expandResource(
 }
 
 /**
- * Returns the host of a step or handler instance, and its key in the step's own `for_each`. Returns undefined for
- * instances of other resources.
+ * Returns the host name and the user's `for_each` key for an instance of a step or handler. Returns undefined for other
+ * resources.
  */
 export function getHostKey(expansion: Expansion, key: InstanceKey): HostKey | undefined {
   if (expansion.kind !== "each" || expansion.of === undefined || typeof key !== "string") return undefined;

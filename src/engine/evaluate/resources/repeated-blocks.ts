@@ -111,8 +111,8 @@ function createDynamicPart(
 }
 
 /**
- * Builds a `for` expression that has the same references as a `dynamic` block, so that the iterator is not mistaken for
- * an external reference.
+ * Converts a `dynamic` block to a `for` expression for dependency analysis, so that its iterator is treated as a local
+ * variable instead of a reference.
  */
 const toForExpression = (collection: Expression, name: string, contents: readonly Expression[]): For => {
   const { file, start, end } = collection;

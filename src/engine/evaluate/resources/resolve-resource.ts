@@ -29,7 +29,7 @@ export function resolveResource(
   return { value, consumed: 2 };
 }
 
-/** Resolves `data.TYPE.NAME`, which works like a resource reference with one extra leading step. */
+/** Resolves `data.TYPE.NAME`. Apart from the `data` prefix, this is the same as resolving a resource reference. */
 export function resolveData(
   resources: ResourceValues,
   type: string,

@@ -9,11 +9,11 @@ import type { Lifecycle } from "./lifecycle.ts";
 
 /** The addresses of the resources that one resource refers to, grouped by purpose. */
 export interface ResourceReferences {
-  /** All resources that the expressions refer to, directly or through named values. */
+  /** All resources that the expressions refer to, directly or through locals, variables and outputs. */
   readonly references: readonly string[];
   /** The referenced resources whose values are needed, as opposed to those that only affect ordering. */
   readonly uses: readonly string[];
-  /** The steps whose revisions trigger this handler. The list is empty for other resources. */
+  /** The steps that notify this handler. The list is empty if the resource is not a handler. */
   readonly notifiers: readonly string[];
 }
 
@@ -38,8 +38,8 @@ export function findResourceReferences(
       items: body.items.filter((item) => classifyHandlerItem(item) === which),
     });
   const notifiers = index.valuesOf(module, part("triggers"));
-  // Inside a module, `when` also includes the condition of the module call. The resources in that condition are
-  // ordinary dependencies and do not notify the handler.
+  // Inside a module, a handler's `when` also includes the `when` of the module call. Resources referenced there are
+  // ordinary dependencies and must not count as notifying the handler.
   const callDependencies = index
     .valuesOf(module, part("when"))
     .filter((address) => !notifiers.includes(address));

@@ -10,7 +10,7 @@ export interface ResourceAccess {
   /** Whether the expression read all instances or only the instance identified by `key`. */
   readonly of: "all" | "one";
   readonly key: InstanceKey;
-  /** Restricts an access to `all` instances to the instances on this host. */
+  /** If `of` is `all`, narrows the read to the instances on this host. */
   readonly host?: string;
 }
 

@@ -49,8 +49,8 @@ function findDynamicCollection(body: Body, type: string): Expression | undefined
 }
 
 /**
- * Finds the subexpression at a path, including inside a `try()` call. The successful argument of `try()` is not known
- * here, so an argument is used only if no other argument contains the path.
+ * Finds the subexpression at an attribute path, for error locations. Inside `try(a, b)`, the argument that succeeded is
+ * not known, so the search descends only if exactly one argument contains the path.
  */
 function findInCollection(list: Expression, path: Path): Expression {
   if (list.kind !== "call" || list.name !== "try") return findSubexpression(list, path);

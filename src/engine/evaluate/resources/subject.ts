@@ -1,4 +1,4 @@
-/** @module Determines the circuit, member and host that a resource instance belongs to. */
+/** @module Determines the circuit, the step or handler, and the host that a resource instance belongs to. */
 
 import { type Resource, splitResourceName } from "../../../compiler/index.ts";
 import {
@@ -19,7 +19,7 @@ import type { EventSubject } from "../../event.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { type Expansion, getHostKey } from "./expansion.ts";
 
-/** Identifies a resource instance by its address, circuit, member and host. */
+/** Identifies a resource instance by its address, circuit, step or handler name, and host. */
 export interface InstanceSubject extends EventSubject {
   readonly role: "step" | "handler" | undefined;
   /** The instance's key in the step's own `for_each`. It is absent if the step has no `for_each`. */
@@ -27,12 +27,11 @@ export interface InstanceSubject extends EventSubject {
 }
 
 /**
- * Returns the circuit, member and host of a resource instance.
+ * Returns the circuit, step or handler name, and host of a resource instance.
  *
  * @param resource the configured resource, or undefined if it exists only in the state
  * @param address the address of the resource, without an instance key
- * @param expansion the configured instances, if they are known. For any other instance, the host is parsed from the
- *   key.
+ * @param expansion the evaluated `for_each`, if known. Without it, the host name is parsed from the instance key.
  */
 export function getInstanceSubject(
   resource: Resource | undefined,
@@ -52,7 +51,7 @@ export function getInstanceSubject(
   };
 }
 
-/** Derives the circuit, member and host from an instance address alone. */
+/** Parses the circuit, step name and host from an address such as `conn3x_file.web__config["web1"]`. */
 export function subjectFromAddress(address: string): StepIdentity {
   const parsed = parseAddress(address);
   if (parsed === undefined) return { address };
@@ -68,7 +67,7 @@ type ModuleOrAddress = ModuleInstance | string;
 const moduleAddress = (module: ModuleOrAddress): string =>
   typeof module === "string" ? module : module.address;
 
-/** Returns a copy of the resource whose address, circuit name and member name are qualified with the module path. */
+/** Returns a copy of the resource with the module path added to its address, circuit name and step name. */
 export function qualifyResource(resource: Resource, module: ModuleOrAddress): Resource {
   if (moduleAddress(module) === "") return resource;
   const { address, origin } = resource;
@@ -85,8 +84,8 @@ interface MemberName {
 }
 
 /**
- * Qualifies a member name. A member of a circuit module belongs to the outermost calling circuit, under a name such as
- * `nginx/site` or `site["blog"]/root`.
+ * Returns the full name of a step or handler. Inside a module, the name is prefixed with the module calls, as in
+ * `nginx/site` or `site["blog"]/root`, and the circuit is the outermost caller.
  */
 function qualifyMember({ circuit, member }: MemberName, module: ModuleOrAddress): MemberName {
   const call = typeof module === "string" ? callFromAddress(module) : configuredCall(module);
@@ -131,8 +130,8 @@ const configuredOrigin = ({ origin }: Resource): Origin | undefined =>
   origin && { circuit: origin.circuit, member: origin.member, role: origin.role };
 
 /**
- * Derives the circuit, member and role from a resource address. Compiled resources are named `CIRCUIT__MEMBER`, and
- * only handler types end with `_action`.
+ * Parses the circuit and the step or handler name from a resource address such as `conn3x_file.web__config`. A resource
+ * type that ends in `_action` is a handler.
  */
 function originFromAddress(address: string): Origin | undefined {
   const { module, type, name } = splitResourceAddress(address);
@@ -140,6 +139,6 @@ function originFromAddress(address: string): Origin | undefined {
   return names && { ...qualifyMember(names, module), role: type.endsWith("_action") ? "handler" : "step" };
 }
 
-/** Parses the host and own key from an instance key alone, regardless of how the member is currently configured. */
+/** Splits an instance key into the host name and the step's `for_each` key, without consulting the configuration. */
 const parseHostKey = (key: InstanceKey): HostKey | undefined =>
   typeof key === "string" ? splitHostKey(key) : undefined;

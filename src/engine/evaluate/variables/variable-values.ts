@@ -50,8 +50,8 @@ export function resolveVariable(
 }
 
 /**
- * Evaluates a single entry of a map variable. Returns undefined if the whole value must be evaluated, because types,
- * validation rules and marks apply to the entire value.
+ * Evaluates a single entry of a map variable, as an optimization. Returns undefined if the variable's type, validation
+ * rules or sensitivity require evaluating the whole map.
  */
 function evaluateVariableEntry(
   { scope }: ValueResolver,
@@ -67,8 +67,7 @@ function evaluateVariableEntry(
 }
 
 /**
- * Evaluates the `when` condition of a module call, which is a single expression over all hosts, and adds the failing
- * hosts to its errors.
+ * Evaluates the `when` condition of a module call for all hosts at once. Any error lists the hosts on which it occurs.
  */
 const evaluateWithHostErrors: typeof evaluateInModule = (resolver, expression, module, self, accesses) => {
   const found: Diagnostic[] = [];

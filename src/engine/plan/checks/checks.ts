@@ -33,7 +33,7 @@ export const evaluateCheckBlocks = (
         ...toCheckResult("check", address, found),
         // Evaluation errors in a check are also downgraded to warnings.
         diagnostics: found.map(({ diagnostic }) => ({
-          // The source range identifies a check in the root module, but a child module can have several instances.
+          // Add the address only for checks in child modules, where several module instances share one source range.
           ...(module.address === "" ? {} : { address }),
           ...diagnostic,
           severity: "warning",

@@ -14,24 +14,28 @@ import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
 import { instanceLocation } from "../instance-reporter.ts";
 
 /**
- * An object that stays on its host, with the addresses of the instance that releases it and the instance that still
- * manages it.
+ * An object, such as a file, that is not deleted because a second instance also manages it. It includes the addresses
+ * of both instances.
  */
 export interface RetainedObject {
   readonly address: string;
   readonly retainedBy: string;
   readonly keeps?: KeepReason;
-  /** The planned action of the instance that releases the object. It is `update` if its `when` becomes false. */
+  /**
+   * The planned action of the instance that stops managing the object. It is `update` if that instance's `when` becomes
+   * false.
+   */
   readonly action?: Action;
 }
 
 /**
- * Returns a warning for each retained object. Objects of a host, step or module that appears to have been renamed share
- * one warning.
+ * Returns warnings for objects that are not deleted because another instance manages them. If the cause looks like a
+ * renamed host, step or module, one warning covers all affected objects.
  */
 export function retainedObjectWarnings(retained: readonly RetainedObject[]): readonly Diagnostic[] {
   const directories = retained.filter(({ keeps }) => keeps === "managed_contents");
-  // Alternative steps with opposite conditions are intended, so `when` causes no warning.
+  // Do not warn when a `when` condition becomes false. Two steps with opposite conditions may deliberately manage the
+  // same object.
   const same = retained.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
   return [...sameObjectWarnings(same), ...directories.map(retainedDirectoryWarning)];
 }
@@ -120,7 +124,7 @@ function detectRename({ address, retainedBy }: RetainedObject): Rename | undefin
 interface NamedPart extends Pick<Rename, "noun" | "circuit"> {
   /** The name of the host, step or module, or undefined if it is not part of a circuit. */
   readonly name: string | undefined;
-  /** The remaining details of this address part, which a rename must not change. */
+  /** The rest of this address segment. It must be identical in both addresses for the change to count as a rename. */
   readonly rest: string;
 }
 

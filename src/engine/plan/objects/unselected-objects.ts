@@ -1,6 +1,6 @@
 /**
- * @module Finds the objects of steps that a partial run does not select. An unselected step still declares its object,
- * so deleting another step that manages the same object must not destroy its data.
+ * @module Finds the objects managed by steps that a targeted run excludes. If a targeted step that manages the same
+ * object is deleted, the object and its data must be preserved.
  */
 import { configuredWithId, type ManagedObject, removalDeletesData } from "../../../core/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
@@ -9,7 +9,10 @@ import { evaluateInstanceConfig } from "../plan-instance.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { PlanningState } from "../planning-state.ts";
 
-/** Registers the unselected stored instances with the provider, so that no selected step deletes their keys. */
+/**
+ * Informs the provider of the instances that a targeted run excludes, so that the targeted steps do not delete keys
+ * which those instances manage.
+ */
 export function recordUnselected({ selection, refreshed, provider }: PlanningState): void {
   if (!selection.isPartial) return;
   for (const [resource, instances] of refreshed) {
@@ -21,8 +24,9 @@ export function recordUnselected({ selection, refreshed, provider }: PlanningSta
 }
 
 /**
- * Returns the configured objects of unselected instances, or their stored objects in a destroy run. Only resource types
- * for which the plan would delete data are included. No host is read.
+ * Returns the objects managed by instances that a targeted run excludes, to protect them from deletion. Only resource
+ * types whose data the plan would delete are considered. The values come from the configuration, or from the state in a
+ * destroy run.
  *
  * @param ending the instances whose stored objects the plan removes
  */
@@ -45,7 +49,7 @@ export function findUnselectedObjects(
   return [...unapplied.all(), ...stored].flatMap((instance) => {
     const { type } = instance.loaded;
     if (!types.has(type.name)) return [];
-    // The errors of an instance are reported by the run that selects it.
+    // Ignore evaluation errors, because this instance is not targeted by the current run.
     const configured = evaluateInstanceConfig(instance, scopes, [], (diagnostics) => !hasErrors(diagnostics));
     const object = configured && configuredWithId(type.name, configured.config);
     const { address, host } = instance.subject;

@@ -1,6 +1,6 @@
 /**
- * @module Determines which changes on a host count as drift: those that a plan would revert, including those that
- * `drift { mode = "warn" }` only reports. It uses the planner's own logic, so drift reports and plans cannot disagree.
+ * @module Determines which changes on a host count as drift. A change counts if an apply would revert it, or would do
+ * so without `drift { mode = "warn" }`. The planner's logic is reused, so drift reports always agree with plans.
  */
 import { findRevertedSettings } from "../../../core/index.ts";
 import { getRootName } from "../../../revision/object-comparison.ts";

@@ -35,7 +35,8 @@ export function configuredInstances(
   const scopes = createScopeFactory({ ...loaded.evalContext, fixed: new Map() }, values, () => undefined);
   const instances = new Map<string, ConfiguredInstance>();
   for (const [name, resource] of loaded.resources) {
-    // The placeholder for a module with unknown instances has an address that cannot occur in a state.
+    // Skip modules whose `count` or `for_each` is unknown. Their placeholder addresses never match anything in the
+    // state.
     if (listCallers(resource.module).some(({ self }) => self === unknownBindings)) continue;
     const { expansion } = expandResource(resource.resource, scopes.scope({}, undefined, resource.module));
     if (expansion === undefined) continue;

@@ -79,8 +79,8 @@ function removalReason({ loaded, planned }: PlanningState, { resource, subject }
 }
 
 /**
- * Turns a deletion into a removal from the state only, if a `removed` block requests that, or if the removed host is
- * unreachable and the circuit sets `on_host_gone = "forget"`.
+ * Makes a deletion remove the instance from the state without touching the host. This happens in two cases: a `removed`
+ * block requests it, or the host is gone and the circuit sets `on_host_gone = "forget"`.
  */
 function forgetIfRequested(
   planning: PlanningState,
@@ -154,9 +154,9 @@ const forgottenHostWarning = (subject: InstanceSubject): Diagnostic =>
   );
 
 /**
- * Returns an error for each circuit in the root module that has no `hosts` but has instances to delete. A circuit
- * without `hosts` is a valid circuit module, so deleting that line by mistake would otherwise destroy all of its
- * objects.
+ * Returns an error for each root circuit that has instances in the state but no `hosts` argument. Omitting `hosts` is
+ * valid syntax for a reusable circuit, so deleting that line by mistake would otherwise destroy everything that the
+ * circuit manages.
  */
 export const checkMissingHosts = (
   { circuits }: Pick<Configuration, "circuits">,

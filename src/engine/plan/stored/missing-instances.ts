@@ -1,7 +1,7 @@
 /**
- * @module Finds the objects that are configured but not in the state. As in OpenTofu, a refresh removes a vanished
- * object from the state, after which it is indistinguishable from an object that was never applied. The `drift` command
- * reports both cases, as a plan does. Otherwise a single refresh would permanently hide a deleted file from it.
+ * @module Finds instances that are configured but not in the state, so that the `drift` command can report them. A
+ * refresh drops deleted objects from the state, so without this a deleted file would no longer show up as drift after
+ * one refresh.
  */
 import { getFields } from "../../../revision/proposed-object.ts";
 import { isSkippedByCondition } from "../../../revision/skip.ts";
@@ -18,7 +18,8 @@ import { type ConfiguredInstance, configuredInstances } from "./configured-insta
 export type IsMissing = (resource: string, subject: InstanceSubject) => boolean;
 
 /**
- * Adds an entry with the reason `create` and no action for each missing instance, in step order. No host is contacted.
+ * Adds an informational entry to the plan for each instance that is configured but not in the state. No host is
+ * contacted.
  *
  * @param plan a refresh-only plan
  */

@@ -34,7 +34,7 @@ export function hostAddressChangedWarning({
   if (movedFrom === undefined || subject.role === "handler") return undefined;
   const { host } = subject;
   const now = getEndpoint(login) ?? "";
-  // The old value of a sensitive address is not registered if the instance was not refreshed.
+  // If the new address is sensitive, hide the old one too. It may not have been registered for redaction.
   const before = findRegisteredSecrets([now]).length > 0 ? "another address" : formatEndpoint(movedFrom);
   return warningDiagnostic(
     "host-address-changed",

@@ -75,8 +75,8 @@ export function applyMovedBlocks(
 }
 
 /**
- * Applies only the selected moves, plus any moves that are needed to free their target addresses. All other instances
- * keep their stored address.
+ * Applies the `moved` blocks of the targeted instances, plus any moves needed to vacate their destination addresses.
+ * All other instances keep their addresses.
  */
 export function applySelectedMoves(
   state: State,
@@ -139,7 +139,8 @@ function adjustKeyForCount(
 }
 
 /**
- * Returns the variants of an address in which one module is switched between the forms `module.a` and `module.a[0]`.
+ * Returns the alternative addresses that result from adding or removing `count` on one module, such as `module.a[0]`
+ * for `module.a`.
  */
 function countAddressVariants(address: string): readonly string[] {
   if (!address.startsWith("module.")) return [];
@@ -247,8 +248,8 @@ function newAddress(
 }
 
 /**
- * Renames the host in an instance key, or returns undefined if the instance is on another host. This is needed for
- * steps and modules with their own `for_each`, whose old keys are recorded only in the state.
+ * Renames the host in an instance key that combines a host name with a `for_each` key. Returns undefined if the
+ * instance is on another host.
  */
 function renameHostInKey(
   address: InstanceAddress,

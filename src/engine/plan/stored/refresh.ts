@@ -51,17 +51,20 @@ export interface RefreshedInstance {
   /** The endpoint at which the object was created, if the host's configured address has changed since then. */
   readonly movedFrom: Endpoint | undefined;
   /**
-   * Whether the stored object is used in place of a fresh read, because the read was skipped or the host did not
-   * respond. A handler has nothing to read and does not count as unread.
+   * Whether the values come from the state because the refresh was skipped or the host did not respond. It is false for
+   * handlers, which have nothing to refresh.
    */
   readonly unread: boolean;
   /** True if a read was attempted but the host was unreachable. */
   readonly unreached?: true;
   /** The import ID, if this run imports the instance. */
   readonly importing?: string | undefined;
-  /** The names that the host uses for the object, if they differ from the stored name. */
+  /**
+   * The object's canonical names on the host, if they differ from the stored name. For example, `/var/run/x` resolves
+   * to `/run/x`.
+   */
   readonly realNames?: RealNames;
-  /** The kind-specific description of the drift that the read found. */
+  /** Detailed descriptions of the drift that the refresh found, keyed by attribute. */
   readonly differences?: Differences;
   /** True if the object is gone because a different machine now has the host's address. */
   readonly rebuilt?: true;
@@ -89,7 +92,10 @@ export interface RefreshOptions {
   readonly events: EventSink;
   /** The host concurrency limiter. Refreshes that share it send their queries for a host together. */
   readonly window?: HostLimiter;
-  /** The login interner. Sharing it with the planner lets refreshed and planned objects use the same login values. */
+  /**
+   * Deduplicates equal `ssh` blocks to save memory. Pass the planner's interner so that both phases share the same
+   * copies.
+   */
   readonly share?: ValueInterner;
 }
 
@@ -213,7 +219,8 @@ async function readInstance(
   });
   const reported = withoutSecrets(response.diagnostics, before, unread.marks);
   events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
-  // If the host's address has changed, a different machine is expected, and a separate warning covers that case.
+  // Suppress the "host was rebuilt" warning if the user changed the host's address, because that change has its own
+  // warning.
   if (response.rebuilt !== true || unread.movedFrom === undefined)
     problems.reportAll(reported.map((diagnostic) => attributeToHost(diagnostic, subject)));
   if (hasErrors(response.diagnostics)) return undefined;
@@ -223,7 +230,8 @@ async function readInstance(
   }
   const same = valuesEqual(response.state, before);
   const samePrivate = sameBytes(response.private, unread.private);
-  // The stored object is at the host's old address. It stays in the state until it has been created at the new address.
+  // The host's address changed, and the object does not exist at the new one. Keep the old entry in the state until the
+  // object has been created there.
   if (isNull(response.state) && unread.movedFrom !== undefined) {
     return { ...unread, object: response.state, unread: false };
   }

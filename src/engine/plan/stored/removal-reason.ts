@@ -7,8 +7,8 @@ import type { LoadedConfiguration } from "../../evaluate/load.ts";
 import type { InstanceSubject } from "../../evaluate/resources/subject.ts";
 
 /**
- * Distinguishes a host that left the circuit from a key that left a `for_each`. The remaining instances alone cannot
- * show the difference, because an emptied `for_each` also leaves the resource without instances on the host.
+ * Determines whether an instance is deleted because its host was removed from the circuit or because its `for_each` key
+ * was removed. The inventory is needed for this, because an empty `for_each` also leaves a host without instances.
  *
  * @param hasOthersOnHost whether another instance of the resource remains on the same host
  */

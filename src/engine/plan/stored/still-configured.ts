@@ -38,8 +38,8 @@ export function checkStillConfigured({ loaded, planned }: PlanningState): readon
 }
 
 /**
- * Checks whether a block moves an address away and no other block moves an object to it. Unlike OpenTofu and Terraform,
- * this allows another moved object to reuse the address.
+ * Checks whether a `moved` block vacates an address. An address that another `moved` block reuses is not vacated, and
+ * may stay in the configuration. OpenTofu and Terraform reject that case.
  */
 const isMovedAway = (
   block: DeclaredMove,
