@@ -8,7 +8,7 @@ import { type ActiveAnalyzer, type AnalysisSession, startSession, toFailureDiagn
 import { defaultTimeout } from "./settings.ts";
 import { waitWithTimeout } from "./timeouts.ts";
 
-/** The loaded analyzers of one run. */
+/** The analyzers (policy checks) that were loaded for one plan or apply. */
 export interface Analyzers {
   /** The diagnostics for analyzers that failed to load. */
   readonly problems: readonly Diagnostic[];
@@ -71,8 +71,8 @@ function createAnalysisMethods(
   source: PlanSource,
 ): Pick<Analyzers, "onPlanned" | "analyze"> {
   let started: { readonly input: AnalyzerInput; readonly sessions: readonly AnalysisSession[] } | undefined;
-  // Sessions start only once a plan exists, because analyzer settings use the plan's variables, and a saved plan stores
-  // its own.
+  // Analyzer settings can refer to input variables, so the sessions cannot start until the plan provides the variable
+  // values. A saved plan carries the values that it was created with.
   const start = (first: PlanPart) => {
     const input = new AnalyzerInput(source, first);
     return { input, sessions: opened.map((one) => startSession(one, input)) };

@@ -1,6 +1,6 @@
 /**
- * @module Keeps a configuration from weakening an analyzer that the command line names. The configuration may come from a pull
- * request, so it can only make such an analyzer stricter.
+ * @module Enforces the analyzers that are selected with `-analyzer`. The configuration may come from an untrusted pull
+ * request, so it may make their rules stricter but never weaker.
  */
 import { type Diagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { RuleDescription } from "./analyzer.ts";
@@ -32,8 +32,8 @@ export function removeWeakeningSettings(
 }
 
 /**
- * Wraps an analyzer so that each request runs both with and without the analyzer-specific settings. Conn3x cannot
- * determine whether a setting tightens or relaxes a rule, so the violations from both runs are reported.
+ * Wraps an analyzer so that its rules run twice: once with the configured settings and once with the defaults.
+ * Violations from both runs are reported, so the configuration cannot use a setting to relax a rule.
  */
 export const withDefaultSettingsRun = (analyzer: LoadedAnalyzer): LoadedAnalyzer => ({
   rules: analyzer.rules,
@@ -45,8 +45,8 @@ export const withDefaultSettingsRun = (analyzer: LoadedAnalyzer): LoadedAnalyzer
 });
 
 /**
- * Returns a warning that the configuration's overrides were ignored, if an enforced analyzer that has overrides
- * reported a problem.
+ * Returns a warning that the configuration cannot override an analyzer that `-analyzer` enforces. The warning appears
+ * only if the configuration contains such overrides and the analyzer reported a problem.
  */
 export function warnAboutIgnoredOverrides(
   { name, block }: SelectedAnalyzer,

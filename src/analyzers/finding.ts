@@ -21,11 +21,11 @@ export interface Finding {
   readonly instances: readonly { readonly address: string; readonly host: string | null }[];
   readonly path: readonly (string | number)[];
   readonly range: SourceRange | undefined;
-  /** The source ranges of the `module` blocks that lead to the finding's location, innermost first. */
+  /** The source ranges of the chain of `module` calls that contains the finding, innermost first. */
   readonly calls: readonly SourceRange[];
   /** Whether the source lines of the finding contain no secrets and can therefore be displayed. */
   readonly isQuotable?: boolean;
-  /** The reason that the configuration gives for allowing the finding, or undefined if the finding is not allowed. */
+  /** The justification from `allow_findings` or `exceptions` if the finding is waived, and otherwise undefined. */
   readonly allowed: string | undefined;
 }
 
@@ -46,7 +46,7 @@ export const createFailedAnalysis = (problems: readonly Diagnostic[]): Analysis 
   problems,
 });
 
-/** Returns the findings that the configuration does not allow. */
+/** Returns the findings that have not been waived through `allow_findings` or `exceptions`. */
 export const getUnallowedFindings = ({ findings }: Analysis): readonly Finding[] =>
   findings.filter(({ allowed }) => allowed === undefined);
 

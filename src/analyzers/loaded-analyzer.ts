@@ -15,8 +15,8 @@ export interface LoadedAnalyzer {
 
 export interface LoadedRule extends RuleDescription {
   /**
-   * Whether the rule reads the full plan. If no rule does, the snapshot contains only `resource_changes` and `conn3x`,
-   * which is about a third of the size.
+   * Whether the rule needs the full `show -json` document. If no rule needs it, analyzers receive only
+   * `resource_changes` and `conn3x`, which is about a third of the size.
    */
   readonly readsDocument?: boolean;
 }
@@ -45,10 +45,10 @@ export class AnalyzerError extends Error {
   override readonly name = "AnalyzerError";
 }
 
-/** One call of a rule's function. */
+/** A single invocation of an analyzer rule's `analyze` or `analyzeResource` function. */
 interface RuleCall<Result> {
   run(): Result | undefined;
-  /** Adds the rule ID to a violation, and the address of the checked instance if the violation has no address. */
+  /** Adds the rule ID to a violation. A missing address defaults to that of the resource being checked. */
   complete(violation: Violation): RuleViolation;
   /** Creates an error that identifies the rule and the instance. */
   failure(reason: string): AnalyzerError;
@@ -59,7 +59,7 @@ export interface RuleReturning<Result> extends RuleDescription {
   analyzeResource?(resource: ResourceChange, settings: JsonObject): Result;
 }
 
-/** Yields the rule function calls that are needed to handle a request in this process. */
+/** Yields the `analyzeResource` and `analyze` invocations that an analysis request requires. */
 export function* listRuleCalls<Result>(
   rules: readonly RuleReturning<Result>[],
   { resources, snapshot, settings, rules: enabledRules }: AnalysisRequest,

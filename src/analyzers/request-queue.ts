@@ -1,6 +1,6 @@
 /**
- * @module Queues the requests to one analyzer. Instances are sent while planning is in progress, and the rest is sent
- * when the plan is complete.
+ * @module Queues the requests to one analyzer. Resources are streamed to the analyzer as they are planned, and a final
+ * request contains the complete plan.
  */
 import type { ResourceChange, Snapshot } from "./analyzer.ts";
 import type { AnalysisRequest, RuleViolation } from "./loaded-analyzer.ts";
@@ -9,8 +9,7 @@ export interface RequestQueue {
   /** Queues instances for analysis and returns immediately. If the analysis fails, {@link finish} throws the error. */
   add(instances: readonly ResourceChange[]): void;
   /**
-   * Analyzes the complete plan. Earlier results are reused only for instance objects that are still in the snapshot,
-   * and all other instances are analyzed now.
+   * Analyzes the complete plan. Resources that were queued earlier and have not changed since are not analyzed again.
    *
    * @returns the violations in snapshot order, regardless of the order in which hosts were planned
    * @throws AnalyzerError if any request failed
@@ -51,7 +50,8 @@ export function createRequestQueue(sendRequest: SendRequest): RequestQueue {
 }
 
 /**
- * Checks whether an instance needs analysis. An instance that `when` disables is skipped unless the plan changes it.
+ * Checks whether a resource instance needs analysis. Instances with `when = false` are skipped unless the plan changes
+ * them.
  */
 const isPlanned = ({ conn3x: { active, effect } }: ResourceChange): boolean =>
   active || !["left_out", "none"].includes(effect);

@@ -72,7 +72,7 @@ const isHarmlessValue = (text: string): boolean =>
   /^(?:files|compat|cache|ldap|systemd|winbind)$/i.test(text) ||
   /^(?:[$%{<`(/~@!=\\\s-]|\.\.?\/|\w+:\/|(?:env|file|vault):|process\.env\.|[\w.]+[([])|…|\$[{(]/.test(text);
 
-/** A cache of search results, which is effective because most strings are identical across hosts. */
+/** Memoizes the secret search for each string, because most strings are identical across hosts. */
 const searchCache = new Map<string, readonly Omit<FoundSecret, "path">[]>();
 const maxCacheEntries = 2000;
 
@@ -101,7 +101,8 @@ export function findSecrets(
   name = path.at(-1),
 ): readonly FoundSecret[] {
   if (Array.isArray(json)) return json.flatMap((item, index) => findSecrets(item, [...path, index]));
-  // Kinds such as `ini` and `json_value` store the name of `value` in a separate `key` setting.
+  // Steps such as `ini` have separate `key` and `value` settings. Use `key` as the name of the value, so that
+  // `key = "password"` identifies `value` as a secret.
   if (isJsonObject(json))
     return Object.entries(json).flatMap(([key, inner]) =>
       inner === null ? [] : findSecrets(inner, [...path, key], key === "value" ? String(json.key) : key),

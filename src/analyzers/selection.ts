@@ -17,8 +17,8 @@ export interface SelectedAnalyzer {
   readonly source: string | undefined;
   readonly block: AnalyzerBlock | undefined;
   /**
-   * Whether the user named the file directly. A file that only the configuration names may come from an untrusted
-   * checkout.
+   * Whether the user passed the analyzer's file on the command line. Files that are named only in the configuration are
+   * not trusted, because the configuration may come from an untrusted checkout.
    */
   readonly isTrusted: boolean;
   /** Whether the configuration is prevented from weakening the analyzer's rules. */
@@ -35,7 +35,10 @@ export interface AnalyzerSelection {
   readonly defaults?: readonly string[];
 }
 
-/** Returns the analyzers for a run. Analyzers that have a block come first, followed by the others in the selection. */
+/**
+ * Returns the analyzers to run: first those with an `analyzer` block in the configuration, then the default analyzers
+ * and those named on the command line.
+ */
 export function chooseAnalyzers(
   blocks: readonly AnalyzerBlock[],
   { names, allowsOverrides = false, defaults = [] }: AnalyzerSelection,
@@ -49,7 +52,8 @@ export function chooseAnalyzers(
   }));
   const select = (text: string, isEnforced: boolean): void => {
     const isFile = /[./]/.test(text);
-    // A block with a source must not replace an enforced executable analyzer of the same name.
+    // If `-analyzer=NAME` is enforced, ignore an `analyzer` block that has the same name and a `source`. Otherwise, the
+    // configuration could substitute its own file for the real analyzer.
     const index = chosen.findIndex(({ name, source }) =>
       isFile
         ? source !== undefined && resolve(source) === resolve(text)
@@ -59,8 +63,8 @@ export function chooseAnalyzers(
     const known = chosen[index] ?? { name, source: undefined, block: undefined, isTrusted: false };
     chosen[index === -1 ? chosen.length : index] = {
       ...known,
-      // Use the caller's path. `resolve` ignores symlinks, so the block's path (`link/../policy.yaml`) may lead to a
-      // different file.
+      // Prefer the path from the command line to prevent a symlink attack. The configured path (`link/../policy.yaml`)
+      // can look identical after `resolve` but lead to a different file.
       source: isFile ? text : known.source,
       isTrusted: known.isTrusted || isFile,
       isEnforced,

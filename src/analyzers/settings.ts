@@ -12,11 +12,11 @@ export interface AnalyzerSettings {
   /** The severity overrides, keyed by rule ID. */
   readonly severity: Readonly<Record<string, RuleDescription["severity"]>>;
   /**
-   * The reasons for allowing findings, keyed by rule ID and then by module, resource or instance address. Exceptions
-   * cover resources that have no step on which to set `allow_findings`.
+   * The waived findings, as a map from rule ID to address to justification. The address can name a module, resource or
+   * instance. This is the equivalent of `allow_findings` for resources that are not declared as steps.
    */
   readonly exceptions: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** The maximum severity of a violation that could not be evaluated because of an unknown value. */
+  /** The highest severity to report when a rule cannot be evaluated because a value is unknown until apply. */
   readonly undecided: NonNullable<RuleDescription["severity"]>;
   /** The timeout for each request, in seconds. */
   readonly timeout: number;

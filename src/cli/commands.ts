@@ -125,7 +125,7 @@ const configurationCommands: readonly Command[] = [
   }),
 ];
 
-/** The commands that inspect or modify the state, and `graph`. */
+/** The commands that inspect or modify the state. The `graph` command is also listed here. */
 const stateAccessCommands: readonly Command[] = [
   command({
     name: "show",

@@ -1,5 +1,6 @@
 /**
- * @module Applies the file boundary and the `-untrusted` restrictions to a command before the configuration is read.
+ * @module Restricts the local files that a command may access, and enforces `-untrusted`. The restrictions take effect
+ * before the configuration is read.
  */
 import { dirname, join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -38,8 +39,8 @@ const untrustedCommands = [
 type NamedPath = readonly [path: string | undefined, access: Access, extent: "file" | "directory"];
 
 /**
- * Checks that `-chdir` does not follow a committed symbolic link out of its checkout, which would move the file
- * boundary.
+ * Checks that `-chdir` does not follow a symbolic link out of the checkout. A malicious repository could use such a
+ * link to gain access to another directory.
  * @returns an error if the path is unsafe or cannot be resolved
  */
 export function checkDirectoryChange(
@@ -67,10 +68,9 @@ export function checkDirectoryChange(
 }
 
 /**
- * Restricts file writes for `lint` and for commands that cannot start programs. With `-untrusted`, reads are also
- * restricted.
- * Other commands can run programs from the checkout, so a boundary would not protect them. Call this function after
- * `limitPrograms`.
+ * Restricts the local files that a command may write. With `-untrusted`, reads are also restricted.
+ * This applies to `lint` and to commands that cannot start programs. Restricting other commands would be pointless,
+ * because a program from the checkout could bypass the restriction. Call this function after `limitPrograms`.
  * @returns an error if the command, an option or a path is not allowed
  */
 export function confineCommand(
@@ -81,13 +81,15 @@ export function confineCommand(
   const isUntrusted = options.flag("untrusted");
   const refusal = isUntrusted ? checkUntrustedCommand(name, options) : undefined;
   if (refusal !== undefined || (mayStartPrograms() && name !== "lint")) return refusal;
-  // Compiled files belong beside their circuits, and modules are commonly siblings of the configuration directory.
+  // `compile` may write anywhere in the checkout, because it also generates files in module directories such as
+  // `../modules/web`.
   confineFiles({ isUntrusted, writesInCheckout: name === "compile" && !isUntrusted });
   for (const [path, access, extent] of listNamedPaths(name, options, args)) {
     try {
       if (path) grantAccess(path, access, extent);
     } catch (error) {
-      // The command reports other errors when it uses the path.
+      // Report only unsafe paths here. Other errors, such as a missing file, are reported when the command opens the
+      // path.
       if (isBoundaryError(error))
         return errorDiagnostic("untrusted-path", "Unsafe path", `${path}: ${systemErrorSentence(error)}`);
     }

@@ -16,7 +16,7 @@ import { type ConfigurationWithVariables, readConfiguration } from "./configurat
 import { withSessions } from "./sessions.ts";
 import type { Terminal } from "./terminal/terminal.ts";
 
-/** Combines a configuration and its variables with `-state` and the variable options. */
+/** Builds the engine's `Project` from the loaded configuration and the `-state`, `-var` and `-var-file` options. */
 export const toProject = (
   options: Options<StateOption>,
   { configuration, variables }: Pick<ConfigurationWithVariables, "configuration" | "variables">,
@@ -32,8 +32,8 @@ export const getLockTimeout = (options: Options<LockOption>): number =>
   parseDuration(options.value("lock-timeout") ?? "0s") ?? 0;
 
 /**
- * Returns the selection that the options describe. An option that the command does not declare does not restrict the
- * selection.
+ * Collects the values of the targeting options, such as `-limit` and `-tags`. Options that the command does not support
+ * are treated as unset.
  */
 export function getSelectionNames(options: Options<never>): SelectionNames {
   const names = (name: Exclude<SelectionOption["name"], "with-earlier">): readonly string[] =>

@@ -1,7 +1,7 @@
 /**
- * @module Decides whether a command may start local programs. Commands that connect to hosts need them for `ssh` and
- * proxy commands, and `lint` needs them for analyzers, unless `-no-exec` is set. Commands that use an external engine
- * always need them.
+ * @module Decides whether a command may spawn local processes.
+ * Commands that connect to hosts may run `ssh` and proxy commands, and `lint` may run analyzers. The `-no-exec` option
+ * forbids both. An external engine is itself a process, so it cannot be combined with `-no-exec`.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -21,8 +21,8 @@ export function getNoExecFlag(options: Options<never>): "-untrusted" | "-no-exec
 }
 
 /**
- * Disables the execution of local programs unless the command needs and allows it. Call this function before the
- * configuration is read.
+ * Prevents the command from spawning local processes if it has no need to, or if the user has forbidden it. Call this
+ * function before the configuration is read.
  * @returns an error if `-no-exec` or `-untrusted` is combined with an external engine
  */
 export function limitPrograms(

@@ -42,7 +42,10 @@ export interface PlanSettings {
   readonly onPlanned?: (part: PlanPart) => void;
 }
 
-/** The options that every planning command declares. Selection options are read only if the command declares them. */
+/**
+ * The options that all planning commands support. Targeting options such as `-limit` are not included, because some
+ * commands lack them.
+ */
 type PlanningOption = SessionOption | FlagSpec<"refresh">;
 
 /**
@@ -145,8 +148,8 @@ async function handlePlanResult(
 }
 
 /**
- * Checks whether a diagnostic should be shown after an interrupt. Warnings are omitted, and so are host errors, which
- * the interrupt itself may have caused.
+ * Checks whether a diagnostic is still worth showing after Ctrl-C. Warnings are hidden. Host-level errors, such as a
+ * lost connection, are also hidden because the interrupt may have caused them.
  */
 const isErrorUnrelatedToInterrupt = (diagnostic: Diagnostic): boolean =>
   diagnostic.severity === "error" && !isHostLevelDiagnostic(diagnostic);

@@ -38,7 +38,7 @@ export interface PlanSource {
   readonly configuration: Configuration;
   readonly variables: readonly VariableInput[];
   readonly urnOf?: UrnResolver;
-  /** The mode that is reported to analyzers. Defaults to the plan's mode. */
+  /** The value that analyzers see in `conn3x.mode`. Defaults to the planning mode, such as `normal` or `destroy`. */
   readonly mode?: Snapshot["conn3x"]["mode"];
 }
 
@@ -82,7 +82,8 @@ export class AnalyzerInput {
     };
     this.#configuration = configuration;
     this.#context = { urnOf, declarations: collectDeclarations(configuration) };
-    // Record the login secrets. They are not stored in any instance, but they may appear in variables.
+    // Register the secrets in the circuits' SSH settings for masking. They are not stored in any resource, but the same
+    // values may appear in the plan's variables.
     const { circuitLogins } = configuration;
     if (circuitLogins !== undefined) this.#redactor.redactByName("", evaluate(circuitLogins).value);
     for (const [name, written] of getProviderLogin(configuration))
@@ -90,8 +91,8 @@ export class AnalyzerInput {
   }
 
   /**
-   * Converts planned changes to `resource_changes` entries. A change that was converted earlier and is still equal
-   * yields the same object.
+   * Converts planned changes to `resource_changes` entries. Results are cached, so converting an equal change again
+   * returns the same object.
    */
   convertChanges(changes: readonly PlannedChange[]): readonly ResourceChange[] {
     return sortInstances(changes).map((change) => {

@@ -59,8 +59,8 @@ export class Redactor {
   }
 
   /**
-   * Redacts a planned change. A path that is sensitive before or after the change is redacted everywhere, because a
-   * secret that was read from the host has no mark.
+   * Redacts a planned change. An attribute that is sensitive in either the old or the new value is redacted in both,
+   * because secrets that are read back from the host are not marked as sensitive.
    */
   redactChange({ differences: _, ...change }: PlannedChange): PlannedChange {
     const { before, after, stored, decision } = change;
@@ -70,7 +70,7 @@ export class Redactor {
       const isMarked = marks.some((mark) => isWithinPath(path, mark.path) || isWithinPath(mark.path, path));
       const side = (value: Value | undefined) =>
         value && (isMarked ? this.redactAll(value) : this.redactMarked(value));
-      // Shorten the path to the marked value, because the keys of a sensitive map are sensitive too.
+      // Report only the path of the sensitive value itself. A deeper path would reveal the keys of a sensitive map.
       const shown = marks.find((mark) => isWithinPath(path, mark.path))?.path ?? path;
       return { path: shown, before: side(sides.before), after: side(sides.after) };
     };

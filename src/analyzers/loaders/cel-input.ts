@@ -9,8 +9,8 @@ import { sensitiveValue } from "../input/redact.ts";
 import type { CelInput } from "./cel-library.ts";
 
 /**
- * A callback that receives the name of each unknown or sensitive value that an expression reads. It prevents a rule
- * from passing because of a placeholder.
+ * A callback that is invoked when a CEL expression reads an unknown or sensitive value. The expression only sees a
+ * placeholder, so without this callback the rule could pass by accident.
  */
 type OnUnknown = (name: string) => void;
 
@@ -37,8 +37,8 @@ export function toCelValue(json: unknown, unknown?: unknown, onUnknown?: OnUnkno
 }
 
 /**
- * Returns the CEL variables `resource`, `before` and `after` for an instance. An unconfigured setting whose value comes
- * from the host is null instead of unknown, as it is in `lint`.
+ * Returns the CEL variables `resource`, `before` and `after` for a resource instance. Computed attributes that the
+ * configuration does not set are null rather than unknown, so that rules behave the same in `plan` and `lint`.
  */
 export function toCelInstance(resource: ResourceChange, onUnknown: OnUnknown) {
   const { change, conn3x } = resource;

@@ -111,9 +111,9 @@ function parseOrThrow<T>(failure: string, parse: () => T): T {
 }
 
 /**
- * Evaluates one policy rule and returns its violations.
+ * A function that evaluates one CEL policy rule and returns its violations.
  *
- * @param bind creates the CEL variables, which call `onUnknown` when an unknown value is read
+ * @param bind creates the CEL variables. Reading an unknown value from one of them must call `onUnknown`.
  */
 type PolicyEvaluator = (
   bind: (onUnknown: (name: string) => void) => Record<string, CelInput>,

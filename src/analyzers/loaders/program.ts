@@ -30,8 +30,8 @@ const analyzerMethods = {
 const severities = ["error", "warning", "off"] as const;
 
 /**
- * The maximum number of concurrent calls. It is low because each timeout starts when the call is sent, and a server may
- * handle calls sequentially.
+ * The maximum number of concurrent gRPC calls to an analyzer. The limit is low because an analyzer may process calls
+ * one at a time, and queued calls could then time out before they start.
  */
 const maxConcurrentCalls = 8;
 
@@ -47,8 +47,8 @@ export async function loadProgramAnalyzer(
   signal: AbortSignal,
 ): Promise<LoadedAnalyzer> {
   const program = `conn3x-analyzer-${name}`;
-  // Search before checking permission, so that a user who misspells a built-in analyzer is not prompted to allow
-  // plug-ins.
+  // Check that the executable exists before checking that plug-ins are allowed. A misspelled built-in analyzer is then
+  // reported as not found, instead of as a plug-in that needs permission.
   await findProgram(program, context).catch((error: unknown) =>
     rethrow(
       error,

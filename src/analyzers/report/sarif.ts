@@ -65,8 +65,9 @@ const toRuleDescriptor = ({ id, description, severity, help = description }: Act
 });
 
 /**
- * Returns the innermost location of a finding that is inside the repository. Code scanning services cannot display
- * other files, so a finding in a ready-made circuit is reported at the module call.
+ * Returns the innermost source location of a finding that is inside the repository, because code scanning services
+ * cannot display other files. For example, a finding inside a module that ships with Conn3x is reported at the `module`
+ * block that calls it.
  */
 const findRangeInRepository = ({ range, calls }: Finding, root: string): SourceRange | undefined =>
   [range ?? [], calls].flat().find(

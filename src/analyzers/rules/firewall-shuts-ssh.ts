@@ -56,8 +56,8 @@ function getSshPorts(resources: readonly ResourceChange[], defaults: JsonObject)
 }
 
 /**
- * Returns the firewall rule that blocks a port for all clients, if there is one. The controller's address is not known
- * here, so any allowed network is assumed to include it.
+ * Returns the firewall rule that blocks a port for all clients, if any. The IP address of the machine that runs Conn3x
+ * is unknown, so the port counts as open if any source network is allowed.
  */
 function findBlockingRule(rules: readonly Rule[], port: number): Rule | undefined {
   const clients = rules.flatMap(({ action, source }) =>

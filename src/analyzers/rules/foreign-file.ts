@@ -72,8 +72,8 @@ export const foreignFile: BuiltInRule = {
     const named = Object.entries(asObject(settings.foreign_paths)).find(([prefix]) =>
       `${path}/`.startsWith(prefix.replace(/\/?$/, "/")),
     );
-    // If the configured content contains such a header too, the header on the host does not prove that another tool
-    // manages the file.
+    // Ignore a header such as "Ansible managed" on the host if the configured content also has one. In that case,
+    // Conn3x may have written the header itself.
     const noticed =
       findManagingTool(after?.content) === undefined
         ? findManagingTool((resource.conn3x.existing ?? before)?.content)

@@ -11,8 +11,8 @@ import { asPlainString } from "../input/redact.ts";
 export const getKindName = ({ type }: ResourceChange): string => /^conn3x_(.*)/.exec(type)?.[1] ?? "";
 
 /**
- * Checks whether an instance is an active Conn3x resource whose `state` is not absent or purged. If `kinds` are given,
- * the instance must also have one of these kinds.
+ * Checks whether a Conn3x resource should exist on its host: it is enabled, and its `state` is neither `absent` nor
+ * `purged`. Pass `kinds`, such as `"file"`, to accept only those resource types.
  */
 export const isPresentResource = (resource: ResourceChange, ...kinds: readonly string[]): boolean =>
   resource.conn3x.active &&
@@ -47,8 +47,8 @@ export const getHostName = (resource: ResourceChange): string | undefined =>
   resource.conn3x.host ?? asPlainString(getLogin(resource).address);
 
 /**
- * Groups the active instances by SSH address and port. Each group spans all circuits and includes instances that are
- * excluded from this run.
+ * Groups the resources that should exist by target machine (SSH address and port). A machine's group includes resources
+ * from every circuit, even those that are not selected for this run.
  */
 export function groupByMachine({ resource_changes, conn3x }: Snapshot): Iterable<readonly ResourceChange[]> {
   const wanted = [...resource_changes, ...conn3x.left_out].filter((resource) => isPresentResource(resource));
@@ -58,7 +58,7 @@ export function groupByMachine({ resource_changes, conn3x }: Snapshot): Iterable
   }).values();
 }
 
-/** The kinds that write all or part of the file at `path`. */
+/** The step kinds (resource types) that write or edit the file named by their `path` setting. */
 export const fileKinds = [
   "file",
   "template",

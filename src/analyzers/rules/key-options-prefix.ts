@@ -1,4 +1,7 @@
-/** @module The `key-options-prefix` rule reports `authorized_keys` options that precede an interpolated key. */
+/**
+ * @module The `key-options-prefix` rule reports `authorized_keys` lines that put options in front of an interpolated
+ * key, as in `restrict ${var.key}`.
+ */
 import { isPresentResource } from "./instance.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
@@ -6,8 +9,8 @@ import { type BuiltInRule, exampleStep } from "./rule.ts";
 const quotedValue = /"(?:\\"|[^"\n])*"/g;
 
 /**
- * Matches a line in which options are followed by an interpolation (`…`) in place of the key. It does not match if the
- * first field is a key type, a comment or a bare interpolation, which could be a key followed by its comment.
+ * Matches an `authorized_keys` line such as `restrict …`, where `…` stands for an interpolated key. Lines that start
+ * with a key type, a `#` or another interpolation do not match, because they have no options.
  */
 const prefixedInterpolation = /^[ \t]*(?!#|(?:ssh|ecdsa|sk)-)\S*[^\s…]\S*[ \t]+…/m;
 

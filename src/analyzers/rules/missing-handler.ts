@@ -1,4 +1,7 @@
-/** @module The `missing-handler` rule reports service configuration files that do not notify a handler. */
+/**
+ * @module The `missing-handler` rule reports steps that write a service's configuration file without notifying a
+ * handler to reload the service.
+ */
 import type { ResourceChange } from "../analyzer.ts";
 import {
   fileKinds,

@@ -8,8 +8,8 @@ import { type BuiltInRule, exampleStep } from "./rule.ts";
 const credential = /^(?:ssh\.)?(?:\w*password|passphrase|private_key|authorization)$/;
 
 /**
- * The settings that are not searched for secrets, because they contain search patterns or values that do not belong to
- * the step itself.
+ * The settings that are not scanned for secrets. They hold search patterns (`regexp`) or values that come from outside
+ * the step, such as the inherited `ssh` settings.
  */
 const excludedSettings = [
   "regexp",

@@ -12,9 +12,9 @@ export interface BuiltInRule extends Rule {
 }
 
 /**
- * Formats a `step` block for use in a rule's example.
+ * Formats an HCL `step` block for the example in a rule's documentation.
  *
- * @param stepArgument an optional line to add to the `step` block, outside the kind's block
+ * @param stepArgument an optional step-level argument, such as `notify = [...]`
  */
 export function exampleStep(
   name: string,

@@ -25,8 +25,8 @@ export const worldWritable: BuiltInRule = {
     if (!isPresentResource(resource)) return;
     for (const name of modeSettings.filter((one) => isSet(resource, one))) {
       const mode = getStringSetting(resource, name);
-      // If the step's source is unavailable, an unknown mode may simply be unset and read from the host, so it is not
-      // reported.
+      // Report an unknown mode only if the step's HCL source is available. Without the source, the mode could be
+      // unknown merely because it is unset and will be read from the host.
       if (mode === undefined && resource.conn3x.written !== null)
         yield {
           path: [name],

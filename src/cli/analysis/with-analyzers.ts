@@ -17,8 +17,8 @@ import { writeFindings } from "./findings-file.ts";
 
 /**
  * Opens the selected analyzers, calls `run`, and closes the analyzers afterwards.
- * @param run creates the plan and must use it only if `accepts` returns true. If the analyzers reject the plan,
- *   `accepts` reports the errors.
+ * @param run creates the plan. Before saving or applying the plan, it must call the `accepts` callback, which reports
+ *   any policy errors and returns false if the plan is rejected.
  */
 export async function withAnalyzers(
   options: Options<AnalyzerOption>,

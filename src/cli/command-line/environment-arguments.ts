@@ -1,5 +1,6 @@
 /**
- * @module Rejects options in `TF_CLI_ARGS` that the embedded engine would otherwise ignore.
+ * @module Conn3x's embedded engine does not support `TF_CLI_ARGS`. This module reports an error if that variable
+ * contains an option that would be unsafe to ignore.
  * Source: https://opentofu.org/docs/cli/config/environment-variables/#tf_cli_args-and-tf_cli_args_name
  */
 
@@ -9,7 +10,10 @@ import type { Command } from "../command.ts";
 import type { Options } from "./option.ts";
 import type { EngineOption } from "./shared-options.ts";
 
-/** Ignoring these options changes neither the plan nor the state. CI systems often set them for all jobs. */
+/**
+ * The options in `TF_CLI_ARGS` that are safe to ignore, because they affect neither the plan nor the state. CI systems
+ * often set them globally.
+ */
 const harmlessOptions: ReadonlySet<string> = new Set([
   "auto-approve",
   "compact-warnings",

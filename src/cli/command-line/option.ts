@@ -62,9 +62,9 @@ type OptionName<Spec extends OptionSpec, Kind extends OptionSpec["kind"]> = Extr
 >["name"];
 
 /**
- * Provides access to the parsed option values by name.
- * @typeParam Spec the options that may be read. A function that needs only some options also accepts an object with
- *   more.
+ * Provides access to the parsed command-line options by name.
+ * @typeParam Spec the options that may be read. A function can list just the options that it uses, and callers may pass
+ *   a superset.
  */
 export interface Options<Spec extends OptionSpec> extends ListOptionValues {
   /** Returns the value of a flag, or its default if the flag was not passed. */
@@ -73,8 +73,8 @@ export interface Options<Spec extends OptionSpec> extends ListOptionValues {
   /** Returns the values of a repeatable option in command-line order. */
   readonly list: (name: OptionName<Spec, "list">) => readonly string[];
   /**
-   * Returns these options if the current command declares the named option, and otherwise undefined. Shared code uses
-   * this to read options that only some commands have.
+   * Returns this object, typed to include the named option, or undefined if the current command has no such option.
+   * Shared code uses it to read options such as `-upgrade` that only some commands have.
    */
   readonly declaring: <Other extends OptionSpec>(name: Other["name"]) => Options<Other> | undefined;
 }

@@ -36,9 +36,9 @@ export function checkSavedPlanOptions(
 }
 
 /**
- * Checks that `-var` and `-var-file` do not change a variable of a plan that the embedded engine saved.
- * Ephemeral variables are not saved and must be passed again. Other variables may be repeated with their saved values,
- * so that one variables file can contain both kinds.
+ * Checks that `-var` and `-var-file` do not override the variable values in a saved plan.
+ * Ephemeral variables are not saved, so they must be passed again. Repeating a saved value is also allowed, so that the
+ * same variables file works for both plan and apply.
  * @returns an error that lists the conflicting options, or undefined if no value conflicts
  */
 export function checkSavedPlanVariables(

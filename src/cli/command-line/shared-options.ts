@@ -95,7 +95,10 @@ export const parallelism = (noun: string): ValueSpec<"parallelism"> => ({
   description: `Maximum number of ${noun} to process concurrently (default 64)`,
 });
 
-/** Declares the `-engine` option with a description of the engine's role in the command. */
+/**
+ * Declares the `-engine` option, which selects the embedded engine, OpenTofu or Terraform. `purpose` is used in the
+ * help text.
+ */
 export const engine = (purpose: string): ValueSpec<"engine"> => ({
   kind: "value",
   name: "engine",

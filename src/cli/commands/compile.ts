@@ -55,7 +55,8 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
   };
   for (const one of outputs) report(await writeOrCheckOutputs(one, base, check), join(base, one.directory));
   const compiled = new Set(outputs.map(({ directory }) => directory));
-  // Skip the cleanup if there is no configuration, because the directory could be unrelated, such as a home directory.
+  // Delete stale generated files only if the directory contains a configuration. Otherwise, the command may have been
+  // run in the wrong place, such as a home directory.
   const orphaned =
     base === "." && configuration.files.length > 0 ? await removeOrphanedOutputs(base, compiled, check) : [];
   for (const one of orphaned) report(one, one.directory);
@@ -65,8 +66,8 @@ export async function runCompile({ terminal, options }: Context<CompileOption>):
 }
 
 /**
- * Validates the hosts of all circuits as far as possible. Only the default values of variables are known at compile
- * time.
+ * Validates the `hosts` of each circuit. The check is best effort, because only the default values of variables are
+ * known at compile time.
  */
 function validateCircuitHosts(configuration: Configuration): readonly Diagnostic[] {
   if (collectConfigurations(configuration).every(({ circuits }) => circuits.length === 0)) return [];
@@ -76,8 +77,8 @@ function validateCircuitHosts(configuration: Configuration): readonly Diagnostic
 }
 
 /**
- * Allows writes to sibling modules outside a Git repository, for example in an unpacked archive. Without a working
- * tree, the extent of the checkout cannot be determined.
+ * Grants write access to module directories such as `../modules/web` if the project is not in a Git repository (an
+ * unpacked archive, for example). Inside a repository, the whole working tree is already writable.
  */
 function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): void {
   if (isCheckoutUntrusted() || findWorkingTree(process.cwd()) !== undefined) return;
@@ -85,7 +86,7 @@ function grantModulesWithoutRepository(outputs: readonly DirectoryOutputs[]): vo
     try {
       grantAccess(directory, "write", "directory");
     } catch (error) {
-      // Ignore a boundary error here, because the later write fails with a message that names the file.
+      // Ignore a denied path here. Writing the file fails later with a clearer message that names the file.
       if (!isBoundaryError(error)) throw error;
     }
   }

@@ -46,8 +46,8 @@ export async function runFmt(context: Context<FmtOption>): Promise<ExitCode> {
 }
 
 /**
- * Runs a file boundary check and returns whether it passed. A violation is only a warning, because shared files are
- * often linked into several directories.
+ * Calls `check` and returns whether the file may be formatted. A symbolic link that points outside the permitted
+ * directories is skipped with a warning rather than an error, because projects often symlink shared files.
  */
 function isPermitted(path: string, { problems }: FormatRun, check: () => void): boolean {
   try {
@@ -99,8 +99,8 @@ function listFormattableFiles(path: string, recursive: boolean, problems: Diagno
 
 function formatFile(path: string, work: FormatRun): void {
   const { terminal, options } = work.context;
-  // Check access before reading, because -diff and syntax errors print the content. Paths that are not regular files
-  // fail when they are read.
+  // Check that the path is permitted before reading it, because `-diff` and syntax errors would print the file's
+  // content. Only regular files need the check, since reading any other path fails anyway.
   const check = () => statSync(path).isFile() && checkAccess(path, "write");
   if (!isPermitted(path, work, check)) return;
   const text = readUtf8(path, work);

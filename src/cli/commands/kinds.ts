@@ -24,8 +24,8 @@ export async function runKinds({ terminal, args }: Context): Promise<ExitCode> {
 }
 
 /**
- * Returns the names that select a kind. `service` selects both the step and the handler, whereas a resource type
- * selects only one kind.
+ * Returns the names that `conn3x kinds NAME` accepts for a kind. A short name such as `service` matches both the step
+ * and the handler, while a resource type such as `conn3x_service` matches only one of them.
  */
 const listKindNames = (kind: KindReference): readonly string[] => {
   const call = getKindDisplayName(kind);

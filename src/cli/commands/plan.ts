@@ -32,7 +32,8 @@ export async function runPlan(context: Context<PlanOption>): Promise<ExitCode> {
     terminal.report([diff]);
     return 1;
   }
-  // With -format=html, -out names the report. A saved plan contains secrets and must never be written to that file.
+  // With `-format=html`, `-out` is the path of the HTML report. Do not save the plan to that path, because a plan file
+  // contains secrets.
   const out = options.value("format") === "html" ? undefined : options.value("out");
   const planning = { mode, operation: "OperationTypePlan", saves: out !== undefined } as const;
   return withPlan(context, planning, async ({ run, plan, configuration, view, interrupts }) => {

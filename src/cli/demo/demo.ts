@@ -1,6 +1,6 @@
 /**
- * @module Runs a guided demonstration of the core workflow on a temporary host. The output under each heading comes
- * from the real commands.
+ * @module Runs a guided demo of the main commands against a temporary host. The demo runs the real commands and shows
+ * their actual output.
  */
 import { readFile, realpath } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -183,7 +183,10 @@ hosts. Then run "conn3x plan" and "conn3x apply". To use the same circuit with O
 `);
 }
 
-/** Prints and returns the service's current invocation ID. Throws a `DemoError` if it still equals `before`. */
+/**
+ * Prints and returns the service's systemd invocation ID. Throws a `DemoError` if the ID still equals `before`, which
+ * means that the service was not restarted.
+ */
 async function showInvocationId(context: DemoContext, before: string | undefined): Promise<string> {
   const id = await runOnHost(context, "systemctl show -p InvocationID --value web");
   if (before !== undefined) {

@@ -2,7 +2,10 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { explainedCodes } from "./explained-codes.ts";
 
-/** Creates a function that returns a hint for the first error with each explained code, and otherwise undefined. */
+/**
+ * Creates a function that returns the `conn3x explain CODE` hint for an error. Each hint is returned only once, and
+ * only for codes that have an explanation.
+ */
 export function createHints(): (diagnostic: Diagnostic) => string | undefined {
   const remaining = new Set<string>(explainedCodes);
   return ({ severity, code }) =>

@@ -18,7 +18,8 @@ export async function runPluginNew({
   args,
 }: Context<ValueSpec<"language">>): Promise<ExitCode> {
   const language = options.value("language") ?? "typescript";
-  // A kind in TypeScript is a package that Conn3x loads. In other languages it is a program that serves `resource.proto`.
+  // A TypeScript plug-in is an npm package that Conn3x imports. A plug-in in any other language is an executable that
+  // implements the gRPC service in `resource.proto`.
   const isProgram = language !== "typescript";
   const prefix = isProgram ? resourcePrefix : packagePrefix;
   const directory = prefix + args[0];

@@ -12,8 +12,8 @@ import { getNoExecFlag } from "../programs.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 
 /**
- * Loads the plug-ins and returns any errors. For `init`, which is the only command with `-upgrade`, plug-in programs
- * are pinned first.
+ * Loads the plug-ins and returns any errors. `conn3x init`, which is recognized by its `-upgrade` option, first pins
+ * the plug-in executables.
  */
 export async function preparePlugins({ terminal, options }: Context): Promise<readonly Diagnostic[]> {
   const flag = getNoExecFlag(options);

@@ -13,7 +13,10 @@ import {
   renderModule,
 } from "./type-text.ts";
 
-/** The settings that are omitted from a kind's type, because they are set on the step or by the compiler. */
+/**
+ * The settings that are left out of the generated TypeScript settings types. Users pass them as step options, or the
+ * compiler sets them.
+ */
 const stepOptions = ["ssh", "drift", "when", "on_remove", "managed", "removed_later"];
 const commonAttributes = ["id", "revision", "skipped", "applied"];
 

@@ -4,8 +4,8 @@ import { code, codeBlock, page } from "./markdown.ts";
 import { attributesTable, settingsTable } from "./settings.ts";
 
 /**
- * Checks whether a kind is the facts resource, which is not a step. The compiler adds it to circuits that reference
- * `host.facts`.
+ * Checks whether a reference entry describes `conn3x_facts`. Users never declare this resource as a step. The compiler
+ * adds it automatically when a circuit uses `host.facts`.
  */
 export const isFacts = ({ type }: KindReference): boolean => type === "conn3x_facts";
 

@@ -49,7 +49,8 @@ const optionItems = (options: readonly OptionSpec[]): readonly string[] =>
 const item = (term: string, text: string): string => `.TP\n${toRoff(`\`${term}\``)}\n${toRoff(`${text}.`)}`;
 
 /**
- * Escapes for the characters that roff would interpret, or typeset in a form that cannot be pasted into a shell.
+ * The roff escape sequences for special characters. Without them, roff would interpret these characters or print
+ * typographic variants that cannot be pasted into a shell.
  * Source: groff_char(7).
  */
 const escapes: Readonly<Record<string, string>> = {

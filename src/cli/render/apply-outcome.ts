@@ -31,8 +31,8 @@ export interface OutcomeOptions {
 }
 
 /**
- * Counts the removed instances that had no object on a host. The engine counts them as kept, but the summary reports
- * them as forgotten.
+ * Counts the removed resources that never had an object on the host, such as commands. The engine includes them in its
+ * "kept" count, but the summary lists them separately as "forgotten".
  */
 function countForgotten({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyOutcome): number {
   const left = new Set([...notDone, ...failed.map(({ address }) => address)]);
@@ -62,7 +62,7 @@ interface OutcomeSummary {
   /** The opening sentence, such as `Apply complete!` or `Apply incomplete: 1 failed, 2 not applied.` */
   readonly verdict: string;
   readonly isSuccess: boolean;
-  /** The sentences about completed changes, ignored failures and unread hosts. */
+  /** The summary text that counts completed changes, ignored failures and hosts that could not be read. */
   readonly counts: string;
 }
 
@@ -142,8 +142,8 @@ export function renderPendingHandlerAdvice(
 }
 
 /**
- * Returns a notice that handlers which did not run remain pending (rule C9), or an empty string if there are no such
- * handlers.
+ * Returns a notice that the notified handlers which did not run are still pending for the next apply (rule C9). Returns
+ * an empty string if no handler is pending.
  */
 function renderPendingHandlerNotice(
   { changes }: Plan,
@@ -213,8 +213,8 @@ function getHostPositions(changes: readonly PlannedChange[]): ReadonlyMap<string
 }
 
 /**
- * Lists the unapplied steps of hosts that had no failure themselves. Hosts with the same unapplied steps share one
- * line.
+ * Lists the steps that were not applied on hosts where nothing failed, for example because a failure on another host
+ * stopped the run. Hosts with the same list of steps share one line.
  */
 function describeUnappliedElsewhere(missed: readonly PlannedChange[]): readonly string[] {
   const changesByHost = groupBy(missed, ({ host }) => host);
@@ -254,8 +254,8 @@ const createFailureRow = (
 });
 
 /**
- * Prefixes a step name with the module path of its circuit, as in `module.site["blog"].config`, because module
- * instances share step names. The step name already includes any circuit modules.
+ * Prefixes a step name with the path of the Terraform module that declares its circuit, as in
+ * `module.site["blog"].config`. Without the prefix, steps in different instances of a module would have the same name.
  */
 const withModule = (step: string, circuit = ""): string =>
   circuit.slice(0, circuit.lastIndexOf(".") + 1) + formatMemberPath(step);

@@ -5,7 +5,9 @@ import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { getPath } from "../../values/walk.ts";
 
-/** The functions that provide the name and the planned action of the instances that a reason refers to. */
+/**
+ * Lookup functions for the other resources that a plan explanation mentions, as in "because config will be updated".
+ */
 export interface ReasonNames {
   readonly name: (address: string) => string;
   /** Returns the planned action for an address as a past participle, such as `updated`, `replaced` or `created`. */
@@ -45,7 +47,7 @@ export function describeChange(change: PlannedChange, names: ReasonNames): strin
 
 export const whenFalseReason = 'its "when" condition is false';
 
-/** Describes an instance that is skipped or was skipped until now. Returns undefined for any other instance. */
+/** Describes a step that its `when` condition disables or has just re-enabled. Returns undefined for any other step. */
 function describeSkipping(
   { before, after, decision, role }: PlannedChange,
   names: ReasonNames,
@@ -110,8 +112,8 @@ function describeRemoval({ decision }: PlannedChange): string {
 }
 
 /**
- * Describes the planned change to a handler. A handler runs when its instance is created or replaced (rule C9), or if the
- * decision sets `runs`.
+ * Describes the planned change to a handler. The handler will run if its resource is created or replaced (rule C9), or
+ * if `decision.runs` is set.
  */
 function describeHandler({ decision }: PlannedChange, names: ReasonNames): string {
   const { action, reasons, runs } = decision;
@@ -145,9 +147,9 @@ function withReasons(outcome: string, reasons: readonly Reason[], names: ReasonC
 }
 
 /**
- * Returns the clause that follows "because", or undefined if the action needs no explanation.
+ * Returns the explanation that follows "because" in a plan, or undefined if the action needs no explanation.
  *
- * @param describeTriggers returns the clause for a change that the instances at these addresses cause
+ * @param describeTriggers formats the explanation when other resources trigger the change. It receives their addresses.
  */
 export function describeReason(
   { kind, paths = [], dependencies = [], rebuilt, imported, keyRemoved }: Reason,

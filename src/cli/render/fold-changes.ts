@@ -63,7 +63,7 @@ export function foldChanges(changes: readonly PlannedChange[], options: FoldOpti
     ({ decision, movedFrom, importing }) =>
       decision.action !== "none" || movedFrom !== undefined || importing !== undefined,
   );
-  // A deposed object shares the address of its instance and precedes it, so the map keeps the current object.
+  // The last entry for an address wins. Deposed objects are listed first, so the map ends up with the current object.
   const all = new Map(changes.map((change) => [change.address, change]));
   const context = { ...options, all, becomes: createOutcomeLookup(changes) };
   const groups = new Map<string, PlannedChange[]>();
@@ -100,7 +100,10 @@ function createEntry(changes: readonly PlannedChange[], context: FoldContext): P
 /** The maximum number of side effects that are listed for one entry. */
 const maxListedSideEffects = 40;
 
-/** Returns the reason and the notes for an entry. A move or an import is the reason only if nothing else changes. */
+/**
+ * Returns the heading text and the notes for a plan entry. A move or an import is normally a note, but becomes the
+ * heading if nothing else changes.
+ */
 function describeEntry(change: PlannedChange, names: ReasonNames): Pick<PlanEntry, "reason" | "notes"> {
   const { decision, movedFrom, importing } = change;
   const origins = [

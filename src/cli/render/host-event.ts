@@ -64,7 +64,7 @@ const isLongFailure = (event: HostEvent): boolean =>
 function shortText(event: HostEvent): string {
   switch (event.kind) {
     case "asked":
-      // The purpose of a request is more informative than the first line of a built-in script.
+      // For a built-in script, log its purpose, which is more informative than the first line of its code.
       return event.purpose !== undefined && event.request !== "command"
         ? sanitizeLine(formatRequestTitle(event))
         : `${sanitizeLine(formatRequestTitle(event))}: ${truncateToLine(event.text)}`;

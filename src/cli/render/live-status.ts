@@ -56,7 +56,8 @@ export class LiveStatus {
         return;
       case "apply_complete":
         this.#running.delete(event.subject.address);
-        // Deleting the old object of a replacement, including a deposed object, does not finish the step.
+        // A replacement consists of a delete and a create. Only the create completes the step, so ignore the deletion
+        // of the old or deposed object.
         if (event.deposed !== undefined) return;
         if (event.action !== "delete" || !this.#replaced.has(event.subject.address)) this.#end(event.subject);
         return;
@@ -118,7 +119,7 @@ export class LiveStatus {
     ];
   }
 
-  /** Returns a suffix that names the hosts that are still being read. */
+  /** Returns the part of the status line that lists the hosts whose refresh has not finished yet. */
   #waitedFor(elapsed: number): string {
     if (this.#unread.size === 0 || elapsed < detailDelayMs) return "";
     return sanitizeText(`; waiting for ${formatNameList([...this.#unread.keys()])}`);

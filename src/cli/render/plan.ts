@@ -116,7 +116,8 @@ function renderRefreshOnly(plan: Plan, options: PlanOptions): string {
 }
 
 /**
- * Renders the "No changes" message. It only claims that the objects which were actually read match the configuration.
+ * Renders the "No changes" message. If some resources were not refreshed, the wording avoids claiming that they match
+ * the configuration.
  */
 function renderNoChanges(plan: Plan, colors: Colors): string {
   const { changes, mode, isPartial } = plan;
@@ -226,7 +227,7 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
   );
 }
 
-/** Checks whether a removed instance has no object on the host, as is the case for a command. */
+/** Checks whether a resource that is being removed has nothing to delete on the host. A command is an example. */
 export const hasNoHostObject = ({ decision }: PlannedChange): boolean => decision.keeps === "no_object";
 
 /** Renders the "Changes to outputs" section. Returns an empty string if no output changes. */

@@ -16,9 +16,12 @@ export interface ProgressOptions {
    * actions.
    */
   readonly effects?: ReadonlyMap<string, Effect>;
-  /** The format of the plan. Instances are named as in the plan, so `resources` selects addresses. Default: `circuits`. */
+  /**
+   * The plan's output format. Progress lines show resource addresses for `resources`, and step names for `circuits`
+   * (the default).
+   */
   readonly format?: "circuits" | "resources";
-  /** The planned instances, which the reason for a skipped instance may refer to. */
+  /** All resource instances in the plan. They are used to look up the display name of the step that caused a skip. */
   readonly instances?: readonly EventSubject[];
 }
 
@@ -29,7 +32,10 @@ const startLabels: Record<ApplyAction, string> = {
   update: "Updating...",
   delete: "Deleting...",
 };
-/** The progress labels for an instance that is, or may be, removed only from the state. */
+/**
+ * The progress labels for a resource that is removed from the state but kept on the host. `perhaps` is used if it is
+ * not yet known whether it will be kept.
+ */
 const forgetLabels = { true: "Removing from state...", perhaps: "Removing..." } as const;
 const completionLabels: Record<ApplyAction, string> = {
   create: "Created",
@@ -85,8 +91,8 @@ function subjectText(
 }
 
 /**
- * Returns the reason for a skip, with the address of the instance that caused it replaced by its display name. JSON
- * output keeps the address.
+ * Formats the reason why a step was skipped. If the reason starts with a resource address, the address is replaced with
+ * the step's display name. JSON output keeps the address.
  */
 function skipReason(because: string, options: ProgressOptions): string {
   const cause = options.instances?.find(({ address }) => because.startsWith(`${address} `));
@@ -95,7 +101,10 @@ function skipReason(because: string, options: ProgressOptions): string {
 
 type Effects = ProgressOptions["effects"];
 
-/** Returns the progress labels for steps whose planned effect is not accurately described by "Created" or "Updated". */
+/**
+ * Returns more specific progress labels, such as "Ran" or "Adopted", for steps where "Created" or "Updated" would be
+ * misleading.
+ */
 function getEffectLabels(
   event: Extract<Event, { kind: "apply_start" | "apply_complete" }>,
   effects: Effects,
@@ -150,8 +159,8 @@ const isHandlerRun = ({
 }: Extract<Event, { kind: "apply_start" | "apply_complete" }>): boolean => isAction(subject) && runs;
 
 /**
- * Checks whether an instance is an action resource. This uses the type instead of the role, because action resources
- * can also be declared outside circuits.
+ * Checks whether a resource is an action, such as `conn3x_service_action`. The check uses the resource type, because
+ * actions can be declared as plain resources as well as handlers.
  */
 const isAction = ({ address }: EventSubject): boolean =>
   /^conn3x_\w+_action$/.test(parseAddress(address)?.type ?? "");
@@ -164,8 +173,8 @@ export function formatElapsed(elapsed: number): string {
 }
 
 /**
- * Creates a function that detects skip events which need no progress line. The final failure table already lists the
- * skips that a failure causes, and every other reason is printed only once.
+ * Creates a filter that detects redundant "skipped" progress lines. Skips that a failure caused are redundant because
+ * the final failure table lists them. Other skips are deduplicated by reason.
  *
  * @returns a predicate that must be called with every event, in order
  */

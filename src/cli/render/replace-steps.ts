@@ -1,6 +1,6 @@
 /**
- * @module Lists the steps of a replacement in execution order (rule U2): deleting the old object, creating the new object,
- * and changing the instances that depend on it.
+ * @module Lists the operations of a replacement in execution order (rule U2). They delete the old object, create the
+ * new object and update dependent resources.
  */
 import type { PlannedChange } from "../../engine/index.ts";
 

@@ -26,7 +26,8 @@ export function renderResourceBlock(change: PlannedChange, formatter: ValueForma
   const style: DiffStyle = {
     ...formatter,
     requiresReplace: decision.requiresReplace,
-    // If drift is the only cause, the comment above the block already reports it, so the attributes are not annotated.
+    // Annotate drifted attributes only if the configuration also changed. Otherwise, the comment above the block
+    // already attributes the whole change to drift.
     drifted: decision.edits.length === 0 ? [] : decision.drift.map(({ path }) => path),
   };
   // An instance that has only moved has no differences to show.

@@ -1,6 +1,6 @@
 /**
- * @module Determines which hosts of a plan were not read or only partly read. Hosts and steps outside the selection do
- * not count as unread.
+ * @module Determines which hosts were not refreshed, or only partly refreshed, during planning. Hosts and steps that
+ * options such as `-limit` exclude are not counted.
  */
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost } from "../../engine/json/index.ts";
@@ -28,8 +28,8 @@ export function findUnreadHosts(changes: readonly PlannedChange[]): UnreadHosts 
 }
 
 /**
- * Returns the instances that were compared with their hosts. Handlers are never marked as unread, so they are excluded
- * by host.
+ * Filters out the resources that were not refreshed during planning. Handlers never have the `unread` flag, so they are
+ * filtered out if nothing on their host was refreshed.
  */
 export function selectComparedChanges(changes: readonly PlannedChange[]): readonly PlannedChange[] {
   const absent = new Set(findUnreadHosts(changes).fullyUnread);
@@ -78,8 +78,8 @@ export function describeUnreadAfterApply(plan: Pick<Plan, "changes">, outcome: A
 }
 
 /**
- * Checks whether planning read an instance from its host. Handlers and commands have no object to read. A new object
- * counts as read because planning checks whether it already exists.
+ * Checks whether a resource was read from its host during planning. This is false for handlers and commands, which have
+ * nothing to read. It is true for new resources, because planning checks whether they already exist.
  */
 const isRead = ({ unread, type, role, before, decision }: PlannedChange): boolean =>
   !unread &&

@@ -31,7 +31,7 @@ export interface DiffStyle extends ValueFormatter {
   readonly drifted: readonly Path[];
 }
 
-/** The placeholder for a value that differs between the hosts of a folded entry. */
+/** The placeholder for a value that varies by host in a plan entry that covers several hosts. */
 export const differsByHostText = "(differs by host)";
 
 /** The position of a value in a diff: its path, its indentation level and the text around it. */

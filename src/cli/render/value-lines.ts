@@ -12,8 +12,8 @@ export const knownAfterApply = "(known after apply)";
 export const sensitiveText = "(sensitive value)";
 
 /**
- * The functions that format scalar values and map keys. A folded entry uses them to mask values that differ between
- * hosts.
+ * The functions that format scalar values and map keys. Plan entries that cover several hosts override them to show a
+ * placeholder for host-specific values.
  */
 export interface ValueFormatter {
   /** Formats a value on one line, or returns undefined if the value needs several lines. */
@@ -68,7 +68,10 @@ function stringText(text: string): string | undefined {
 
 export const defaultFormatter: ValueFormatter = { leaf: formatSingleLine, key: String };
 
-/** Returns the lines that show a complete value, using the mark of the frame. */
+/**
+ * Renders a whole value rather than a diff. The change symbol (such as `+` or `-`) and the indentation come from
+ * `frame`.
+ */
 export function valueLines(value: Value, frame: ValueFrame, formatter: ValueFormatter): Line[] {
   const { depth, mark, before, after, note, path } = frame;
   const short = formatter.leaf(value, path);

@@ -21,8 +21,8 @@ export interface Comparison {
   readonly differences: readonly Difference[];
   readonly unchanged: number;
   /**
-   * Whether the plan or the snapshot covers only some instances. Instances outside that selection are not reported as
-   * differences.
+   * Whether the plan or the snapshot was limited to a subset of the resources. If so, resources outside that subset are
+   * not reported as differences.
    */
   readonly isPartial: boolean;
 }
@@ -59,7 +59,7 @@ const exists = (object: Value): boolean => !isNull(object) && getPath(object, at
  */
 const bookkeepingAttributes = ["triggers", "when", "managed", "removed_later"];
 
-/** The computed attributes that reveal a change to the local file that `source` refers to. */
+/** The computed checksum attributes. A difference in one of them means that the local `source` file has changed. */
 const contentHashes = ["sha256", "source_sha256", "files"];
 
 function diffSettings(type: string, before: Value, after: Value): Difference["sides"] {

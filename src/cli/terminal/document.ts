@@ -14,8 +14,8 @@ import type { Terminal } from "./terminal.ts";
 type DocumentOptions = Options<ValueSpec<"format"> | ValueSpec<"out"> | FlagSpec<"json">>;
 
 /**
- * A function that sets the content of the report. The last call wins, and its callback is evaluated only if a report
- * was requested.
+ * A function that registers a callback to build the Markdown or HTML report. Each call replaces the previous callback.
+ * The callback runs only if the user requested a report.
  */
 export type Publish = (report: () => RunReport) => void;
 
@@ -31,8 +31,9 @@ interface DocumentContext {
 }
 
 /**
- * Runs a command and writes a Markdown or HTML report if the options request one, even if the command fails.
- * @param run receives a terminal that keeps standard output free if the report is written there
+ * Runs a command and then writes its Markdown or HTML report, if one was requested. The report is written even if the
+ * command fails.
+ * @param run the command. If the report goes to standard output, the terminal that `run` receives does not write there.
  * @returns the exit code of `run`, or 1 if the report cannot be written
  */
 export async function withDocument(
@@ -92,8 +93,8 @@ function checkDocumentOptions(options: DocumentOptions, file: string | undefined
 }
 
 /**
- * Returns an error if the report file is not writable. This is checked before the run, because the result of an apply
- * cannot be reproduced.
+ * Returns an error if the report file is not writable. This is checked up front, because the report of an apply cannot
+ * be regenerated afterwards.
  */
 function checkWritable(file: string): Diagnostic | undefined {
   try {
@@ -119,8 +120,8 @@ const collectDiagnostics = (terminal: Terminal, all: Diagnostic[]): Terminal => 
 });
 
 /**
- * Wraps a terminal so that standard output is reserved for the report. Errors still go to standard error. Other output
- * is redirected there if the run applies changes, and is otherwise discarded.
+ * Wraps a terminal so that only the report is written to standard output. Normal output is redirected to standard error
+ * during an apply and discarded for read-only commands. Errors still go to standard error.
  */
 function reserveStdout(terminal: Terminal, acts: boolean): Terminal {
   const out = acts ? terminal.err : () => {};

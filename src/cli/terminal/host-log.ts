@@ -40,7 +40,7 @@ export function openHostLog(options: Options<HostLogOption>, context: HostLogCon
   } catch (error) {
     return writeFailedError(error);
   }
-  // The lookup sends no requests, so this pool never opens a connection.
+  // The host name lookup needs a provider but never contacts a host, so this session pool does not have to be closed.
   const provider = createProvider({ sessions: createSessionPool() });
   return {
     tracing: {

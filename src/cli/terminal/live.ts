@@ -39,7 +39,7 @@ function startDrawing(terminal: Terminal): LiveDisplay {
   const draw = (): void => {
     const lines = model.lines(performance.now(), terminal.width, terminal.colors, terminal.height);
     if (lines.length === 0 && drawn === 0) return;
-    // Use a single write to avoid flicker. The model has already sanitized the lines.
+    // Erase and redraw in a single write to avoid flicker. `LiveStatus` has already sanitized the lines.
     terminal.data(eraseLines(drawn) + lines.map((line) => `${line}\n`).join(""));
     drawn = lines.length;
   };

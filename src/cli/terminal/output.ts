@@ -14,7 +14,10 @@ export interface Output {
    * A signal that is aborted when writing to standard output fails. The run then stops as if Ctrl-C had been pressed.
    */
   readonly lost: AbortSignal;
-  /** Returns the write error of standard output, or undefined if no write failed or the reader only closed the pipe. */
+  /**
+   * Returns a diagnostic if writing to standard output failed. A closed pipe, as in `conn3x plan | head`, is not
+   * reported.
+   */
   problem(): Diagnostic | undefined;
 }
 

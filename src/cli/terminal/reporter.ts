@@ -15,7 +15,8 @@ export interface ReporterOptions {
   /** Whether to show only the summary and subject of each warning (`-compact-warnings`). Defaults to false. */
   readonly compact?: boolean;
   /**
-   * Whether to report a host's problem once for each affected instance, as needed for JSON output. Defaults to false.
+   * Whether to repeat a host-level error, such as a connection failure, for every affected resource. JSON output
+   * requires this. Defaults to false.
    */
   readonly each?: boolean;
 }
@@ -71,9 +72,9 @@ function withoutDetail(diagnostic: Diagnostic): Diagnostic {
 }
 
 /**
- * Merges warnings from several hosts if they report the same host-level failure, or the same message at the same
- * location. The alphabetically first host's warning is kept and lists the other hosts. Errors are not merged, because
- * each needs attention.
+ * Deduplicates warnings across hosts. Warnings are merged if they report the same host-level failure, or have the same
+ * message and source location. The merged warning is that of the first host alphabetically, followed by a list of the
+ * other hosts. Errors are never merged.
  */
 export function foldWarnings(diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const groups = new Map<string, Diagnostic[]>();

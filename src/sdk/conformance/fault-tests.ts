@@ -110,8 +110,8 @@ async function runLifecycle(
 }
 
 /**
- * Defines a test that the plug-in survives an idle period, such as while a user reviews a plan. The process starts
- * immediately and idles while the other tests run.
+ * Defines a test that checks whether the plug-in still responds after a long idle period, as when a user reviews a
+ * plan. To save time, the plug-in process starts now and idles while the other tests run.
  */
 export async function defineIdleTest(launch: LaunchOptions, seconds: number): Promise<void> {
   const idle = await startBlockingPlugin(launch);

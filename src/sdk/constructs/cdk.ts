@@ -37,16 +37,16 @@ export class Conn3xProvider extends Construct {
     extendSynthesis(cdk, stack);
     new Block(this, "provider", { type: "provider", labels: ["conn3x"], body: props });
 
-    // A CDK does not clean its output directory. If this construct is removed, the missing local value makes the stale
-    // circuit files fail instead of being applied.
+    // Guard against stale generated files, since the CDK never cleans its output directory. The files refer to this
+    // local value, so they fail validation once this construct is removed from the stack.
     new cdk.TerraformLocal(this, "present", true).overrideLogicalId("stack_has_a_Conn3xProvider");
     new Block(this, "guard", {
       type: "locals",
       body: { conn3x_files_are_current: expr`local.stack_has_a_Conn3xProvider` },
     });
 
-    // The CDK discovers cross-stack references while it converts its elements, before it writes any stack, so the
-    // circuits must be resolved in that phase too.
+    // Resolve the circuits from a `toTerraform` hook. The CDK collects cross-stack references during that phase, so it
+    // would miss any references that are resolved later.
     new cdk.TerraformElement(this, "references").toTerraform = () => {
       synthesize(stack);
       return {};

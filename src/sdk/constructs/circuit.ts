@@ -48,7 +48,10 @@ export interface CircuitProps extends CommonOptions {
   on_host_gone?: "fail" | "forget";
   /** The behavior when a host in `hosts` is unreachable. Defaults to `fail`. */
   on_unreachable?: "fail" | "skip";
-  /** The renames of members and hosts in chronological order, such as `{ from: "step.old", to: "step.new" }`. */
+  /**
+   * The history of renamed steps, handlers, modules and hosts, oldest first. Each entry works like a `moved` block, for
+   * example `{ from: "step.old", to: "step.new" }`.
+   */
   moved?: readonly { from: string; to: string | Element }[];
 }
 

@@ -61,7 +61,7 @@ export abstract class Element extends Construct {
   abstract toBody(): object;
 
   /**
-   * Returns the HCL address by which `scope` refers to this element.
+   * Returns the HCL address to use for this element in an expression that belongs to the construct `scope`.
    *
    * @throws SynthesisError if `scope` is in a different app or stack
    */

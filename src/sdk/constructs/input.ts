@@ -29,8 +29,8 @@ type Members<T> = [T] extends [readonly (infer Element)[]]
     : unknown;
 
 /**
- * The `IResolvable` interface of CDK Terrain and CDKTF. Other CDK tokens need no special type, because they are typed
- * as the value that they represent.
+ * The `IResolvable` token interface of CDK Terrain and CDKTF. String, number and list tokens need no declaration here,
+ * because the CDK types them as plain strings, numbers and arrays.
  */
 interface Resolvable {
   readonly creationStack: string[];

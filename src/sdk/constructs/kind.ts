@@ -1,4 +1,7 @@
-/** @module Represents each kind as a function that turns settings into a step or handler definition. */
+/**
+ * @module Defines the factory functions, such as `file(...)`, that create a step or handler definition from its
+ * settings.
+ */
 import type { Inputs } from "./input.ts";
 
 declare const attributesType: unique symbol;

@@ -28,7 +28,7 @@ interface SequenceOptions extends CommonOptions {
   when?: Input<boolean>;
   /** Whether to run on only one of the circuit's hosts. */
   run_once?: boolean;
-  /** The handlers to run on each host that this step or module changes. */
+  /** The handlers to notify. They run on each host where this step or module made a change. */
   notify?: readonly AnyHandler[];
   /** Additional dependencies. A handler in this list runs immediately before this step or module. */
   depends_on?: readonly Dependency[];
@@ -90,7 +90,7 @@ interface CallOptions<Source extends string> extends SequenceOptions {
 
 abstract class Member<Options extends CommonOptions> extends Element {
   declare readonly owner: Element;
-  /** The member's options, which aspects may modify before synthesis. */
+  /** The options of this step, handler or module call. CDK aspects may modify them before synthesis. */
   readonly options: Omit<Options, "name">;
 
   protected constructor(scope: Construct, id: string, type: string, { name, ...options }: Options) {
@@ -106,7 +106,7 @@ abstract class Member<Options extends CommonOptions> extends Element {
     this.options = options;
   }
 
-  /** The resource type that this member compiles to, or `module` for a module call. */
+  /** The resource type that this step or handler compiles to, or `module` for a module call. */
   protected abstract get compiledType(): string;
 
   protected compiledAddress(scope: IConstruct): string {
@@ -122,7 +122,7 @@ abstract class Member<Options extends CommonOptions> extends Element {
 /** A step, which manages one object or runs one command on each host of a circuit. */
 export class Step<Settings = Record<string, unknown>, Attributes = unknown> extends Member<StepOptions> {
   readonly kind: string;
-  /** The settings of the step's kind, which aspects may modify before synthesis. */
+  /** The step's settings, such as `path` for a file. CDK aspects may modify them before synthesis. */
   readonly settings: Inputs<Settings>;
   /**
    * A reference to all instances of the step, keyed by `HOST`, or by `HOST/KEY` with `for_each`. Use it in outputs,
@@ -162,7 +162,10 @@ export class Step<Settings = Record<string, unknown>, Attributes = unknown> exte
     return expr<Settings & Attributes & CommonAttributes>`${this.attributes}[${key}]`;
   }
 
-  /** A value that changes whenever this step changes the current host. With `for_each`, it covers all keys. */
+  /**
+   * A value that changes whenever this step modifies the current host. If the step uses `for_each`, a change to any of
+   * its instances changes the value.
+   */
   get revision(): Expression<string> {
     return reference<string>((scope) => {
       const step = this.#onSameHost(scope);
@@ -195,7 +198,7 @@ export class Handler<
 > extends Member<HandlerOptions> {
   readonly role = "handler";
   readonly kind: string;
-  /** The settings of the handler's kind, which aspects may modify before synthesis. */
+  /** The handler's settings, such as the name of a service. CDK aspects may modify them before synthesis. */
   readonly settings: Inputs<Settings>;
   /** A reference to all instances of the handler, keyed by host name. */
   readonly instances = reference<Record<string, Attributes & CommonAttributes>>(

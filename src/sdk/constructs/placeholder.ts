@@ -5,7 +5,10 @@
 import { randomBytes } from "node:crypto";
 import type { IConstruct } from "constructs";
 
-/** Returns the HCL of an expression, which depends on the construct that uses it. */
+/**
+ * A function that renders an expression as HCL. `scope` is the construct in which the expression is used, and
+ * determines how references are written.
+ */
 export type Render = (scope: IConstruct) => string;
 
 const prefix = `conn3x_${randomBytes(8).readBigUInt64BE()}_`;

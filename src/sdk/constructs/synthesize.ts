@@ -18,8 +18,8 @@ import { SynthesisError } from "./target.ts";
  */
 export function synthesize(root: IConstruct): Record<string, unknown> {
   const circuits = new BlockTree();
-  // Other blocks go into a file that the engine reads directly, because only the engine has the schemas needed to
-  // recognize nested blocks in other providers' resources.
+  // Blocks other than circuits go into a separate file that bypasses the Conn3x compiler. The compiler lacks the
+  // schemas of other providers, so it could not distinguish their nested blocks from attributes.
   const others = new BlockTree();
   for (const element of Element.ownedBy(root)) {
     const path = [element.blockType, ...element.labels];

@@ -43,8 +43,8 @@ export function writeAndCompile(root: IConstruct): string {
 }
 
 /**
- * Adds the circuit and member names to each source location, because a line number in a generated file is of little
- * use. The enclosing blocks are identified by their indentation.
+ * Adds the names of the circuit and the step, handler or module to each source location in the compiler's messages. A
+ * line number alone is of little use in a generated file. The enclosing blocks are found by their indentation.
  */
 function addMemberNames(diagnostics: string, directory: string): string {
   const locations = new RegExp(formatLocation("(main\\.circuit\\.hcl\\.json)", "(\\d+)"), "g");

@@ -61,7 +61,10 @@ export interface ContractProvider
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
   /** Upgrades a stored object, given as JSON, that already has the current schema version. */
   upgrade(type: string, json: string): Promise<UpgradeResult>;
-  /** Starts a new graph walk. A provider can omit this method if earlier plans do not affect later ones. */
+  /**
+   * Signals the start of a new plan or apply phase (a graph walk in OpenTofu). Providers that keep no state between
+   * plan calls can omit this method.
+   */
   begin?(): Promise<void>;
   /** Whether plans include the reasons for a change. The plugin protocol has no field for them. */
   readonly givesReasons: boolean;
@@ -166,8 +169,8 @@ export function createDriver(provider: DriverProvider, type: string): Driver {
       const second = await planAgain(stored, first, config);
       if (second.decision.action === "none") return { ...stored!, decision, diagnostics: [] };
       if (decision.action !== "replace") return { ...(await applyPlan(stored, config, second)), decision };
-      // OpenTofu Core stores one plan for both halves of a replacement, so the destroy receives the private data from
-      // the create plan.
+      // Pass the private data from the create plan to the destroy call. OpenTofu Core does the same, because it stores
+      // a single plan for both halves of a replacement.
       const destroyed = await applyPlan(stored, none, { planned: none, private: first.making.private });
       if (hasErrors(destroyed.diagnostics)) return { ...destroyed, decision };
       return { ...(await applyPlan(undefined, config, await plan(undefined, config))), decision };
@@ -183,7 +186,7 @@ export function createDriver(provider: DriverProvider, type: string): Driver {
 
 interface InitialPlans {
   readonly changing: PlanResponse;
-  /** The plan for the new object if the change is a replacement. Otherwise, it is the same as `changing`. */
+  /** For a replacement, the plan that creates the new object. For any other change, the same plan as `changing`. */
   readonly making: PlanResponse;
 }
 

@@ -15,13 +15,19 @@ export interface LifecycleCase {
   readonly prepare?: (root: string) => string;
   /** Returns the initial settings of the object. Any paths should be inside `root`. */
   readonly settings: (root: string) => PlainObject;
-  /** The name of the setting that stays known when the tests make all other settings unknown. */
+  /**
+   * The name of the one setting that keeps its value in the unknown-value tests. All other settings become "known after
+   * apply".
+   */
   readonly known?: string;
   /** Returns the settings for an in-place update of the object. Omit it if the kind has nothing to update. */
   readonly edited?: (root: string) => PlainObject;
   /** Returns settings that force replacement of the object. Omit it if no setting forces replacement. */
   readonly another?: (root: string) => PlainObject;
-  /** The name of the setting that forces the replacement in `another`. Defaults to `known`. */
+  /**
+   * The name of the setting that is expected to force replacement when the `another` settings are applied. Defaults to
+   * the setting named by `known`.
+   */
   readonly anotherBy?: string;
   /**
    * Additional settings that force replacement, each with a new value. These replacements are planned but not applied.
@@ -36,16 +42,19 @@ export interface LifecycleCase {
    */
   readonly drift?: { readonly script: (root: string) => string; readonly paths: readonly string[] };
   /**
-   * Returns a script that succeeds if the object matches `settings`, and fails after the update. Omit it if the kind
-   * does not change the host.
+   * Returns a shell script that verifies the object on the host. It must succeed after `settings` is applied and fail
+   * after `edited` is applied. Omit it if the resource type does not change the host.
    */
   readonly proof?: (root: string) => string;
   /** Returns a script that deletes the object from the host. Omit it if the object cannot be deleted. */
   readonly vanish?: (root: string) => string;
   /** Whether the object stays on the host by default when its step is removed, even though Conn3x created it. */
   readonly staysWhenRemoved?: boolean;
-  /** Whether a refresh skips reading the host, as it does for actions (rule C10). */
+  /**
+   * Whether a refresh never contacts the host for this resource type. This is true for actions such as a service
+   * restart (rule C10).
+   */
   readonly isNeverRead?: boolean;
-  /** Whether the kind can be applied even if the host is unreachable. */
+  /** Whether applying this resource type succeeds even if the host is unreachable. */
   readonly needsNoHost?: boolean;
 }

@@ -117,8 +117,8 @@ function defineExternalChangeTests(fixture: Fixture): void {
     await stage().shell(drift!.script(root()));
     const drifted = await driver().read(initial);
     await driver().apply(initial, settings());
-    // The repair started from a state that did not record the drift. It works because an apply reads the host before
-    // changing it.
+    // The apply above started from a state with no recorded drift, but still repaired the object because an apply
+    // re-reads the host first. Now cause the drift again and repair it from the refreshed state.
     await stage().shell(drift!.script(root()));
     const again = await driver().read(drifted);
     expectReason((await driver().plan(again, settings())).decision, "drift");

@@ -29,7 +29,7 @@ export interface CommandRunner {
 }
 
 export function createCommandRunner(settings: CommandSettings): CommandRunner {
-  /** Process groups that outlived their leaders. */
+  /** The IDs of process groups that still have running processes after the command itself has exited. */
   const orphanedGroups = new Set<number>();
   const alive = new Set<ChildProcess>();
 
@@ -47,7 +47,8 @@ export function createCommandRunner(settings: CommandSettings): CommandRunner {
       child.on("error", () => alive.delete(child));
       child.on("exit", () => {
         alive.delete(child);
-        // Track only groups that still have members, because the ID of an empty group can be reused.
+        // Track the process group only if it still contains processes. Otherwise, its ID could be reused and we might
+        // later kill an unrelated process.
         if (signalGroup(child.pid, 0)) orphanedGroups.add(child.pid!);
       });
     },

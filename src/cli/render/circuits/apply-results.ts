@@ -15,7 +15,9 @@ export type ChangeStatus = "done" | "unneeded" | "failed" | "ignored" | "not_don
 export interface ChangeResult {
   readonly change: PlannedChange;
   readonly status: ChangeStatus;
-  /** The actual effect on the host, which may fall short of the planned effect. */
+  /**
+   * The effect that the change actually had on the host. It can differ from the plan, for example if the change failed.
+   */
   readonly effect: Effect;
 }
 

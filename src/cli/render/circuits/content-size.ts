@@ -1,4 +1,7 @@
-/** @module Describes content that cannot be shown by its size and by the number of added and removed lines. */
+/**
+ * @module Summarizes file content that cannot be displayed, such as a secret. The summary gives only the size and the
+ * number of added and removed lines.
+ */
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";

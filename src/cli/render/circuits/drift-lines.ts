@@ -19,7 +19,8 @@ import { isHash, renderSecretDrift } from "./unstored-differences.ts";
 type Attributes = Readonly<Record<string, AttributeSchema>>;
 
 /**
- * Returns the lines for a drifted instance: first the differences that its kind describes, then the other attributes.
+ * Renders the details of a drifted resource. Readable descriptions such as "The file has an extra key" come first,
+ * followed by the expected and actual values of the remaining attributes.
  *
  * @param expand whether to show long lists in full
  */
@@ -110,15 +111,15 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
   const [expected, found] = [before, after].map(formatInlineValue);
   if (expected !== undefined && found !== undefined) return [expectedLine(name, expected, found)];
   const [first, ...rest] = settingLines(name, before, after, false);
-  // The note is needed because a plan shows the opposite direction, from the actual value back to the expected one.
+  // Add a legend, because this diff goes from the expected to the actual value, which is the reverse of a plan.
   return first === undefined
     ? []
     : [first.text === name ? { ...first, note: { text: "(- expected, + found)" } } : first, ...rest];
 }
 
 /**
- * Formats a value on one line. Returns undefined for a multi-line string, even a sensitive one, so that its line count
- * can be reported.
+ * Formats a value on one line. Returns undefined for multi-line strings, including sensitive ones, which the caller
+ * shows as a diff or a line count instead.
  */
 function formatInlineValue(value: Value | undefined): string | undefined {
   if (value === undefined) return absentValueText;

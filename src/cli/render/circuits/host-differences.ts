@@ -1,6 +1,6 @@
 /**
- * @module Renders a kind's own descriptions of drift, such as "The file has an extra key", as lines of a plan or drift
- * report.
+ * @module Renders the readable drift descriptions that some resource types provide, such as "The file has an extra
+ * key". They appear in plans and drift reports.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { type Difference, describeDifferences } from "../../../resources/framework/differences.ts";
@@ -17,8 +17,8 @@ import { toRedactedObject } from "./object-title.ts";
 const maxDifferenceLines = 20;
 
 /**
- * Returns the kind's description of the drift in one attribute, or undefined if the kind provides none and the raw
- * values should be shown.
+ * Returns readable descriptions of the drift in one attribute. Returns undefined if the resource type has no such
+ * descriptions, in which case the caller shows the raw values.
  */
 export function describeHostDifferences(
   { type, differences }: Pick<PlannedChange, "type" | "differences">,
@@ -28,12 +28,13 @@ export function describeHostDifferences(
 ): readonly Difference[] | undefined {
   const kind = kinds.get(type);
   if (kind?.role !== "step" || kind.differences?.[name] === undefined) return undefined;
-  // A secret that is read back from the host is not marked as sensitive, so a setting that is sensitive on either side
-  // is hidden on both.
+  // Hide a setting if either its expected or its actual value is sensitive, because secrets that are read back from the
+  // host are not marked as sensitive.
   const sensitive = [expected, found].flatMap((object) =>
     [...getEntries(object)].flatMap(([key, value]) => (key !== "ssh" && containsAnyMark(value) ? [key] : [])),
   );
-  // The provider cannot detect which values are sensitive, so its description might quote one.
+  // Use the provider's drift description only if no setting is sensitive. The provider cannot see sensitivity marks, so
+  // its description could contain a secret.
   if (sensitive.length === 0 && differences?.[name] !== undefined) return differences[name];
   const placeholders = Object.fromEntries(sensitive.map((key) => [key, "(sensitive)"]));
   const shown = (object: Value) => ({ ...toRedactedObject(object), ...placeholders });
@@ -41,9 +42,10 @@ export function describeHostDifferences(
 }
 
 /**
- * Returns the differences that a plan reverts, keyed by attribute name. Settings that the user edited are excluded.
+ * Returns the descriptions of the drift that the plan will revert, keyed by attribute name. Settings that were also
+ * changed in the configuration are excluded.
  *
- * @param found the refreshed object, or the object that is adopted
+ * @param found the current values on the host, from a refresh or from an existing object that will be adopted
  */
 export function findRevertedDifferences(
   change: PlannedChange,
@@ -64,7 +66,7 @@ export function findRevertedDifferences(
   );
 }
 
-/** Returns the side effects of a change, except those that its differences already report. */
+/** Returns the side effects of a change, omitting any that the drift descriptions already mention. */
 export function remainingSideEffects(change: PlannedChange, expand: boolean): readonly string[] {
   const { besides = [], action } = change.decision;
   if (besides.length === 0 || action !== "update") return besides;

@@ -1,5 +1,5 @@
 /**
- * @module Formats a readable title for the object of a step or handler, such as `file /etc/web.conf`,
+ * @module Formats the title that a plan shows next to a step or handler name, such as `file /etc/web.conf`,
  * `command bin/migrate --up` or `service nginx reload`.
  */
 
@@ -19,7 +19,8 @@ export function objectTitle({ type, before, after, deposed, decision }: PlannedC
   // In a drift report, `after` holds the actual values, but the title should use the expected ones.
   const isDriftReport = decision.action === "none" && decision.drift.length > 0;
   const object = toRedactedObject(isNull(after) || isDriftReport ? before : after);
-  // An object that is neither on the host nor in the configuration has no settings from which a kind could format a title.
+  // The title is normally built from the resource's settings. Fall back to the ID if the resource has no settings,
+  // because it exists neither on the host nor in the configuration.
   const hasSettings = Object.keys(object).length > 0;
   const id = kind !== undefined && hasSettings ? (kind.title ?? kind.id.of)(object) : String(object.id ?? "");
   const text = id === name || id === "" ? name : `${name} ${id}`;

@@ -1,6 +1,7 @@
 /**
- * @module Finds the removed steps that cause a handler to run. The configuration no longer refers to these steps, so
- * they are identified by their revisions in the handler's prior triggers.
+ * @module Finds the deleted steps that cause a handler to run, so that the plan can name them. These steps are no
+ * longer in the configuration, so their `revision` values are matched against the handler's `triggers` in the prior
+ * state.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
 import { at } from "../../../values/path.ts";
@@ -8,8 +9,8 @@ import { isNull, type Value } from "../../../values/value.ts";
 import { getPath, isElements, isEntries } from "../../../values/walk.ts";
 
 /**
- * Creates a function that returns the addresses of the removed instances whose revisions were among the triggers of a
- * given instance.
+ * Creates a lookup function that returns the addresses of the deleted steps that used to trigger a given resource, such
+ * as a handler.
  */
 export function createRemovedTriggerFinder(
   changes: readonly PlannedChange[],

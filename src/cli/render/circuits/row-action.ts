@@ -1,5 +1,5 @@
 /**
- * @module Describes the action of a row and its reason, such as `will be created` or `will run because config will change`.
+ * @module Formats the last column of a plan row, such as `will be created` or `will run because config will change`.
  */
 
 import { describeDataLoss } from "../../../core/index.ts";
@@ -24,11 +24,11 @@ const verbs = {
   past: { be: "was", run: "ran", exists: "already existed" },
 } as const;
 
-/** The information about the rest of the run that a description needs. */
+/** The context that is needed to describe the action in one row of a plan. */
 export interface RowContext {
   /** Returns the name of another instance within the circuit, such as `config`. */
   readonly name: (address: string) => string;
-  /** The names of the removed steps whose revisions were among the instance's triggers. */
+  /** The names of the deleted steps that used to trigger this step or handler. */
   readonly removed: readonly string[];
   readonly tense: Tense;
 }
@@ -125,7 +125,7 @@ const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
   kinds.get(type)?.shown?.drift?.(toRedactedObject(before)) ?? `changed outside Conn3x and ${be} reverted`;
 
 /**
- * Describes the removal of an object. A kind may supply its own phrase in the present tense, such as
+ * Describes a planned deletion. A resource type can override the default wording, for example with
  * `is removed if it is empty`.
  */
 function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
@@ -141,8 +141,8 @@ const describeRemovedSteps = (steps: readonly string[]): string =>
   `${formatNameList(steps)} ${steps.length === 1 ? "was" : "were"} removed`;
 
 /**
- * Returns the reasons for a change without derived attributes, such as the hash of edited content, and without internal
- * settings.
+ * Returns the reasons for a change as the plan should show them. Internal settings and derived attributes, such as a
+ * content hash, are filtered out.
  */
 function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
   const { reasons } = change.decision;
@@ -159,13 +159,14 @@ function selectUserFacingReasons(change: PlannedChange): readonly Reason[] {
     first !== undefined && "attribute" in first && kind.shown?.hidden?.includes(first.attribute) === true;
   return reasons.flatMap((reason) => {
     const { paths = [] } = reason;
-    // A reason that only involves internal settings is dropped. If it is the only reason, it is kept without the
+    // Drop a reason that mentions only internal settings. If the change has no other reason, keep it but omit the
     // setting names.
     if (paths.length > 0 && paths.every(isHidden))
       return reasons.length > 1 ? [] : [{ ...reason, paths: [] }];
     const written = paths.filter((path) => isWritten(path) && !isHidden(path));
     if (reason.kind === "drift") {
-      // Drift that the kind describes below the row does not need the name of its internal attribute here.
+      // Do not name a drifted attribute in the plan row if a readable description of its drift is printed below the
+      // row.
       const described = findRevertedDifferences(change, change.before);
       return [{ ...reason, paths: written.filter((path) => !described.has(getRootName(path))) }];
     }

@@ -80,7 +80,10 @@ function detailLines({ type, after }: PlannedChange, before: Value, expand: bool
     : [...shown, line(0, " ", `(and ${details.length - shown.length} more)`)];
 }
 
-/** Returns the lines that show how a replacement changes an object that already exists on the host. */
+/**
+ * Renders the diff for a replacement whose new object, such as a file at the new path, already exists on the host and
+ * will be adopted.
+ */
 function renderAdoptedReplacement(change: PlannedChange): readonly Line[] {
   if (change.decision.found !== "different") return [];
   const lines = renderRowBody(change, "taken_over", false).map((each) => ({
@@ -114,7 +117,8 @@ function renderChangedSettings(
   const [old, now] = [getEntries(before), getEntries(after)];
   const kind = kinds.get(change.type);
   const edited = listSettingsInReasons(change);
-  // A computed setting that the user did not edit only becomes unknown because the apply reads it again.
+  // Hide computed settings that the user did not change. They are "known after apply" only because the apply re-reads
+  // them from the host.
   const isComputedOnApply = (name: string): boolean =>
     !edited.has(name) &&
     kind?.schema.attributes[name]?.computed === true &&
@@ -126,7 +130,7 @@ function renderChangedSettings(
   // Drift in a file that is generated from the settings appears only in the `rendered` attribute.
   if (differing.length === 0 && valuesDiffer(old.get("rendered"), now.get("rendered")))
     differing.push("rendered");
-  // The content that a replacement overwrites is shown separately, below the line about the adopted object.
+  // Skip the file diff for a replacement. `renderAdoptedReplacement` shows the content that will be overwritten.
   const copied =
     change.decision.action === "replace" && before === change.before
       ? undefined
@@ -153,7 +157,7 @@ function renderChangedSettings(
     }),
     ...(copied ??
       (kind === undefined ? [] : renderUnstoredDifferences(kind.schema, before, after, differing))),
-    // Write-only values are never stored, so the plan can only report that they were edited.
+    // Write-only values are not stored in the state, so the plan can show that they changed but cannot show a diff.
     ...settings.flatMap((name) =>
       kind?.schema.attributes[name]?.writeOnly !== undefined &&
       edited.has(name) &&
@@ -165,8 +169,8 @@ function renderChangedSettings(
 }
 
 /**
- * Returns the line for file content that an import did not fetch. The size is omitted if the host was not read or the
- * new content is not known yet.
+ * Returns the placeholder line for an imported file whose content was not downloaded. The line includes the content's
+ * size if the plan has it.
  */
 const withheldLine = ({ decision: { contents } }: PlannedChange): Line =>
   contents === undefined
@@ -218,7 +222,7 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly Line[
   );
   const values = listConfigurableSettings(change).flatMap((name): [string, Value][] => {
     const value = nullToUndefined(getEntries(change.after).get(name));
-    // Otherwise "when true" would be repeated for every step of a module that has a `when` condition.
+    // Omit `when = true`, which would otherwise clutter every step of a module that has a `when` condition.
     if (name === "when" && value?.data === true) return [];
     return value === undefined || identitySettings.has(name) || isComputedOnApply(name, value)
       ? []

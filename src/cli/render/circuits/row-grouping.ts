@@ -1,6 +1,6 @@
 /**
- * @module Groups the instances of a step that have the same action and reason into one row. If their diffs differ
- * between hosts, each variant is shown once. Context lines and computed values do not affect the grouping.
+ * @module Collapses a step into a single plan row for all hosts that have the same action and reason. Each distinct
+ * diff is shown once below the row. Context lines and computed values are ignored when diffs are compared.
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
@@ -37,7 +37,7 @@ export interface ChangeListing {
   readonly isApplied?: true;
 }
 
-/** A diff and its side effects, together with the instances of a row that share them. */
+/** One distinct diff within a plan row, with its side effects and the per-host changes that produce it. */
 export interface RowVariant extends Pick<InstanceDescription, "body" | "sideEffects"> {
   readonly changes: readonly PlannedChange[];
 }
@@ -168,8 +168,8 @@ function groupIntoVariants(described: readonly DescribedChange[]): readonly RowV
 }
 
 /**
- * Returns a key that is equal for diffs that differ only in their context lines. A body without changed lines, such as
- * a script, is compared in full.
+ * Returns the key that is used to deduplicate diffs across hosts. Context lines are ignored, unless the output has no
+ * changed lines at all, as with a script.
  */
 export function getVariantKey({ body, sideEffects }: InstanceDescription): string {
   const changed = body.filter(({ mark }) => mark !== " ");
@@ -194,8 +194,8 @@ const formatStepName = ({ member, name, ownKey }: PlannedChange): string =>
   withKey(formatMemberPath(member ?? name), ownKey);
 
 /**
- * Returns the name by which the description of one instance refers to another. The name includes the circuit if the
- * circuits differ.
+ * Returns the name to use when a plan row mentions another step, as in "because config will change". The name includes
+ * the circuit if that step is in a different circuit.
  */
 function formatRelativeName(
   change: PlannedChange,

@@ -136,7 +136,10 @@ function tableLine(row: StepRow, section: CircuitSection, columns: ColumnWidths)
   return `${withHosts}${pad(withHosts, room + 2 + columns.hosts)}  ${sanitizeText(row.why)}`.trimEnd();
 }
 
-/** Returns the name and the object of a row, followed by its hosts and its reason on a new line. */
+/**
+ * Formats a plan row for narrow terminals: the step name and title on the first line, and the hosts and reason on the
+ * next.
+ */
 function stackedLines(
   row: StepRow,
   section: CircuitSection,
@@ -169,7 +172,9 @@ function hostNames({ changes }: StepRow, { hosts }: CircuitSection): string | un
   return displayWidth(allExcept) <= maxHostColumnWidth ? allExcept : undefined;
 }
 
-/** Returns the hosts of a row, or only their number if {@link hostNames} finds no text that fits into the column. */
+/**
+ * Returns the host names for a plan row, or a count such as `7 of 12 hosts` if the names do not fit into the column.
+ */
 const hostsCell = (row: StepRow, section: CircuitSection): string =>
   hostNames(row, section) ?? `${collectHosts(row.changes).size} of ${formatHostCount(section.hosts.size)}`;
 

@@ -34,7 +34,7 @@ export function settingLines(
     const label = isOnlyChange && name === "content" ? [] : [line(0, "~", name)];
     return [...label, ...diff.map((each) => ({ ...each, depth: each.depth + label.length }))];
   }
-  // Only its quotes distinguish a string from a number or a boolean.
+  // If only the type changes, keep the quotes so that the difference is visible, as in `"80" -> 80`.
   if (
     before &&
     after &&
@@ -105,11 +105,11 @@ export function renderTextChange(
   // A missing final newline is only worth reporting if it differs between the two versions.
   const endsAlike =
     before !== undefined && after !== undefined && endsWithNewline(before) === endsWithNewline(after);
-  // The marker comes from the `diff` library, which uses the wording of diff(1).
+  // The `diff` library emits the same "\ No newline at end of file" marker as diff(1).
   return endsAlike ? lines.filter(({ text }) => !text.startsWith("\\ No newline")) : lines;
 }
 
-/** Returns a line that reports the size of the content on the host, given the placeholder for that content. */
+/** Returns a line such as `(120 bytes on the host, not shown)` for file content that was not downloaded. */
 export const renderHiddenContent = (placeholder: string): Line =>
   line(0, "-", `(${formatContentSize(placeholder)} on the host, not shown)`);
 

@@ -21,7 +21,8 @@ export function renderSourceFileDiff(change: PlannedChange): readonly Line[] | u
   const { contents } = change.decision;
   if (contents === undefined || nullToUndefined(getEntries(after).get("source")) === undefined)
     return undefined;
-  // The hash is marked as sensitive if any setting that it is derived from is sensitive.
+  // Use the `sha256` attribute to detect secret content. It inherits the sensitive mark from the settings that it is
+  // computed from.
   const hashes = [before, after].flatMap((object) => getEntries(object).get("sha256") ?? []);
   const wasSecret =
     typeof getEntries(before).get("secret_intact")?.data === "boolean" &&

@@ -16,8 +16,9 @@ export const renderSecretDrift = (name: string): Line =>
   line(0, "~", `${name} (sensitive) differs on the host`);
 
 /**
- * Checks whether an import treated the host's content as the value of a write-only setting to avoid fetching it,
- * although the configuration does not use that setting. Such a setting must not be reported as edited.
+ * Checks whether a write-only setting appears to have changed only because of an import. To avoid downloading a
+ * potential secret, an import records the file's content as write-only. If the configuration does not use that setting,
+ * the plan must not report it as edited.
  */
 export function isWithheldByImport({ type, before, after, decision }: PlannedChange, name: string): boolean {
   const intactAttribute = kinds.get(type)?.schema.attributes[name]?.writeOnly;

@@ -36,8 +36,8 @@ export interface PageData {
 }
 
 /**
- * One instance in the matrix, encoded as indices into the `texts`, `states` and `bodies` tables. Cells with the same
- * `variant` have diffs that differ only in their context lines.
+ * One cell of the report's host-by-step matrix, encoded as indices into the `texts`, `states` and `bodies` tables.
+ * Cells share a `variant` number if their diffs are identical apart from context lines.
  */
 type Cell = readonly [
   host: number,
@@ -51,7 +51,7 @@ type Cell = readonly [
 
 /** The size limit for all strings and diffs, in bytes. It keeps a page with 1,000 hosts and 40 steps under 15 MB. */
 const maxDiffBytes = 9_000_000;
-/** The maximum number of bytes that a diff needs to reference one line. */
+/** The maximum size, in bytes, of one line index in a diff's JSON. It is used to estimate the page size. */
 const indexBytes = 7;
 const omittedDiffNotice = [
   "  This diff is omitted to keep the page small. Use -limit to select fewer hosts.",
@@ -75,7 +75,7 @@ class StringPool extends Map<string, number> {
     return this.get(text)!;
   }
 
-  /** Returns the number of bytes that adding the string would require. */
+  /** Returns the number of bytes that the string would add to the page, which is 0 if it is already in the pool. */
   cost(text: string): number {
     return this.has(text) ? 0 : Buffer.byteLength(toEmbeddedJson(text)) + 1;
   }

@@ -21,7 +21,7 @@ import { collectHosts, formatHostCount } from "../unread-hosts.ts";
 
 /** The maximum size of the whole comment, in bytes. */
 const maxCommentBytes = 60_000;
-/** The number of bytes that the tables share, which leaves some space for the diffs. */
+/** The combined size limit for all tables, in bytes. The rest of the pull request comment is left for the diffs. */
 const maxTotalTableBytes = 40_000;
 /** The minimum number of bytes that each table may use, regardless of the number of tables. */
 const minTableBytes = 1_000;
@@ -34,7 +34,9 @@ const maxListedOmissions = 10;
 /** The maximum length of the name of an omitted part, in characters. */
 const maxOmittedNameLength = 40;
 
-/** A part of the report that can be omitted, with the name that the omission notice uses for it. */
+/**
+ * A section of the Markdown report that may be dropped to meet the size limit. Dropped sections are listed by `name`.
+ */
 interface ReportPart {
   readonly name: string;
   readonly text: string;

@@ -22,7 +22,10 @@ for (const circuit of circuits) {
 const allCells = circuits.flatMap(({ cells }) => cells);
 
 const isChange = ({ state }) => state.name !== "none" && state.name !== "left_out";
-/** Checks whether a cell belongs in the list of changes. Unread instances appear only in the matrix. */
+/**
+ * Checks whether a matrix cell also belongs in the list of changes. Resources that could not be read appear only in the
+ * matrix.
+ */
 const isListed = (cell) => isChange(cell) && cell.state.name !== "unread";
 const distinct = (cells, field) => [...new Set(cells.map((cell) => cell[field]))];
 const byName = new Intl.Collator("en", { numeric: true }).compare;
@@ -89,7 +92,7 @@ function variantBlock(cells) {
   return element("div.form", {}, hostNames(cells), diff, more, element("p.note", {}, note));
 }
 
-/** Draws one step for all hosts that have the same action and reason. */
+/** Draws one entry in the list of changes. It covers a step on all hosts that have the same action and reason. */
 function rowBlock(cells) {
   const [{ state, step, subject, why }] = cells;
   const variants = groups(cells, (cell) => cell.form);
