@@ -143,8 +143,7 @@ function readValues({
   isImport,
 }: ReadRequest<AclSettings, AclFacts>): PartialValues<AclSettings> {
   const recurseDrift = differsBelow === true && recurse === true ? { recurse: false } : {};
-  // If `state` is ignored and an entry that was declared absent has been added on the host, the entry is externally
-  // managed.
+  // Ignore an entry that was added manually if the step declares it absent but `drift.ignore` lists `state`.
   const isUnmanaged = !permissions && state !== "absent" && !isImport;
   if (effective === undefined || isUnmanaged) return recurseDrift;
   if (state === "absent") return { state: "present" };
@@ -153,13 +152,17 @@ function readValues({
   return { ...recurseDrift, permissions: isGranted ? configured : effective };
 }
 
-/** Refuses to apply a step whose ACL could not be read. A deletion that would not change the ACL is still allowed. */
+/**
+ * Fails the apply if the ACL could not be read. Destroying the step is still allowed if that would not change the ACL.
+ */
 function refuseUnreadable({ settings, failure, phase }: ReadFailureRequest<AclSettings>): readonly Refusal[] {
   const changesNothing = phase === "delete" && (settings.state === "absent" || isBaseEntry(settings.entry));
   return phase === "plan" || changesNothing ? [] : [readFailureRefusal(settings.path, failure)];
 }
 
-/** Reports problems that would make the apply fail. A missing user or group is left to `plan.needs`. */
+/**
+ * Reports problems that would make the apply fail. Missing users and groups are checked separately, by `plan.needs`.
+ */
 function checkPlan({ planned, facts }: CheckRequest<AclSettings, AclFacts>): Problems {
   const problem = facts.lacks === "account" ? undefined : findProblem(planned, facts);
   return problem && [problem];
@@ -196,7 +199,10 @@ function findProblem(
     : undefined;
 }
 
-/** Describes the masked permissions that other entries will lose when the mask is widened for the managed entry. */
+/**
+ * Returns a plan note for each masked permission that other ACL entries will lose. For example, granting `w` adds it to
+ * the ACL mask, so `w` is removed from entries in which it was masked. Otherwise they would gain write access.
+ */
 function listLostPermissions(
   { state, permissions }: Planned<AclSettings>,
   { masked, isDirectory }: AclFacts,
@@ -220,8 +226,8 @@ interface AclEdit {
   /** The new permissions as three characters, such as `r-X`, or undefined to remove the entry. */
   readonly permissions: string | undefined;
   /**
-   * Whether removing the entry also deletes the default ACL, if its remaining entries equal the directory's own
-   * permissions.
+   * Whether to also delete the directory's default ACL when the entry is removed. The default ACL is only deleted if
+   * its remaining entries just mirror the directory's own permissions.
    */
   readonly removesDefaultAcl: boolean;
 }
@@ -254,7 +260,8 @@ function setEntry(
 c3x_act() { ${buildEditCommand(edit)} "$1"; }`,
   );
   const purpose = `change the access control list of ${path}`;
-  // The directory itself is changed last, because the new entry may allow another user to modify its contents.
+  // Change the top directory last. The new ACL entry may give another user write access, which would let that user
+  // tamper with the contents during the recursive update.
   const scripts = recurses ? [buildRecursiveScript(path, edit), pathScript] : [pathScript];
   return scripts.map((editScript) => ({
     do: "script",
@@ -292,8 +299,8 @@ function removeEntry({
   if (prior.state === "absent") return [];
   if (isBaseEntry(prior.entry))
     return [{ do: "script", script: reportKept, purpose: "keep the default ACL", dedicatedChannel: false }];
-  // The facts only show whether all files in the tree have the entry. Some files may still have it, so the tree is
-  // always visited.
+  // Always remove the entry recursively. The earlier read only shows whether every file has the ACL entry, so it cannot
+  // rule out that some files do.
   const differsBelow = facts.isDirectory && facts.lacks === undefined;
   return setEntry({ ...prior, state: "absent" }, { ...facts, differsBelow }, createdContainer);
 }

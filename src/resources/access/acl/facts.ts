@@ -29,11 +29,11 @@ export interface AclFacts {
   readonly numeric: string;
   /** The entry's permissions after the mask is applied, or undefined if the entry does not exist. */
   readonly effective: string | undefined;
-  /** The other entries whose permissions the same mask restricts, each with the letters of its masked permissions. */
+  /** The other ACL entries that the mask restricts, each with the permissions that are masked, such as `w`. */
   readonly masked: readonly { readonly entry: string; readonly permissions: readonly string[] }[];
   /** Whether the step manages a default entry on a path that has no default ACL yet. */
   readonly needsDefaultAcl: boolean;
-  /** Whether the entry differs on any path inside the directory. It is only read if `recurse` is set. */
+  /** Whether any file or subdirectory lacks the desired ACL entry. It is only checked if `recurse` is set. */
   readonly differsBelow?: boolean;
 }
 
@@ -126,8 +126,8 @@ function toNumericEntry(entry: AclEntry, { users, groups }: AccountDatabase): st
 }
 
 /**
- * An awk program that prints `differs` at the first ACL in which the entry's effective permissions do not match the
- * pattern. A missing entry counts as `none`.
+ * An awk program that scans getfacl output and prints `differs` as soon as one file's effective permissions for `entry`
+ * do not match the regular expression `wanted`. A missing entry is matched as `none`.
  */
 const firstMismatchProgram = `index($0, entry) == 1 { found = substr($0, length($0) - 2) }
 $0 == "" { if ((found == "" ? "none" : found) !~ wanted) { print "differs"; exit } found = "" }`;

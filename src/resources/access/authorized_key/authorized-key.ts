@@ -228,8 +228,8 @@ function applyKeys({
 }
 
 /**
- * Returns the operations that remove the step's keys. A key that remains in a shared file only causes a warning in the
- * plan.
+ * Returns the operations that revoke the step's SSH keys. Key files that several users share are not edited, and the
+ * plan warns if a key remains in one.
  */
 function deleteKeys({
   prior,
@@ -259,11 +259,11 @@ function writeKeys(
   const filesWithRevokedKeys = listPerUserFiles(facts).filter((file) =>
     hasRevokedLine(file, desired, getPriorForFile(file.path)),
   );
-  // Revoking keys in the files that sshd reads, while the new keys are in a file that it ignores, would lock the user out.
+  // Prevent a lockout: do not revoke the old keys if the new keys would be written to a file that sshd does not read.
   const ignored = checkFileIsUsed(facts, desired);
   if (ignored !== undefined && filesWithRevokedKeys.length > 0) return [asRefusal(ignored)];
-  // Only a removed line requires a new login. Needless logins are avoided, because a host may rate-limit them
-  // (`ufw limit`).
+  // Only verify SSH access with a new login if a line is removed. Unnecessary logins could trigger a rate limit such as
+  // `ufw limit`.
   const after = new Set(editPrimaryFile(facts.lines).map(({ text }) => text));
   const removesLines = filesWithRevokedKeys.length > 0 || facts.lines.some(({ text }) => !after.has(text));
   const problem = checkRevocation(facts, desired, prior);
@@ -285,7 +285,8 @@ const extraKeysDifference: Difference = {
 };
 
 /**
- * Returns the undeclared keys that `exclusive` removes. `path` is undefined for keys in the file that the step writes.
+ * Returns the authorized keys that are not in the configuration, which `exclusive = true` removes. Each result has a
+ * `path` only if the key is in a secondary file, such as `authorized_keys2`.
  */
 function findExtraKeys(facts: KeyFiles, settings: AuthorizedKey) {
   const declaredKeys = new Set(parseDeclaredKeys(settings).map(({ key }) => key));

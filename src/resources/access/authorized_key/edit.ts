@@ -73,8 +73,9 @@ export function editKeys(
 }
 
 /**
- * Removes revoked keys from the lines of a secondary key file, such as `authorized_keys2`. A declared key is removed
- * only if the step restricts it and the line has different options, because that line would bypass the restriction.
+ * Removes revoked keys from a secondary key file, such as `authorized_keys2`. If the step restricts a key with options
+ * such as `from=`, copies of that key with different options are removed too, because they would bypass the
+ * restriction.
  *
  * @param prior the prior state. Its keys are removed if they are no longer declared.
  */

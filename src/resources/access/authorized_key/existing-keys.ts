@@ -32,7 +32,8 @@ export function checkExistingKeyOptions(
   ).find((entry) => !managedKeys.has(entry.key) && formatKeyOptions(entry) !== desired.options);
   if (existing === undefined) return undefined;
   const detail = `The key ${getKeyFingerprint(existing)} is already authorized for ${desired.user} with other options, and this step did not add it. Replacing the options could lock out the person who uses the key. Check where the value of "key" comes from. If the step should manage that key, set replace_existing_options = true.`;
-  // If the key moves here from an earlier step, a failure between the two steps would leave it authorized and unmanaged.
+  // Block the apply before it starts. If the key is being moved here from another step, failing halfway would leave the
+  // key authorized but no longer managed.
   return markBlocking(
     errorAt(
       "key",

@@ -30,8 +30,8 @@ import type { AuthorizedKey } from "./schema.ts";
 export const locateKeyFile = createLocator("authorized_keys");
 
 /**
- * Returns the name that identifies a step's key file. A `path` that points to the default file in the user's
- * conventional home directory gets the same name as an unset `path`.
+ * Returns an identifier for the step's `authorized_keys` file. Setting `path` to the default location, such as
+ * `/home/alice/.ssh/authorized_keys`, gives the same identifier as omitting `path`.
  */
 export function getKeyFileId(settings: AuthorizedKey): string {
   const home = conventionalHome(settings.user);
@@ -57,11 +57,14 @@ export interface KeyFiles extends SshFile {
   /** Whether sshd also reads the step's `path` for logins as root. It is only set in a plan that adds a key. */
   readonly isReadForRoot?: boolean;
   /**
-   * Checks whether another step declares a key, given its member name. It is only set when an existing step is changed
-   * or removed.
+   * Checks whether another step also declares an SSH key, given as `FILE FINGERPRINT`. It is only set when an existing
+   * step is updated or destroyed.
    */
   readonly isDeclared?: (member: string) => boolean;
-  /** The prior state, including the keys that other steps also declare. It is set together with `isDeclared`. */
+  /**
+   * The step's unfiltered prior state, which still includes the SSH keys that other steps also declare. It is only set
+   * when an existing step is updated or destroyed.
+   */
   readonly stored?: AuthorizedKey;
 }
 

@@ -1,4 +1,4 @@
-/** @module Tracks each key of an `authorized_key` step individually, as a member named `FILE FINGERPRINT`. */
+/** @module Tracks each SSH key of an `authorized_key` step individually, under the identifier `FILE FINGERPRINT`. */
 
 import type { MemberHooks } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint, type KeyLine } from "../shared/openssh/public-key.ts";
@@ -10,7 +10,7 @@ import type { AuthorizedKey, AuthorizedKeySettings } from "./schema.ts";
 const formatMemberName = (settings: AuthorizedKey, key: KeyLine): string =>
   `${getKeyFileId(settings)} ${getKeyFingerprint(key)}`;
 
-/** Returns the member names of the keys that a step adds. */
+/** Returns an identifier of the form `FILE FINGERPRINT` for each SSH key that the step authorizes. */
 export const listDeclaredMembers = (settings: AuthorizedKey): readonly string[] =>
   settings.state === "absent"
     ? []
@@ -19,7 +19,8 @@ export const listDeclaredMembers = (settings: AuthorizedKey): readonly string[] 
 export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
   declared: ({ settings }) => listDeclaredMembers(settings),
   existing({ facts, settings }) {
-    // A key in another file counts as existing only if it has the same options, and therefore grants the same access.
+    // A key in a secondary file such as `authorized_keys2` only counts as already authorized if its options are
+    // identical. Different options would grant different access.
     const keysInOtherFiles = parseKeyEntries(listPerUserFiles(facts).flatMap(getFileLines)).filter((entry) =>
       parseDeclaredKeys(settings).some(
         (declared) => declared.key === entry.key && formatKeyOptions(declared) === formatKeyOptions(entry),
@@ -37,8 +38,8 @@ export const keyMembers: MemberHooks<AuthorizedKeySettings, KeyFiles> = {
 };
 
 /**
- * Returns the prior state without the keys that another step declares for the file at `path`, so that they are not
- * revoked there.
+ * Filters the prior state so that SSH keys are not revoked from the file at `path` while another step still declares
+ * them for that file.
  */
 export function withoutKeysDeclaredIn(
   path: string | undefined,

@@ -63,7 +63,9 @@ export function checkRevocation(
   return undefined;
 }
 
-/** Returns a warning for each shared key file whose extra keys `exclusive` does not remove. */
+/**
+ * Warns about undeclared keys in key files that several users share. `exclusive` does not remove keys from such files.
+ */
 export const warnAboutSharedFiles = ({ others }: KeyFiles, desired: AuthorizedKey): readonly Diagnostic[] =>
   others
     .filter((file) => desired.exclusive === true && file.isShared && hasRevokedLine(file, desired))

@@ -6,8 +6,9 @@
 # expands globs.
 
 # c3x_print_other_key_files USER
-# Prints a section "other" with SCOPE PATH for each file except ~/.ssh/authorized_keys, and the content of each existing one as
-# "other N". Prints "ignored" if sshd does not read ~/.ssh/authorized_keys. Call it after c3x_print_home_file.
+# Prints the additional key files that sshd reads for USER, such as authorized_keys2. For each file, the output section
+# "other" contains SCOPE PATH, and "other N" contains the content if the file exists. Prints the section "ignored" if
+# sshd does not read ~/.ssh/authorized_keys. Call c3x_print_home_file first.
 c3x_print_other_key_files() {
   [ -n "$c3x_entry" ] || return 0
   c3x_login=$1 c3x_number=0 c3x_ignored=y c3x_own=${c3x_home%/}/.ssh/authorized_keys

@@ -38,8 +38,8 @@ const validateKeyOptions = (text: string): string | undefined =>
 export type AuthorizedKeySettings = typeof authorizedKeySettings;
 
 /**
- * The planned or desired settings of an `authorized_key` step. `exclusive` may be externally managed, so always compare
- * it with `true`.
+ * The settings of an `authorized_key` step during a plan or an apply. Always test `exclusive === true`, because the
+ * value is not necessarily a boolean, for example if drift is ignored for it.
  */
 export type AuthorizedKey = Planned<AuthorizedKeySettings> | Desired<AuthorizedKeySettings>;
 

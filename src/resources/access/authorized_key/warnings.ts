@@ -1,5 +1,6 @@
 /**
- * @module Plan warnings about keys that a step removes: the key of the current login, and the keys of other steps.
+ * @module Warns during a plan if a step would remove the SSH key that Conn3x logs in with, or a key that another step
+ * manages.
  */
 
 import { type Diagnostic, lockoutWarning, type PlanContext, warningAt } from "../../framework/index.ts";
@@ -10,7 +11,9 @@ import { listDeclaredMembers } from "./members.ts";
 import { getFileLines, listPerUserFiles } from "./other-files.ts";
 import type { AuthorizedKey } from "./schema.ts";
 
-/** Returns a lockout warning if the step removes the key that the run logs in with, or gives that key new options. */
+/**
+ * Returns a lockout warning if the step removes the SSH key that Conn3x logs in with, or changes that key's options.
+ */
 export function warnAboutLoginKey(
   settings: AuthorizedKey,
   facts: KeyFiles,

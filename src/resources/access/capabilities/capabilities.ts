@@ -73,7 +73,10 @@ export const capabilitiesKind = defineStep({
   display: { title: ({ settings }) => `of ${settings.path}` },
 });
 
-/** Returns the actual value of each setting that differs from the file's capabilities. */
+/**
+ * Compares the configured capabilities with those of the file, and returns the actual values of the settings that have
+ * drifted.
+ */
 function findDifferences(
   settings: Stored<CapabilitiesSettings>,
   { sets }: CapabilityFacts,
@@ -112,8 +115,8 @@ function setCapabilities(
   if (Object.keys(findDifferences(settings, facts)).length === 0) return [];
   const { path } = settings;
   const names = listDeclaredCapabilities(settings);
-  // Writing to a file clears its capabilities, but the next apply would grant them to the new content. The file must
-  // therefore be writable only by root.
+  // Require that only root can write to the file. Otherwise another user could replace its content, and the next apply
+  // would grant the capabilities to that user's program.
   const grant = script`# shellcheck disable=SC2046 # Each field of the output is an argument.
 set -- $(c3x_stat "$c3x_f_uid_mode" "./$c3x_name")
 # shellcheck disable=SC2015 # A failure of any of the conditions is an error.

@@ -123,7 +123,7 @@ step "server" {
 });
 
 function checkSettings({ config }: ValidateRequest<CertificateSettings>): Problems {
-  // An unknown value is neither set nor unset.
+  // A value that is unknown until apply counts as neither set nor unset.
   const isSet = (name: keyof CertificateSettings) => typeof config[name] === "string";
   const isUnset = (name: keyof CertificateSettings) => config[name] === null;
   const { renew_days, valid_days, is_ca } = config;
@@ -176,9 +176,9 @@ function checkSettings({ config }: ValidateRequest<CertificateSettings>): Proble
 }
 
 /**
- * The only entry of `differing` that does not require a new certificate. This text is a stored format, because a plan
- * compares it with the prior state. If it were reworded, planning an older state without a refresh would reissue the
- * certificate.
+ * The drift reason for a key file with the wrong owner or mode. Unlike all other reasons in `differing`, it does not
+ * cause the certificate to be reissued. Do not reword it: the text is stored in the state, and a plan without a refresh
+ * would treat the old wording as a reason to reissue.
  */
 const keyFileDriftReason = "the key's file has another owner or mode";
 
@@ -206,8 +206,8 @@ function readValues({
 }
 
 /**
- * Marks `pem` as unknown if the certificate may have to be reissued. The apply issues a certificate only in that case,
- * because other steps may have been planned with the old value.
+ * Marks `pem` as "known after apply" if the certificate may have to be reissued. If the plan shows a known `pem`, the
+ * apply never reissues the certificate, because dependent steps may have been planned with that value.
  */
 function planCertificate({ diff }: ModifyRequest<CertificateSettings>): void {
   const isEdited = hasAnyChange(diff, [...contentSettings, "renew_days", "triggers"]);
@@ -270,7 +270,8 @@ function applyCertificate({
     keyPath !== null && hasKeyFileDrift(facts, desired)
       ? [toScriptOperation(`set the owner and mode of ${keyPath}`, rewriteKey(desired, keyPath))]
       : [];
-  // The fields of a signing request are not parsed, so the request is rewritten whenever it might differ.
+  // Existing signing requests (CSRs) are not parsed and compared, so a CSR is always regenerated if `pem` was unknown
+  // in the plan.
   if (desired.pem !== null || (!desired.request && listReissueReasons(facts, desired).length === 0))
     return adjust;
   const generate =

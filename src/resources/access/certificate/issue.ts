@@ -81,9 +81,9 @@ function renderOpensslConfig({ subject, names, isCa, usages }: CertificateProfil
 }
 
 /**
- * Returns a script that loads the private key into `$key` and writes the public key to the file `public`. If `csr` is
- * set, a temporary key signs a request with the configured subject, and the certificate receives the public key of
- * `csr`.
+ * Returns a script that loads the private key into `$key` and writes the public key to the file `public`. If the user
+ * supplies a `csr`, only its public key is used. The subject then comes from a new request, which is signed with a
+ * throwaway key.
  */
 function buildKeyPairScript(desired: Certificate): Script {
   // Validation requires `key_path` unless `csr` is set.

@@ -11,7 +11,7 @@ interface DerSequence {
   readonly content: Buffer;
 }
 
-/** Returns the sequences among consecutive DER elements, up to the first element with an invalid length. */
+/** Parses consecutive DER elements and returns the ASN.1 SEQUENCEs among them. Parsing stops at an invalid length. */
 function listSequences(der: Buffer): readonly DerSequence[] {
   const sequences: DerSequence[] = [];
   for (let rest = der; rest.length >= 2; ) {

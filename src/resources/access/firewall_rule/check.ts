@@ -134,7 +134,7 @@ function warnIfIneffective(
     return warn(
       `The nftables ${droppingTable} on the host drops all traffic that it does not explicitly accept, even if another table allows it. Allow the traffic in that table, or remove the table.`,
     );
-  // The warning applies to the whole host, so only its first rule reports it.
+  // The warning applies to the whole host, so report it only for the first firewall rule to avoid duplicates.
   const isFirst = (context?.provided?.(firewallRuleType).size ?? 0) <= 1;
   return firewall.caveat !== undefined && isFirst && !(backend === "ufw" && isCatchAll(rule))
     ? warn(firewall.caveat)

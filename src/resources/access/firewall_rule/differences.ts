@@ -14,8 +14,9 @@ export const genericRulesetDifference: Difference = {
 };
 
 /**
- * Describes how the live and saved rulesets disagree about a rule. Returns an empty list if the rule is in both or in
- * neither. The side effects never quote a rule, because they are also shown for steps with sensitive settings.
+ * Describes the drift if a firewall rule is live but not saved, or saved but not live. Returns an empty list otherwise.
+ * The notes about side effects never include the rule's text, because they are shown even if the settings are
+ * sensitive.
  */
 export function describeRulesets({ running, stored, table }: Firewall, rule: Rule): readonly Difference[] {
   const name = `\`${formatRule(rule)}\``;

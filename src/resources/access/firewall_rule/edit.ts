@@ -34,9 +34,9 @@ export const isInSync = ({ running, stored }: Firewall, rule: Rule): boolean =>
   hasRule(running, rule) && hasRule(stored, rule);
 
 /**
- * Computes the rules to add and remove for a step.
+ * Computes the firewall rules to add and remove for a step.
  *
- * @param prior the prior state. Its rule is removed in the same change, so that a port is not closed in between.
+ * @param prior the prior state. The old rule is replaced in a single change, so that the port is not briefly closed.
  */
 export function planRuleEdit(
   firewall: Firewall,

@@ -32,7 +32,7 @@ export interface FirewallFacts {
   readonly backend: FirewallBackend["name"];
   readonly firewall: Firewall;
   readonly isChangeUnconfirmed?: boolean;
-  /** The run's SSH connection as the host sees it. Like `droppingTable`, it is only read when a change is planned. */
+  /** The current SSH connection, as seen from the host. It is only read when a change is planned. */
   readonly connection?: SshConnection | undefined;
   readonly droppingTable?: string | undefined;
 }

@@ -115,7 +115,10 @@ step "close_the_rest" {
   },
 });
 
-/** Parses an id such as `22/tcp from 10.0.0.0/8 in public`. It ends with ` with firewalld` for a step that sets `backend`. */
+/**
+ * Parses an import ID such as `22/tcp from 10.0.0.0/8 in public`. An optional suffix such as ` with firewalld` sets
+ * `backend`.
+ */
 function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallRuleSettings> {
   const [rule = "", backend] = id.slice(1).split(" with ");
   const [match = "", zone] = rule.split(" in ");
@@ -128,8 +131,9 @@ function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallR
 }
 
 /**
- * Plans `in_sync` as true, unless the step only warns about drift. The framework cannot handle `mode = "warn"` for this
- * attribute, because it is not derived from a required setting.
+ * Plans `in_sync = true`, so that the apply repairs a mismatch between the live and saved rules. With
+ * `drift.mode = "warn"`, it only warns instead. The framework's generic handling of that mode does not cover this
+ * computed attribute.
  */
 function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
   const drift = diff.config(at("drift"));

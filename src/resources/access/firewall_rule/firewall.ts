@@ -11,10 +11,10 @@ export interface FirewallBackend {
    */
   buildQuery(zones: readonly string[], isApplying: boolean): Script;
   /**
-   * Parses the firewall's rules from the query's output.
+   * Parses the firewall's rules from the output of the query.
    *
-   * @returns undefined if the host does not have this firewall, or an error message that continues "The rule …" if it
-   *   is unusable
+   * @returns the parsed firewall, undefined if the host does not have this firewall, or an error message if it is
+   *   unusable. The caller prefixes the message with "The rule".
    */
   parse(sections: Sections, zone: string): Firewall | string | undefined;
 }
@@ -49,7 +49,7 @@ export interface Firewall {
 }
 
 export interface RuleEdit {
-  /** The rule that must be both saved and live after the edit. It may already be one of the two. */
+  /** The rule to add to both the saved and the live ruleset. One of the two may already contain it. */
   readonly add: Rule | undefined;
   /** The rules to remove. Each of them is currently saved or live. */
   readonly remove: readonly Rule[];

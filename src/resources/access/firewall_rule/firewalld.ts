@@ -17,7 +17,10 @@ import {
   verdictByAction,
 } from "./rule.ts";
 
-/** A rule in a firewalld zone, with the firewall-cmd option that follows `--add-` or `--remove-` for it. */
+/**
+ * A rule in a firewalld zone. `option` is the firewall-cmd argument for the rule, without its `--add-` or `--remove-`
+ * prefix.
+ */
 interface ZoneRule extends Rule {
   readonly option: string;
 }

@@ -24,8 +24,9 @@ const unitFile = `/etc/systemd/system/${unit}`;
 export const nftablesFiles = [rulesFile, unitFile, `/etc/systemd/system/sysinit.target.wants/${unit}`];
 
 /**
- * The systemd unit that loads the rules at boot. nftables.service is not enabled instead, because it would load an
- * untested configuration. That service flushes all tables, so this unit is restarted and reloaded with it.
+ * A dedicated systemd unit that loads Conn3x's rules at boot. Enabling the stock nftables.service would be risky,
+ * because it would load an untested configuration. If that service is in use, it flushes all tables, so this unit
+ * restarts and reloads together with it.
  */
 const unitText = `[Unit]
 Description=Firewall rules of Conn3x
@@ -61,7 +62,8 @@ fi`,
     const needsUnit = hasSystemd && !sections.has("nft-enabled");
     const [saved, live] = [sections.lines("nft-stored"), sections.lines("nft-running")];
     const stored = saved.flatMap(parseRule);
-    // A manually added statement could override any rule, so no rule counts as live unless the table is intact.
+    // Treat all rules as drifted unless the live table matches the saved one, because a manually added statement could
+    // override any of them.
     const isIntact = countStatements(live) === countStatements(saved) && !needsUnit;
     return {
       isActive: saved.length > 0,
@@ -96,7 +98,10 @@ fi`,
 
 const countStatements = (lines: readonly string[]): number => lines.filter(isStatement).length;
 
-/** Returns the statements of a table that another table lacks. Each statement of the other table matches only once. */
+/**
+ * Returns the nftables statements in `lines` that are not in `others`. This is a multiset difference, so duplicates are
+ * counted.
+ */
 function subtractStatements(lines: readonly string[], others: readonly string[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const key of others.filter(isStatement).map(normaliseStatement))

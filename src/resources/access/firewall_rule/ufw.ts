@@ -21,7 +21,7 @@ import ufwQuery from "./ufw.sh";
 
 /** One numbered line of `ufw status numbered`. */
 interface UfwEntry {
-  /** The rules that the entry applies to incoming connections. */
+  /** The firewall rules for incoming connections that this ufw entry represents. */
   readonly rules: readonly Rule[];
   /** Whether the entry is a single simple rule, without a profile, interface, destination, rate limit or logging. */
   readonly isPlain: boolean;

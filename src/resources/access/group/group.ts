@@ -157,7 +157,8 @@ function checkNotPrimary(
 function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings, GroupFacts>): Problems {
   const user = context?.login?.user;
   const leaves = user !== undefined && diffMembers(planned, facts.group).leaving.includes(user);
-  // When a group's step is removed, the step of its user is usually removed first, so the check would be a false alarm.
+  // Skip the primary group check when the group is destroyed. Its user is usually destroyed first, so the check would
+  // report a false positive.
   const primary =
     planned.on_remove === "delete" || context?.hasOtherChanges ? undefined : checkNotPrimary(planned, facts);
   const gidConflict = checkGidIsFree(planned, facts);

@@ -58,8 +58,8 @@ const includesDropIns = ({ keyword, value }: Option): boolean =>
   keyword === "include" && /(^|[\s"]|\/etc\/ssh\/)sshd_config\.d\/\*/.test(value);
 
 /**
- * Checks whether the main configuration file fails to include the drop-ins. If /etc has no main file, as on openSUSE,
- * sshd uses the distribution's default file, which does include them.
+ * Checks whether `sshd_config` lacks an `Include` line for the drop-in directory. Returns false if /etc has no
+ * `sshd_config`, as on openSUSE, because the distribution's default file has that line.
  */
 export const lacksInclude = (files: ConfigFiles): boolean =>
   files.has(mainFile) && !takeUntilMatchBlock(parseFileOptions(files, mainFile)).some(includesDropIns);
@@ -117,8 +117,8 @@ export function getListeningPorts(files: ConfigFiles): readonly number[] {
 }
 
 /**
- * Returns the effective values of `settings` and `match` for a drop-in. Equivalent values keep the spelling of the
- * configuration.
+ * Returns the values of `settings` and `match` that are in effect on the host. If a value is equivalent to the
+ * configured one, the configured spelling is returned to avoid a spurious diff.
  */
 export function readConfig(files: ConfigFiles, dropIn: DropIn): PartialValues<SshdSettings> {
   const file = getDropInPath(dropIn);

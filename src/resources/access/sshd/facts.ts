@@ -32,7 +32,7 @@ export interface SshdFacts {
   /** Whether sshd is activated by a systemd socket unit that ignores the `Port` option. */
   readonly hasFixedSocket: boolean;
   readonly isChangeUnconfirmed?: boolean;
-  /** The additional facts that are only read when a change is planned. */
+  /** Additional data for plan-time checks, such as lockout detection. It is only read when a change is planned. */
   readonly plan?: {
     readonly database: AccountDatabase;
     readonly connection: SshConnection | undefined;

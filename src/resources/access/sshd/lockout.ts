@@ -1,6 +1,6 @@
 /**
- * @module Predicts which global sshd options would block the run's login. The result is only used for a plan warning.
- * During the apply, a second login tests the change.
+ * @module Predicts which global sshd options would lock Conn3x out of the host. The prediction is only used for a plan
+ * warning. The apply tests the change with a real second login.
  */
 import { type RunLogin, wildcardRegExp } from "../../framework/index.ts";
 import { type ConfigFiles, collectGlobalOptions } from "./config.ts";
@@ -11,7 +11,7 @@ import { type ConfigFiles, collectGlobalOptions } from "./config.ts";
 const matchesPattern = (pattern: string, name: string): boolean =>
   wildcardRegExp(pattern.split("@")[0]!).test(name);
 
-/** Returns the keywords, such as `AllowUsers`, whose values would block the run's login. */
+/** Returns the sshd keywords, such as `AllowUsers`, whose values would prevent Conn3x from logging in. */
 export function findBlockingKeywords(
   files: ConfigFiles,
   { user, key }: RunLogin,

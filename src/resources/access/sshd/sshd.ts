@@ -60,7 +60,8 @@ export const sshdKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
     lock: unconfirmedChangeLock,
-    // Later firewall rules must keep the new ports open instead of the current port.
+    // Publish the new SSH ports, so that the lockout checks of later firewall steps use them instead of the current
+    // port.
     provides: ({ settings }) =>
       collectGlobalOptions(withDropIn(new Map(), settings))
         .get("port")

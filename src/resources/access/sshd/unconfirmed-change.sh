@@ -1,8 +1,8 @@
 # Changes sshd's configuration, and rolls the change back. Needs c3x_clone_file of clone-file.sh, and sshd in PATH.
 
 # c3x_replace FILE COMMAND...
-# Replaces FILE atomically with the output of COMMAND. If it fails, FILE is unchanged. The operation "put" cannot be used for this,
-# because the host must be able to roll back without the controller.
+# Replaces FILE atomically with the output of COMMAND. On failure, FILE is unchanged. Conn3x's regular file upload
+# cannot be used here, because the host must be able to roll back after losing its connection to the controller.
 c3x_replace() {
   file=$(readlink -f "$1") || return
   shift

@@ -1,6 +1,6 @@
 /**
- * @module Builds the unconfirmed change that writes and validates new sshd settings and restarts sshd, together with
- * its rollback.
+ * @module Builds the scripts that write and validate new sshd settings and restart sshd. The change is rolled back
+ * automatically unless a new login confirms it.
  */
 
 import {

@@ -1,6 +1,7 @@
 /**
- * @module Checks whether a sudoers(5) file lets a run start its shell. The result is only used for a warning, so host lists are
- * ignored, and only the file's own command aliases are resolved.
+ * @module Checks whether a sudoers(5) file allows the login user to run a shell, which Conn3x needs for privilege
+ * escalation. The result is only used for a warning, so the check is approximate: it ignores host lists and only
+ * resolves command aliases from the same file.
  */
 
 /**
@@ -43,7 +44,10 @@ export function findGrant(text: string, names: readonly string[], becomeUser = "
   return hasNoExec ? "denied" : grant;
 }
 
-/** Returns whether the last matching member of a list is not negated, or undefined if no member matches. */
+/**
+ * Matches names against a comma-separated sudoers list, in which the last match wins. Returns true for a match, false
+ * for a negated match such as `!alice`, and undefined if nothing matches.
+ */
 function matchList(list: string, names: readonly string[]): boolean | undefined {
   const member = list.split(",").findLast((one) => names.includes(one.replace(/^!\s*/, "").trim()));
   return member === undefined ? undefined : !member.startsWith("!");

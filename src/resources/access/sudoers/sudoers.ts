@@ -57,7 +57,7 @@ import { listRuleAccounts, renderSudoers } from "./rules.ts";
 import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } from "./schema.ts";
 
 export interface SudoersFacts extends TextFile {
-  /** The additional facts that are only read when a change is planned. */
+  /** Additional data for plan-time checks, such as visudo errors. It is only read when a change is planned. */
   readonly host?: {
     readonly database: AccountDatabase;
     readonly hasSudo: boolean;
@@ -79,7 +79,8 @@ const fileHooks = renderedFileHooks({
     owner: "0",
     group: "0",
     validate: "visudo -cf %s",
-    // Renaming the step deletes the old file first, and that file may contain the only rule for the login user.
+    // Run visudo in the existing shell, because a new `sudo` call could fail. Renaming the step deletes the old file
+    // first, and that file may contain the login user's only sudo rule.
     isValidationBuiltIn: true,
   }),
 });
@@ -170,9 +171,9 @@ const withLoginRenewal = (operations: readonly Operation[]): readonly Operation[
   operations.length === 0 ? [] : [...operations, { do: "renew_logins" }];
 
 /**
- * Checks whether the file is externally managed, meaning that it is present but the step has no content for it. This
- * happens if `drift.ignore` lists the content, or if it lists `state` and a file that was declared absent has been
- * created.
+ * Checks whether the sudoers file is externally managed and must be left alone. This is the case if `drift.ignore`
+ * lists its content. It is also the case if `drift.ignore` lists `state` and the file was created manually after being
+ * declared absent.
  */
 const isExternallyManaged = (settings: Planned<SudoersSettings>): boolean =>
   !settings.rendered && !isDesiredAbsent(settings);

@@ -71,8 +71,8 @@ export function checkUserPlan({
   prior,
   context,
 }: CheckRequest<UserSettings, UserFacts>): Problems {
-  // When a user's step is removed, the step of a service that runs as the user may be removed first, which stops its
-  // processes.
+  // When a user is destroyed, its running processes may not be a problem: the service that runs them may be destroyed
+  // first.
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
   const problem = findUserProblem(planned, facts);
   return [

@@ -27,8 +27,8 @@ import shadowLibrary from "./shadow.sh";
 
 export interface ShadowEntry {
   /**
-   * The password hash without the `!` lock prefix. It is empty if there is no hash, and `x` if the step does not manage
-   * the password.
+   * The password hash without the `!` lock prefix, or an empty string if the user has none. If the step does not manage
+   * the password, the placeholder `x` is returned so that the hash stays on the host.
    */
   readonly hash: string;
   readonly isLocked: boolean;
@@ -143,7 +143,7 @@ function parseShadow(line: string): readonly [string, ShadowEntry] {
  */
 const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe({ facts, settings, purpose }) {
-    // The read that precedes an operation cannot distinguish an update from a removal.
+    // At this point it is not known whether the user will be updated or deleted, so assume that it may be deleted.
     const mayBeRemoved = purpose === "act" && settings.on_remove === "delete";
     if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
     if (!mayBeRemoved && !isBlockedByProcesses(settings, facts)) return undefined;
@@ -176,8 +176,8 @@ export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe(request) {
     const { facts, settings, purpose } = request;
     const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
-    // One probe is enough. The PAM check only matters for the login user, whose processes would block the change
-    // anyway.
+    // The PAM check can be skipped if processes are queried. It only matters for the user that Conn3x logs in as, and
+    // that user's running processes would block the change anyway.
     return processFollowUp.buildProbe(request) ?? (locks ? { type: "script", script: pamQuery } : undefined);
   },
   parse: ({ response, facts }) =>

@@ -9,9 +9,9 @@ const reason =
   "is not safe as a home directory, because other users can create or replace it, or add files such as .profile to it. Choose a path in a directory that only root can write to. If you trust those users, create the directory in an earlier step and set allow_shared_home = true.";
 
 /**
- * Returns a script that fails if a user other than root and the account could create or replace the directory at
- * `home`. The directory need not exist. It may belong to a third user if root placed it there, but it must not be
- * world-writable.
+ * Returns a script that fails if an untrusted user could create or replace the home directory, which need not exist
+ * yet. Only root and the account itself are trusted. As an exception, an existing directory with another owner is
+ * accepted if its parents are trusted and it is not world-writable.
  *
  * @param home a path, or a shell word that expands to one
  * @param uid the account's UID, if it is known

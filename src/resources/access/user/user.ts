@@ -80,7 +80,7 @@ export const userKind = defineStep({
     dataLoss: {
       location: "the home directory",
       onDelete: ({ prior }) => prior.remove_home === true && !isDesiredAbsent(prior),
-      // An unknown `remove_home` counts as true.
+      // If `remove_home` is unknown until apply, assume that the home directory will be deleted.
       onApply: ({ config, facts }) =>
         Boolean(config.remove_home) &&
         mayBeDesiredAbsent(config) &&
@@ -94,8 +94,9 @@ export const userKind = defineStep({
 });
 
 /**
- * Returns the facts that a step can reuse within a step batch, or undefined if the host must be read again. Without
- * useradd(8), Conn3x picks new IDs itself, so it needs a fresh read after each earlier user.
+ * Decides whether the account data that was read earlier is still valid when several users are applied in one batch.
+ * Returns that data, or undefined if the host must be read again. On hosts without useradd(8), Conn3x allocates UIDs
+ * itself and needs fresh data for each user.
  */
 function predictFacts({
   step: { desired, found },

@@ -35,7 +35,7 @@ interface BootFacts {
 
 const runCondition = runsWhenChanged(rebootSettings, ["boot_id"]);
 
-/** A query that reads nothing from the host, because a reboot outside Conn3x is not drift. */
+/** A no-op query. A refresh has nothing to read, because a reboot outside Conn3x does not count as drift. */
 const emptyBootQuery: FactQuery<BootFacts, null, unknown> = {
   subject: () => null,
   buildScript: () => raw(""),

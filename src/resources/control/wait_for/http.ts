@@ -25,10 +25,10 @@ export const buildHttpCheckScript = (
 c3x_status=
 if command -v curl >/dev/null 2>&1; then
   c3x_output=$(printf 'url = "%s"\n' "$c3x_url" | curl -q -g -K - -sS -o /dev/null -w '%{http_code}' --max-time ${requestTimeoutSeconds} 2>&1)
-  # The status comes last, behind what went wrong: 000 where there is none.
+  # curl prints the HTTP status after any error message. The status is 000 if there was no response.
   c3x_status=\${c3x_output##*[!0-9]}
 elif command -v wget >/dev/null 2>&1; then
-  # That of busybox follows redirections, and tells a status only where it is an error; its -T crashes in Debian's 1.35.
+  # BusyBox wget follows redirects and only prints the HTTP status for errors. Its -T option crashes in version 1.35 on Debian.
   if wget --help 2>&1 | grep -q -- --max-redirect; then
     c3x_output=$(printf '%s\n' "$c3x_url" | wget -S -O /dev/null -T ${requestTimeoutSeconds} --max-redirect=0 --tries=1 -i - 2>&1)
   elif c3x_output=$(wget -O /dev/null "$c3x_url" 2>&1); then c3x_output='HTTP/1.1 200'

@@ -50,9 +50,10 @@ export const factsKind = defineStep({
   read: {
     query: factsQuery,
     values: ({ facts }) => facts,
-    // Every host has facts, so a plan must not report them as adopted.
+    // Facts are read-only, so the plan must not report them as an existing resource that is being adopted.
     isPresent: () => false,
-    // There is nothing to change. The core reports a failed read when it verifies the apply.
+    // This step changes nothing, so no error is needed here. The framework reports a failed read in its post-apply
+    // check.
     onFailure: () => [],
   },
   plan: { predict: ({ facts }) => facts ?? {}, checksHost: false },

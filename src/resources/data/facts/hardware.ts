@@ -6,8 +6,8 @@ import { cloudPatterns } from "./schema.ts";
 import { isName, nameOrEmpty } from "./syntax.ts";
 
 /**
- * Patterns that identify a hypervisor from DMI data on hosts without systemd-detect-virt(1). The keys are the names
- * that this tool uses.
+ * Patterns that identify a hypervisor from DMI data on hosts without systemd-detect-virt(1). The keys match the names
+ * that systemd-detect-virt prints.
  */
 const hypervisorPatterns: Readonly<Record<string, RegExp>> = {
   kvm: /\|(?:KVM|OpenStack)/,

@@ -1,4 +1,4 @@
-/** @module The `conn3x_facts` data source, which reads facts about a host for use outside circuits. */
+/** @module The `conn3x_facts` data source, which exposes facts about a host to ordinary resources and outputs. */
 import { defineDataSource } from "../../framework/index.ts";
 import { factsQuery } from "../facts/facts.ts";
 import { factsSettings } from "../facts/schema.ts";

@@ -56,8 +56,8 @@ import {
 const normaliseCharsetName = (name: string): string => name.toLowerCase().replace(/^utf8(?=_|$)/, "utf8mb3");
 
 /**
- * Declares the `character_set` or `collation` setting. Neither is computed, because changing one also changes the
- * other.
+ * Declares the `character_set` or `collation` setting. Neither is a computed attribute, because the server changes one
+ * when the other is changed, which would invalidate a value kept from the state.
  */
 const charsetSetting = (description: string) =>
   string({

@@ -19,7 +19,7 @@ export interface UserFacts {
   readonly isMariadb: boolean;
   /** The active authentication plugins. */
   readonly plugins: readonly string[];
-  /** Whether the server rejects hashes, because a plugin has to validate each new password. */
+  /** Whether the server rejects pre-hashed passwords, because a password validation plugin needs the plain text. */
   readonly rejectsHashes: boolean;
   /** Whether the step's own connection to the server uses TLS. */
   readonly usesTls: boolean;
@@ -33,7 +33,7 @@ export interface UserFacts {
   /** The account's password hash, from the column `authentication_string`. */
   readonly hash?: string;
   /**
-   * The authentication method of the step's own connection. It is only set if the step logs in as the account that it
+   * How Conn3x authenticated to the MySQL server. It is only set if Conn3x logs in with the same account that the step
    * manages.
    */
   readonly ownLogin?: "password" | "socket";

@@ -202,8 +202,9 @@ function warnAboutPasswordLogging(settings: Account, facts: UserFacts): readonly
 }
 
 /**
- * SQL that turns off the query logs if the login has the SUPER privilege, and does not fail for other logins. The
- * compound statement only tests for the privilege, because the server restores `sql_log_off` when it ends.
+ * SQL that turns off query logging for the session if the login has the SUPER privilege, and does nothing otherwise.
+ * The BEGIN…END block only probes for the privilege. Logging is turned off after it, because the server resets
+ * `sql_log_off` when the block ends.
  */
 const disableQueryLogs = `DELIMITER //
 BEGIN NOT ATOMIC DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END; SET SESSION sql_log_off = 1; SET @permitted = 1; END//

@@ -48,14 +48,17 @@ import { type TargetName, targets } from "./targets.ts";
 
 /** The current privileges of a role. Only the server's fields are set if Conn3x cannot connect to the database. */
 interface GrantFacts extends PostgresqlServer {
-  /** The distinct combinations of privileges that the role holds on the selected objects. */
+  /**
+   * The distinct sets of privileges that the role has on the database objects that the grant covers, such as the tables
+   * of a schema.
+   */
   readonly holdings?: readonly { readonly held: readonly string[]; readonly grantable: readonly string[] }[];
   /** The privileges that this server version supports for the selected type of object. */
   readonly all?: readonly string[];
   readonly schemas?: readonly string[];
   /**
-   * The names of the existing tables or sequences, for suggestions. It is only set if the configured object was not
-   * found.
+   * The names of the existing tables or sequences, used for "did you mean" suggestions. It is only set if the
+   * configured name was not found.
    */
   readonly names?: readonly string[] | null;
 }
@@ -101,7 +104,7 @@ export const postgresqlGrantKind = defineStep({
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {
       const [role = "", database = "", on = "", schema, object] = id.slice(1).split("/");
-      // The core validates the result against the choices of `on`.
+      // The framework validates the imported value of `on` against the schema.
       return {
         role,
         database,
@@ -129,7 +132,8 @@ const buildFromClause = (grant: Grant): string =>
 
 function buildGrantQuery(grant: Grant): string {
   const { aclType, names, objects } = targets[grant.on];
-  // Only grants by the owner count, because PostgreSQL records a superuser's GRANT and REVOKE as the owner's.
+  // Only count privileges that the object's owner granted. Those are the ones that a superuser's GRANT and REVOKE
+  // affect, because PostgreSQL runs them on behalf of the owner.
   const privileges = (condition: string) =>
     `ARRAY(SELECT privilege_type FROM aclexplode(acl) WHERE grantee = ${granteeOid(grant)} AND grantor = owner AND ${condition} ORDER BY 1)`;
   const holding = jsonObject({ held: privileges("true"), grantable: privileges("is_grantable") });
@@ -145,8 +149,9 @@ function buildGrantQuery(grant: Grant): string {
 }
 
 /**
- * Checks whether a grant exists on the server. A grant that matches no objects exists only once Conn3x has applied it.
- * It is thus not treated as adopted, and removing the step revokes the privileges that it granted later.
+ * Checks whether a grant exists on the server. A grant that covers nothing yet, such as one on all tables of an empty
+ * schema, only counts as existing after Conn3x has applied it. Otherwise it would be treated as adopted, and destroying
+ * the step would not revoke its privileges.
  */
 function isInEffect(facts: GrantFacts, grant: Planned<GrantSettings>, wasCreated = false): boolean {
   const { holdings } = facts;
@@ -166,8 +171,8 @@ const hasGrantOptionDrift = (
 ): boolean => holdings.some(({ held, grantable }) => grantable.length !== (option ? held.length : 0));
 
 /**
- * Returns the observed values that differ from the grant. If it covers several objects, the first one that differs is
- * reported.
+ * Returns the actual values of the grant's settings that have drifted. If the grant covers several tables or other
+ * objects, the first one with drift is reported.
  */
 function readValues(facts: GrantFacts, grant: Stored<GrantSettings>): PartialValues<GrantSettings> {
   const desired = getDesiredPrivileges(grant, facts);

@@ -4,7 +4,7 @@
 
 import { quoteLiteral } from "../shared/psql.ts";
 
-/** The settings that select objects inside a database. */
+/** The settings that select the database objects, such as tables or sequences, that a grant applies to. */
 export interface ObjectSelector {
   readonly schema: string;
   readonly object: string | null;
@@ -20,8 +20,8 @@ export interface GrantTarget {
    */
   readonly objects: (grant: ObjectSelector) => string;
   /**
-   * Returns a query for the names that `object` can refer to. It is only defined for targets that select a single
-   * object by name.
+   * Returns a query that lists the valid values of the `object` setting, such as table names. It is only defined for
+   * grants on a single named object.
    */
   readonly names?: (grant: ObjectSelector) => string;
 }
@@ -88,7 +88,7 @@ WHERE ${creator} AND n.oid = ${buildSchemaOidQuery(grant)}`;
 const tables = relationTargets("r", "TABLE", "'r', 'p', 'v', 'm', 'f'");
 const sequences = relationTargets("s", "SEQUENCE", "'S'");
 
-/** The grant target for each value of the setting `on`. */
+/** Maps each value of the `on` setting, such as `database`, to the catalogue queries for that type of grant. */
 export const targets = {
   database: catalogueTarget(
     "d",

@@ -216,8 +216,8 @@ const buildMembershipStatements = (
 ];
 
 /**
- * Matches the list parameters for which SET would treat a string as a single element (GUC_LIST_QUOTE). They are set
- * with FROM CURRENT, which stores the list verbatim.
+ * Matches list-valued parameters such as `search_path` (GUC_LIST_QUOTE). A plain SET would store `'a, b'` as a single
+ * element, so they are set with FROM CURRENT, which stores the list verbatim.
  */
 const listParameter = /^(?:search_path|temp_tablespaces|\w+_preload_libraries)$/i;
 

@@ -7,8 +7,8 @@ import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
 const scramPattern = /^SCRAM-SHA-256\$([1-9]\d*):([\w+/=]+)\$[\w+/=]+:[\w+/=]+$/;
 
 /**
- * The highest iteration count of a stored verifier that is checked. A role can store an arbitrarily expensive verifier
- * for itself, so one with a higher count is replaced without being checked.
+ * The maximum SCRAM iteration count for which a stored password hash is verified. A role could cause a denial of
+ * service by storing a very expensive hash, so hashes above this limit are simply replaced.
  */
 const maxIterations = 100_000;
 

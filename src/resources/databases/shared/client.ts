@@ -1,6 +1,6 @@
 /**
- * @module Runs SQL through a database's command-line client on the host. The SQL is passed on standard input, never as
- * an argument. A single client call reads all objects of one kind on a server.
+ * @module Runs SQL on the host through the database's command-line client. The SQL is passed on standard input, never
+ * as an argument. Reads are batched, so that one invocation returns, for example, all managed roles on a server.
  */
 
 import {
@@ -28,11 +28,14 @@ export interface SqlClient {
   serverQuery: string;
 }
 
-/** The queries of a kind. `C` is the result of the common query, `Q` the subject, and `O` the planned settings. */
+/**
+ * The SQL queries that read one resource type, such as databases or roles. `C` is the result of the shared per-server
+ * query, `F` is the result for one resource, `Q` holds the query parameters, and `O` holds the planned settings.
+ */
 export interface SqlQueries<C, F, Q, O> {
   /** Returns the settings that the queries depend on, including the login, or null while one of them is unknown. */
   readonly subject: (settings: O) => Q | null;
-  /** Runs once for each server, before the other queries. */
+  /** SQL that runs once per database server, before the queries for the individual resources. */
   readonly common: string;
   readonly parseCommon: (rows: readonly string[]) => C;
   readonly each: (subject: Q) => string;
@@ -54,7 +57,7 @@ const groupByServer = <Q extends DatabaseLogin>(
   ).values(),
 ];
 
-/** Returns a query that reads all objects of a kind with one run of the client for each server. */
+/** Defines a batched query for databases, users or grants. The SQL client is invoked only once per server. */
 export const defineSqlQuery = <C, F, Q extends DatabaseLogin & Plain, O>(
   client: SqlClient,
   queries: SqlQueries<C, F, Q, O>,
@@ -110,8 +113,9 @@ export const executeSql = (
       ];
 
 /**
- * Returns a script that exits if the path of the socket leads through a world-writable directory, unless the entry there exists and
- * belongs to the effective user or to a system account. Servers that are built from source listen in `/tmp`.
+ * Returns a script that guards against a spoofed database socket. Servers that are built from source listen in `/tmp`,
+ * where any user could create the socket. If the path passes through a world-writable directory, the entry in that
+ * directory must exist and belong to the effective user or a system account.
  *
  * @param socket an absolute path
  */

@@ -17,35 +17,39 @@ import {
 type State = { readonly state: MaybeUnknown<"present" | "absent"> };
 
 /**
- * Declares the setting `state` for an object that can be dropped.
+ * Declares the `state` setting for a database, account or role.
  *
- * @param absent the end of the sentence that describes the effect of `absent`
+ * @param absent the documentation text that describes the effect of `state = "absent"`
  */
 export const droppableState = (absent: string) => ({ ...presence(absent), inheritsHostValue: true }) as const;
 
-/** Returns whether the settings declare that the object must not exist. */
+/** Checks whether the database, account or role is configured with `state = "absent"`. */
 export const isDropped = ({ state }: State): boolean => state === "absent";
 
-/** Returns the result of `read.values` for an object that must not exist. */
+/** Reports drift (`state = "present"`) if a database, account or role exists although it is configured as absent. */
 export const observeDropped = (exists: boolean) => (exists ? ({ state: "present" } as const) : {});
 
 /**
- * Returns a `read.onFailure` hook. Removing a step whose object is already dropped succeeds without the server.
+ * Returns a hook that reports a failure to read from the database server. The failure is ignored when a step with
+ * `state = "absent"` is destroyed, because that does not need the server.
  *
- * @param noun the name of the object in the message
+ * @param noun the resource's name in the error message, such as "database"
  */
 export const reportUnlessDropped =
   (noun: string) =>
   (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & { readonly settings: State }) =>
     request.phase === "delete" && isDropped(request.settings) ? [] : reportReadFailure(noun)(request);
 
-/** Returns the operations, or a refusal for each problem if there are any. */
+/**
+ * Returns the operations unchanged if there are no problems. Otherwise, returns an error for each problem, which fails
+ * the apply.
+ */
 export const refuseOnProblems = (
   problems: readonly Diagnostic[],
   operations: readonly Operation[],
 ): readonly Operation[] => (problems.length > 0 ? problems.map(asRefusal) : operations);
 
-/** The value of `removal.dataLoss` for a database. */
+/** Detects when a database would be dropped, so that the framework can guard against data loss. */
 export const databaseDataLoss = {
   location: "the database",
   onDelete: ({ prior }: { readonly prior: State }) => !isDropped(prior),

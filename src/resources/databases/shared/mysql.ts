@@ -18,9 +18,9 @@ export const quoteIdentifier = (name: string): string => `\`${name.replaceAll("`
 export const quoteLiteral = (text: string): string => `'${text.replace(/['\\]/g, "$&$&")}'`;
 
 /**
- * Returns a check for a name that is stored in the grant tables. Their CHAR columns drop trailing spaces, so `"mysql "` would mean
- * the database `mysql`, and `" "` any user or any host. The prefix `#mysql50#` turns off the encoding of a name, so
- * `#mysql50#mysql` is the database `mysql` as well (MySQL manual, "Mapping of Identifiers to File Names").
+ * Returns a validator that rejects names that MySQL would treat as a different name. The grant tables drop trailing
+ * spaces, so `"mysql "` would refer to the `mysql` database, and `" "` to any user or host. `#mysql50#mysql` also
+ * refers to the `mysql` database (MySQL manual, "Mapping of Identifiers to File Names").
  *
  * @param bytes the maximum length of the name
  */

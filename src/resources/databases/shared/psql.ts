@@ -21,8 +21,8 @@ export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"'
 export const quoteLiteral = (text: string): string => `E'${text.replace(/['\\]/g, "$&$&")}'`;
 
 /**
- * Returns the psql command that connects to a database. It uses a connection string, because psql would misread a bare
- * name that contains `=` as one.
+ * Returns the psql `\connect` command for a database. The name is always wrapped in a connection string, because psql
+ * would otherwise parse a name that contains `=` as connection options.
  */
 export const buildConnectCommand = (database: string): string =>
   `\\connect -reuse-previous=on ${quoteIdentifier(`dbname='${database.replace(/['\\]/g, "\\$&")}'`)}`;
@@ -105,8 +105,8 @@ export const jsonObject = (members: Readonly<Record<string, string>>): string =>
     .join(", ")})`;
 
 /**
- * Defines the fact query of a PostgreSQL kind. `each` must return {@link selectJson} queries, whose rows are merged
- * with the facts about the server.
+ * Defines the query that reads a PostgreSQL resource type, such as roles or databases. `each` must build its SQL with
+ * {@link selectJson}. The resulting JSON rows are merged with general information about the server.
  */
 export const postgresqlFacts = <F extends PostgresqlServer, Q extends DatabaseLogin & Plain, O>(
   subject: (settings: O) => Q | null,

@@ -1,4 +1,6 @@
-/** @module Provides the connection settings, validators and id hooks that the PostgreSQL and MySQL kinds share. */
+/**
+ * @module Provides the connection settings, validators and ID hooks that the PostgreSQL and MySQL resource types share.
+ */
 
 import {
   type Attribute,
@@ -35,8 +37,8 @@ export const integerValidator =
       : `must be a whole number from ${min} to ${max}`;
 
 /**
- * Declares the settings for connecting to a database server. None of them forces replacement, because a different route
- * to the same server must not drop and recreate a database.
+ * Declares the settings for connecting to a database server. None of them forces replacement, because reaching the same
+ * server through another address or socket must not drop and recreate a database.
  */
 export const loginSettings = (description: { readonly host: string; readonly user: string }) => ({
   login_host: string({ optional: true, description: description.host, check: nameValidator(255) }),
@@ -80,7 +82,7 @@ const defaultPorts = [5432, 3306];
 
 export const loginSettingNames = [...serverSettingNames, "login_user", "login_password"] as const;
 
-/** The part of the facts of every database kind that identifies the server. */
+/** Identifies the database server that a query result came from. */
 export interface ServerIdentity {
   /**
    * The result of the client's `serverQuery`, which identifies the running server. It is only compared within one run.

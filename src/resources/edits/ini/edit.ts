@@ -2,8 +2,8 @@ import { type FilePart, joinLines, spliceLines, splitLines, type TextLine } from
 import { type Assignment, type Dialect, type Entry, parseIni, parseSectionHeader } from "./syntax.ts";
 
 /**
- * The settings that identify a key in an INI file. The flags can be null because the conflict check does not apply
- * defaults.
+ * The settings that identify a key in an INI file. The boolean options can be null, because the check for conflicting
+ * steps passes the raw configuration without defaults.
  */
 type IniKey = {
   readonly section: string | null;

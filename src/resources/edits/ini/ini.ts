@@ -74,8 +74,8 @@ export const iniKind = defineStep({
 const filesWithContinuations = /\/(?:systemd|samba)\/|(?:[/.]gitconfig|git\/config)$/;
 
 /**
- * Reports values that end with a backslash. This is an error in files whose reader is known to continue the line, and a warning in
- * other files, because PHP and `configparser` treat the backslash as an ordinary character.
+ * Reports values that end with a backslash. This is an error in systemd, Samba and Git files, where it starts a line
+ * continuation. In other files it is only a warning, because PHP and `configparser` treat the backslash literally.
  */
 function checkContinuation(config: Config<IniSettings>): readonly Diagnostic[] {
   const detail =

@@ -1,6 +1,6 @@
 /**
- * @module Builds the plan warnings for a line edit: removed lines, anchors without a match, and side effects on the
- * file.
+ * @module Builds the plan warnings for a line edit. They cover lines that will be removed, insertion patterns that
+ * match nothing, and side effects of rewriting the file.
  */
 
 import {

@@ -94,8 +94,8 @@ export function withLine(content: Buffer, settings: LineEdit, before: string | u
 }
 
 /**
- * Predicts the effects of an edit: the lines that it removes or replaces, and the anchor setting that has no match, if
- * any.
+ * Predicts which lines an edit will remove or replace. Also reports if the pattern for the insertion point matches no
+ * line.
  *
  * @param settings the settings of a `conn3x_line` step, all of which must be known
  */

@@ -85,8 +85,8 @@ export const lineKind = defineStep({
 });
 
 /**
- * Formats the ID of a line step. The ID never contains the text of the line, because external engines print IDs without
- * masking secrets.
+ * Formats the ID of a line step. The ID never contains the text of the line, because the line may be secret and
+ * OpenTofu prints IDs unmasked.
  */
 function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "regexp" | "line">): string {
   const suffix = regexp ?? (line === null ? null : hashLine(line));
@@ -100,8 +100,8 @@ function formatId({ path, regexp, line }: Pick<Stored<LineSettings>, "path" | "r
 const hashLine = (line: string): string => createHash("sha256").update(line).digest("hex").slice(0, 12);
 
 /**
- * Upgrades a version 0 ID, which contained the applied line, to the hashed form. The hash is computed from the ID
- * because `line` may have drifted.
+ * Upgrades an ID from schema version 0 by replacing the line's text with its hash. The text is taken from the old ID,
+ * because the `line` attribute in the state may have drifted.
  */
 function hashStoredId(stored: JsonObject): JsonObject {
   const { id, path, regexp } = stored;
@@ -149,7 +149,8 @@ function writeLine(
     if (content === undefined || !hasUnwantedLine(content, desired)) return [];
     return writeText(facts, removeUnwantedLines(content, desired), toWriteOptions(desired));
   }
-  // The step is configured as absent, but its state is externally managed and a matching line exists.
+  // There is no line to write. This happens if a step with `state = "absent"` ignores drift and the line has
+  // reappeared.
   if (desired.line === null) return [];
   if (content === undefined && desired.create !== true)
     return [{ do: "refuse", ...describeMissingFile(desired.path) }];

@@ -23,8 +23,8 @@ const editSettings = ["line", "regexp", "state", "backrefs"] as const;
 type EditSetting = (typeof editSettings)[number];
 
 /**
- * Describes how a line step uses its path, for conflict detection. A line that must be absent does not require the file
- * to exist.
+ * Describes how a line step uses its file, so that conflicts with other steps on the same path can be detected. With
+ * `state = "absent"`, the file does not have to exist.
  */
 const describeOccupiedFile: Occupies<EditSetting | "follow"> = (known) => {
   const edits = createChangeTest(known);

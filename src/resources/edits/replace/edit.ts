@@ -18,8 +18,8 @@ export type Replacement = {
 };
 
 /**
- * Returns the replacement settings, or undefined if one of them is unknown or an imported object has no `replacement`
- * yet.
+ * Returns the search-and-replace settings. Returns undefined if any of them is unknown until apply, or if the step was
+ * just imported and has no `replacement` yet.
  */
 export function getKnownReplacement(
   settings: { readonly [K in keyof Replacement]: Plain | undefined },

@@ -1,7 +1,4 @@
-/**
- * @module Adds and removes comma-separated members between braces, in JSON objects, YAML flow mappings and TOML inline
- * tables.
- */
+/** @module Adds and removes key-value pairs in JSON objects, YAML flow mappings and TOML inline tables. */
 import {
   getIndentAt,
   indentContinuationLines,
@@ -15,13 +12,13 @@ import {
 
 /** The span of a brace-delimited object, including both braces. */
 export interface BracedSpan extends Span {
-  /** The span of each member, from the start of its key to the end of its value. */
+  /** The text range of each key-value pair, from the start of the key to the end of the value. */
   readonly members: readonly Span[];
 }
 
 /**
- * Returns the offset of the comma that follows a member, skipping whitespace and comments, or undefined if there is no
- * comma.
+ * Returns the offset of the comma after a key-value pair, skipping whitespace and comments. Returns undefined if no
+ * comma follows.
  */
 function findCommaAfter(text: string, { end }: Span): number | undefined {
   const upToComma = /(?:\s|(?:\/\/|#)[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*,/y;
@@ -30,8 +27,8 @@ function findCommaAfter(text: string, { end }: Span): number | undefined {
 }
 
 /**
- * Appends a member to an object and returns the new text. The member is placed on its own line if the closing brace is
- * on its own line.
+ * Appends a key-value pair to a `{ … }` object and returns the new text. The pair is placed on its own line if the
+ * closing brace is on its own line.
  */
 export function addMember(text: string, { start, end, members }: BracedSpan, member: string): string {
   const last = members.at(-1);
@@ -48,7 +45,7 @@ export function addMember(text: string, { start, end, members }: BracedSpan, mem
   return hasTrailingComma ? added : insertAt(added, last.end, ",");
 }
 
-/** Removes the member at `index` and its comma from an object, and returns the new text. */
+/** Removes the key-value pair at `index` and its comma from a `{ … }` object, and returns the new text. */
 export function removeMember(text: string, { members }: BracedSpan, index: number): string {
   const [previous, member] = [members[index - 1], members[index]!];
   const ownComma = findCommaAfter(text, member);

@@ -45,8 +45,8 @@ function decode(content: Buffer): readonly [text: string, encode: (edited: strin
 }
 
 /**
- * Runs `work` with a time limit, unless the file is small and cannot expand through YAML aliases. Enforcing the limit
- * requires an extra thread.
+ * Runs `work` with a time limit. Enforcing the limit costs an extra thread, so it is skipped for small files without
+ * YAML aliases, which could expand exponentially ("billion laughs").
  */
 const runLimitedIfLarge = <T>(content: Buffer, work: () => T): T =>
   content.length < 2048 && !(content.includes("&") && content.includes("*"))
@@ -103,7 +103,7 @@ function setValue(parse: DocumentParser, text: string, key: KeyPath, value: Plai
   const document = parse(text);
   const old = getValueAt(document.value, key);
   if (isPlainObject(old) && isPlainObject(value) && Object.keys(value).length > 0) {
-    // Update the members individually to preserve the comments between them.
+    // Update the object key by key to preserve the comments between the keys.
     const differing = Object.keys(value).filter(
       (name) => !isDeepStrictEqual(getChild(old, name), value[name]),
     );
@@ -154,8 +154,8 @@ function applyVerifiedEdit(
 }
 
 /**
- * Returns a comparable form of the data that excludes the value at `key` and any parent objects that contain nothing
- * else.
+ * Returns the document's data without the value at `key`, and without any parent objects that become empty. It is used
+ * to verify that an edit changed nothing else.
  */
 function omitKey(data: Plain | undefined, [name, ...rest]: KeyPath): unknown {
   if (name === undefined || data === undefined || data === null) return undefined;

@@ -15,11 +15,11 @@ export interface Document {
   /** Replaces the value at `key`, which must exist. */
   replace(key: KeyPath, value: Plain): string;
   /**
-   * Inserts a value at the relative path `rest` in the object at `parent`. That object must exist and must not contain
-   * `rest[0]`.
+   * Inserts a value into the existing object at `parent`. For example, `parent = ["a"]` and `rest = ["b", "c"]` set
+   * `a.b.c`. The key `a.b` must not exist yet.
    */
   insert(parent: KeyPath, rest: KeyPath, value: Plain): string;
-  /** Removes the object member at `key`, which must exist. */
+  /** Removes the key-value pair at `key`, which must exist. */
   remove(key: KeyPath): string;
 }
 
@@ -66,7 +66,7 @@ export const removeLines = (text: string, { start, end }: Span): string =>
 export const appendLines = (text: string, lines: string): string =>
   `${text}${text === "" || text.endsWith("\n") ? "" : "\n"}${lines}\n`;
 
-/** Wraps a value in one nested object for each name in `key`. */
+/** Wraps a value in nested objects. For example, the key `["a", "b"]` gives `{ a: { b: value } }`. */
 export const nestValue = (key: KeyPath, value: Plain): Plain =>
   key.reduceRight<Plain>((inner, name) => ({ [name]: inner }), value);
 

@@ -106,8 +106,8 @@ const getBracedSpan = (text: string, map: YAMLMap.Parsed): BracedSpan => ({
 });
 
 /**
- * Sets a member of a mapping and returns the new text. A member that is inherited through a merge key is overridden by
- * adding a new member.
+ * Sets a key in a YAML mapping and returns the new text. If the key is inherited through a merge key (`<<`), a local
+ * override is added.
  */
 function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain): string {
   const member = findMember(map, name);
@@ -119,7 +119,7 @@ function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain
     if (isOneLine) return splice(text, old, printBlock(value));
   }
   const indent = " ".repeat(map.range[0] - lineStart(text, map.range[0]));
-  // Replace the `{}` placeholder that is written when the last member of a block mapping is removed.
+  // Replace the `{}` placeholder that was written when the mapping's last key was removed.
   if (text.startsWith(`${indent}{}\n`, map.range[0] - indent.length))
     return splice(text, getSpan(text, map), indentContinuationLines(block, indent));
   if (map.flow) {
@@ -132,7 +132,7 @@ function setMember(text: string, map: YAMLMap.Parsed, name: string, value: Plain
   return insertAt(text, lineEnd(text, getSpan(text, map).end), indentContinuationLines(`\n${block}`, indent));
 }
 
-/** Replaces a whole member of a block mapping, preserving the comment on the line of its key. */
+/** Replaces a key-value pair in a YAML block mapping, preserving any comment on the key's line. */
 function rewriteMember(text: string, member: Member, written: string): string {
   const { start, end } = getSpan(text, member);
   const firstEnd = lineEnd(text, start);

@@ -58,8 +58,8 @@ const absentSettings = {
 type Entry = LinkFacts | null;
 
 /**
- * The query for the entry at the path. A missing entry is the desired state, so the query never reports the object as
- * absent.
+ * The query that checks whether a file, directory or link exists at the path. A missing path is returned as null
+ * instead of as a deleted resource, because it is the desired state of this step.
  */
 const entryQuery: FactQuery<Entry, LinkSubject, { readonly path: string }> = {
   subject: ({ path }) => [path, ""],
@@ -113,8 +113,8 @@ export const absentKind = defineStep({
 });
 
 /**
- * Checks whether the apply will delete the entry. With `drift.mode = "warn"`, `exists` stays true in the plan and the
- * entry is kept.
+ * Checks whether the apply will delete the path. With `drift.mode = "warn"`, the plan keeps `exists = true` and nothing
+ * is deleted.
  */
 const willBeDeleted = (
   { exists }: Pick<Config<AbsentSettings>, "exists">,

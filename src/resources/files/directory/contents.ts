@@ -44,9 +44,9 @@ export interface DirectoryContents {
 }
 
 /**
- * The planned settings of a directory. `goes` is only defined if the plan removes the directory, and is true if its
- * contents are deleted too. No setting can express this, so {@link settingsForRemoval} adds the field, and Conn3x
- * passes it to the follow-up query and the plan hooks.
+ * The planned settings of a directory, plus an internal flag that {@link settingsForRemoval} adds when the step is
+ * destroyed. The flag is true if the directory's contents are deleted too, and false if they are kept. It is undefined
+ * in all other plans.
  */
 export type PlannedDirectory = Planned<DirectorySettings> & { readonly goes?: boolean };
 
@@ -64,8 +64,8 @@ export function settingsForRemoval({
 }
 
 /**
- * Builds the probe that resolves owner aliases and lists the entries that `recurse` changes and `purge` removes.
- * Returns undefined if none of this is needed.
+ * Builds the query that lists the files that `recurse` would change and `purge` would remove. It also resolves owner
+ * names that share a UID. Returns undefined if no query is needed.
  */
 export function buildContentsProbe(facts: PathFacts, settings: PlannedDirectory): Probe | undefined {
   if (settings.goes !== undefined) return settings.goes ? buildListAllProbe(settings.path) : undefined;
@@ -158,8 +158,8 @@ function measureNameList(output: Buffer): number {
 }
 
 /**
- * Plans the computed attributes for `purge` and `recurse`. `extra` and `differing` are empty after an apply, unless
- * their setting is externally managed.
+ * Plans the computed attributes `extra` (files to purge) and `differing` (files with the wrong owner or mode). Both are
+ * planned as empty, unless drift is ignored for `purge` or `recurse` respectively.
  */
 export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   planNames(diff, "purge", "extra");
@@ -173,7 +173,10 @@ export function planContents({ diff }: ModifyRequest<DirectorySettings>): void {
   else diff.setNew("hands_on", diff.get("recurse") === true ? set : null);
 }
 
-/** Plans the list of pending entries for a flag: empty if the flag is true, and null otherwise. */
+/**
+ * Plans `extra` or `differing` as an empty list if the corresponding setting (`purge` or `recurse`) is enabled, and as
+ * null otherwise.
+ */
 function planNames(
   diff: SettingsDiff<DirectorySettings>,
   flag: "purge" | "recurse",
@@ -182,7 +185,10 @@ function planNames(
   if (!diff.isIgnored(flag)) diff.setNew(names, getPlannedNames(diff.get(flag)));
 }
 
-/** Returns the planned value of a list of pending entries, given the flag that enables it. */
+/**
+ * Returns the planned value of `extra` or `differing`, given the value of `purge` or `recurse`. If the setting is
+ * enabled, the list is empty, because the apply fixes every listed file.
+ */
 export function getPlannedNames(flag: Unknown | boolean | null): Unknown | readonly string[] | null {
   if (flag instanceof Unknown) return new Unknown();
   return flag === true ? [] : null;
@@ -197,8 +203,8 @@ const maxNamesShown = 20;
 export const quoteIfNeeded = (name: string): string => (quoted(name) === `"${name}"` ? name : quoted(name));
 
 /**
- * Returns a warning that lists the entries that `purge` will remove. It also covers the cases in which the plan shows
- * no change to `extra`: on the first apply, and after `keep` was edited.
+ * Returns a warning that lists the files that `purge` will remove. The plan's diff alone is not enough, because it does
+ * not show them on the first apply or after `keep` was edited.
  */
 export const warnAboutPurge = (
   { path, extra: planned }: Pick<Planned<DirectorySettings>, "path" | "extra">,
@@ -228,10 +234,10 @@ export const warnAboutRecursiveChange = (
   );
 
 /**
- * Returns a warning that lists the entries that the apply will change, or no warning if there are no such entries.
+ * Returns a warning that lists the directory entries that the apply will change or remove, if there are any.
  *
- * @param planned the planned list of pending entries. It is non-empty if the setting is externally managed, in which
- *   case nothing changes.
+ * @param planned the entries that will still differ after the apply. It is only non-empty if drift is ignored, in which
+ *   case the apply changes nothing.
  */
 function warnAboutEntries(
   planned: Planned<DirectorySettings>["extra"],
@@ -256,8 +262,9 @@ type DisplayedPurge = Pick<Displayed<DirectorySettings>, "path" | "keep" | "mana
 };
 
 /**
- * Returns a plan line for each entry that `purge` removes, because the warning omits the names under an external
- * engine. Returns no lines if the names are sensitive or were listed with settings that differ from the planned ones.
+ * Returns a plan line for each file that `purge` removes. This is needed under OpenTofu, where the purge warning omits
+ * the file names. Returns no lines if the names are sensitive, or if the list is stale because a setting such as `keep`
+ * has changed.
  */
 export function describePurgedEntries(before: DisplayedPurge, after: DisplayedPurge): readonly PlanDetail[] {
   const isEdited = (["path", "keep", "exclude", "managed"] as const).some(

@@ -1,6 +1,6 @@
 /**
- * @module Creates a directory and sets its owner and mode. The changes are made from inside the directory, so that they
- * cannot be redirected by replacing it.
+ * @module Creates a directory and sets its owner and mode. The script changes into the directory first, so that another
+ * user cannot redirect chown or chmod by swapping the path for a symbolic link.
  */
 
 import {
@@ -35,7 +35,8 @@ export const createDirectory = (settings: PathSettings & MetadataSettings): Scri
 });
 
 /**
- * The exit status of the subshell if the new directory has been replaced with another one, which must not be removed.
+ * The exit status that signals that another process swapped the newly created directory for a different one. The
+ * cleanup must not remove that directory.
  */
 const replacedStatus = 97;
 

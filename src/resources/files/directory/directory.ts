@@ -110,7 +110,7 @@ export const directoryKind = defineStep({
         facts.kind === "directory" ? buildContentsProbe(facts, settings) : undefined,
       parse: ({ response, facts }) => (facts.kind === "dangling" ? facts : parseContents(response, facts)),
     },
-    // This step never creates a link, so a link that has replaced the created directory is a different object.
+    // If the directory that Conn3x created has been replaced with a symbolic link, treat the directory as deleted.
     exists: ({ facts: { kind, link }, wasCreated }) => kind === "directory" && !(wasCreated && link),
     values: readValues,
     differences: {
@@ -198,7 +198,7 @@ function checkPlan(
   facts: DirectoryFacts,
   context: PlanContext | undefined,
 ): Problems {
-  // A removal keeps any other object that has replaced the directory, so it cannot conflict with one.
+  // No conflict check is needed on destroy. If a file or link has replaced the directory, it is simply left in place.
   if (planned.goes !== undefined) return [];
   if (facts.kind !== "directory")
     return [pathConflictWarning(`${planned.path} is ${describeNonDirectory(facts)}`)];
@@ -234,7 +234,8 @@ function applyDirectory({
   const change = planMetadataChange(desired, facts);
   return [
     ...(desired.purge && extra.length > 0 ? [purgeContents(desired)] : []),
-    // Change the contents first, because the new owner cannot add entries until the directory itself has changed.
+    // Change the contents before the directory itself. Otherwise the new owner could add files while the recursive
+    // change is running.
     ...(desired.recurse === true && differing.length > 0 ? [setContents(desired)] : []),
     ...(change === undefined ? [] : [setDirectoryMetadata(desired, change)]),
   ];
@@ -288,7 +289,7 @@ const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause
   detail: describePathConflict(problem, cause),
 });
 
-/** Describes the entries whose metadata `recurse` has to set. */
+/** Describes the files and subdirectories whose owner, group or mode `recurse` has to fix. */
 const describeDiffering = (names: readonly string[] | string | null | undefined): readonly Difference[] =>
   describeEach(
     names,

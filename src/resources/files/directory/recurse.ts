@@ -26,8 +26,8 @@ import { buildSearchScript, type SearchSettings } from "./search.ts";
 export const recursiveSettings = ["owner", "group", "mode"] as const;
 
 /**
- * The metadata that `recurse` applies. A field is undefined if it is not configured, because a computed value only
- * describes the directory itself.
+ * The owner, group and mode that `recurse` applies to a directory's contents. Only explicitly configured values are
+ * set. Values that were merely read from the directory are not propagated.
  */
 interface RecursiveMetadata {
   readonly owner: string | undefined;
@@ -77,9 +77,9 @@ const anyOf = (tests: readonly Script[]): Script =>
   raw(`\\( ${tests.map(({ text }) => `\\( ${text} \\)`).join(" -o ")} \\)`);
 
 /**
- * Returns a script that defines `c3x_act`, which sets the owner, group and mode of an entry in one pass. In separate
- * passes, the safety check could refuse a later change because the entry already has its new owner. The owner is set
- * first, and only if it differs, because chown clears set-ID bits and file capabilities.
+ * Returns a script that defines the shell function `c3x_act`, which sets a file's owner, group and mode together. With
+ * separate passes, the ownership safety check could reject the chmod after the chown. chown runs first, and only if
+ * needed, because it clears set-ID bits and file capabilities.
  */
 function defineChangeFunction(metadata: RecursiveMetadata): Script {
   const { owner, group, mode } = metadata;
@@ -137,8 +137,8 @@ const removeLeftovers = (path: string): Script =>
 c3x_act() { c3x_check_ancestors "$PWD"; c3x_sweep ${temporaryFamily(path)}; }`)}`;
 
 /**
- * Returns a script that sets the owner, group and mode of all entries that differ. It works depth-first, so a user
- * never owns a directory before owning its contents.
+ * Returns a script that recursively fixes the owner, group and mode. It processes a directory's contents before the
+ * directory itself, so that the new owner cannot tamper with files that are still being changed.
  */
 export const setMetadataRecursively = (settings: RecursionSettings): Script => {
   const metadata = selectMetadata(settings);

@@ -1,8 +1,8 @@
 /**
  * @module Builds the find(1) tests that select the entries of a managed directory for `purge` and `recurse`.
  *
- * The tests exclude mount points, entries that match `keep`, and the objects of other steps and their backups. A
- * managed object is excluded even if its step refers to it by a different path.
+ * The tests exclude mount points, entries that match `keep`, and files that other steps manage, including their
+ * backups. A managed file is excluded even if its step reaches it through another path, such as a symbolic link.
  */
 
 import {
@@ -66,9 +66,9 @@ ${body}
 const backupPattern = "*.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z*~";
 
 /**
- * Returns a script that excludes managed objects by inode number, because a hard link or bind mount can give them
- * another name in the directory. An overlay file system numbers directories and files separately, so a directory's
- * inode number never excludes a file.
+ * Returns a script that excludes the files of other steps by inode number, because a hard link or bind mount can make
+ * them appear under another name. The file type is compared too, because on overlayfs a directory and a file can have
+ * the same inode number.
  */
 const excludeByInode = (
   paths: readonly string[],
@@ -80,8 +80,8 @@ const excludeByInode = (
 done`;
 
 /**
- * Returns a list with the path relative to `directory`, or an empty list if the path is outside it. A relative path is
- * returned unchanged.
+ * Converts a path to one relative to `directory`, and returns it as a one-element list. Returns an empty list if the
+ * path is outside the directory. A path that is already relative is not converted.
  */
 function toRelativePath(path: string, directory: string): readonly string[] {
   const name = removeExtraSlashes(path);

@@ -2,8 +2,8 @@
  * @module Builds the find(1) tests that exclude managed paths from `purge` and `recurse`, after resolving any symbolic
  * links in those paths.
  *
- * The tests match paths instead of inodes, because another circuit may be replacing a file by renaming at the same
- * time. `purge` also skips the parent directories of managed paths, so that a directory is not removed just before a
+ * The tests match paths instead of inodes, because a concurrent step may atomically replace a file, which changes its
+ * inode. `purge` also skips the parent directories of managed paths, so that a directory is not removed just before a
  * step writes to it.
  */
 

@@ -27,8 +27,8 @@ import { contentSettings, type FileSettings } from "./schema.ts";
 const inlineSettings = ["content", "content_base64", "secret_content"] as const;
 
 /**
- * Plans `sha256` as soon as the content is known. Externally managed content keeps its observed hash. The hash is null
- * for secret content, because a short secret could be guessed from it.
+ * Plans `sha256` as soon as the content is known. If content drift is ignored, the hash from the state is kept. The
+ * hash is null for secret content, because a short secret could be brute-forced from it.
  */
 export function planHash({ diff, localFiles }: ModifyRequest<FileSettings>): void {
   if (inlineSettings.some((name) => diff.isIgnored(name))) return;

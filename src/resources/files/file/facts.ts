@@ -34,8 +34,8 @@ import type { FileSettings } from "./schema.ts";
 const maxFetchedBytes = 1024 * 1024;
 
 /**
- * The follow-up query that fetches drifted content for the plan and resolves aliases of the owner and group names. The
- * response consists of two lines with the names, a line with a keyword, and the content.
+ * A second query that downloads a drifted file's content for the plan's diff. It also resolves owner and group names
+ * that share an ID. The response has two lines for those names, one keyword line, and then the content.
  */
 export const contentFollowUp: FollowUpHooks<FileSettings, FileFacts> = {
   buildProbe({ facts, settings, purpose }) {
@@ -74,8 +74,8 @@ export const contentFollowUp: FollowUpHooks<FileSettings, FileFacts> = {
 };
 
 /**
- * Decides whether to fetch the content or the line count of a file with inline content. Only the line count is fetched
- * for a file that only its owner can read.
+ * Decides how much of a drifted file to download for the diff if the step defines its content inline. For a private
+ * file (readable only by its owner), only the line count is fetched.
  */
 function selectInlineFetch(
   facts: PathFacts,
@@ -87,7 +87,10 @@ function selectInlineFetch(
   return purpose === "plan_check" ? undefined : "content";
 }
 
-/** Checks whether the file's content is known to differ from the planned content and is not marked as hidden. */
+/**
+ * Checks whether the file's hash differs from the planned hash. Returns false if either hash is unknown, or if the
+ * file's content must not leave the host.
+ */
 export const hasDifferentContent = (facts: PathFacts, { sha256 }: Planned<FileSettings>): boolean =>
   typeof sha256 === "string" &&
   facts.sha256 !== undefined &&
@@ -161,14 +164,14 @@ export function readValues({
   return {
     ...observeMetadata(facts, settings),
     ...(isSame || settings.source !== null ? {} : readContent(facts, settings)),
-    // The hash of a hidden file is only recorded if it equals the stored hash.
+    // If the content must not leave the host, do not leak a new hash into the state either.
     sha256: facts.hidden && !isSame ? null : (facts.sha256 ?? null),
   };
 }
 
 /**
- * Returns drifted content in the attribute that the step uses. Content that was not fetched is replaced with a
- * placeholder, except during an import.
+ * Returns a drifted file's content as `content` or `content_base64`, whichever the step uses. If the content was not
+ * downloaded, a placeholder is returned instead, except during an import.
  */
 function readContent(
   { content, size, lineCount }: PathFacts & FetchedContent,
@@ -190,8 +193,8 @@ function decodeForDiff(content: Buffer): string | undefined {
 }
 
 /**
- * Returns the content in an attribute that reproduces its exact bytes. Base64 is used unless the content is UTF-8 in
- * Unicode normal form C, because engines normalise strings to that form.
+ * Returns file content as `content` if that is lossless, and as `content_base64` otherwise. Only UTF-8 in Unicode
+ * normal form C is lossless, because OpenTofu normalises all strings to that form.
  */
 function toExactContent(content: Buffer): PartialValues<FileSettings> {
   const text = content.toString("utf8");

@@ -97,12 +97,15 @@ function writeFile({ desired, facts }: ApplyRequest<FileSettings, FileFacts | nu
   const squatted = refuseUntrustedFile(path, facts, desired);
   if (squatted) return [squatted];
   const adjust = adjustMetadata(path, desired, facts);
-  // If other users could swap the file in the meantime, the owner and mode can only be set safely by writing a new
-  // file.
+  // If other users can replace the file, chown and chmod would be open to a race condition. Write a new file with the
+  // right owner and mode instead.
   return adjust.length > 0 && facts.shared ? [put] : adjust;
 }
 
-/** Updates a file whose content is externally managed. Such a file cannot be created or replaced. */
+/**
+ * Sets only the owner, group and mode of a file whose content is externally managed. The file must already exist,
+ * because Conn3x has no content to write.
+ */
 function setMetadataOnly(desired: Desired<FileSettings>, facts: FileFacts | null): readonly Operation[] {
   const { path } = desired;
   if (facts?.kind !== "file")

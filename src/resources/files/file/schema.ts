@@ -51,8 +51,8 @@ export const fileSettings = {
     anyCharacter: true,
     observed: true,
     oneOf: "body",
-    // Only a change to the resulting `sha256` counts as a change on the host. This also applies to `content_base64` and
-    // `source`.
+    // Changes are detected through `sha256`, so editing this setting only changes the host if the resulting bytes
+    // differ. The same applies to `content_base64` and `source`.
     hostEffect: false,
     description:
       "The content of the file as a string. Exactly one of `content`, `content_base64`, `source` and `secret_content` is required.",

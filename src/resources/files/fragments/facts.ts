@@ -89,8 +89,8 @@ export const fragmentsQuery = defineTextQuery<
 });
 
 /**
- * Returns the query subjects for the parts. Symbolic links, as in `sites-enabled`, are followed if only root or the
- * effective user could have created them.
+ * Returns the paths of the fragment files to read. Symbolic links, as in `sites-enabled`, are followed if only root or
+ * the effective user could have created them.
  */
 const getPartSubjects = ({ paths }: FragmentFacts) => paths.map((path): PathSubject => [path, true]);
 
@@ -101,8 +101,8 @@ const getPartSubjects = ({ paths }: FragmentFacts) => paths.map((path): PathSubj
 const untrustedStatus = 77;
 
 /**
- * The follow-up query that checks who can modify the parts and then reads them. An empty directory is checked too,
- * because a user who can delete parts also controls the content.
+ * A second query that verifies that no untrusted user can modify the fragment files, and then reads them. Even an empty
+ * directory is verified, because deleting fragments also changes the assembled file.
  */
 export const hostPartsFollowUp: FollowUpHooks<FragmentsSettings, FragmentFacts> = {
   buildProbe({ facts, settings }) {

@@ -87,12 +87,12 @@ export const fragmentsKind = defineStep({
   import: pathImport,
 });
 
-/** Joins the configured parts and those from the host's directory in the byte order of their names. */
+/** Concatenates the fragments from the configuration and from the host's directory, sorted bytewise by name. */
 function assemble(
   settings: Pick<Planned<FragmentsSettings>, (typeof renderedFrom)[number]>,
   others: FragmentFacts["others"] = new Map(),
 ): Buffer {
-  // In a plan check, an unknown part becomes a placeholder, so that the file counts as changed.
+  // During a plan, a fragment that is unknown until apply becomes placeholder text, so that the file counts as changed.
   const configured = Object.entries(settings.parts ?? {}).map(
     ([name, text]) => [name, Buffer.from(String(text))] as const,
   );
@@ -107,7 +107,10 @@ function assemble(
 const withFinalNewline = (text: Buffer): Buffer =>
   text.length === 0 || text.at(-1) === 0x0a ? text : Buffer.concat([text, Buffer.from("\n")]);
 
-/** Plans `rendered` if all parts are configured, and `assembled` if some are on the host. */
+/**
+ * Plans the assembled file. If all fragments are in the configuration, the full text is planned as `rendered`. If some
+ * are read from a directory on the host, only the flag `assembled` is planned.
+ */
 function planAssembly({ diff }: ModifyRequest<FragmentsSettings>): void {
   if (!diff.isKnown("directory")) {
     diff.setNewComputed("rendered");

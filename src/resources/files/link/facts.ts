@@ -30,8 +30,8 @@ import type { LinkSettings } from "./schema.ts";
 export type LinkFacts =
   | { readonly kind: "link"; readonly target: string }
   /**
-   * Any other entry. `same` is a hard link to the target, `empty` is an empty directory, and `squatted` is another
-   * user's link in a shared directory such as `/tmp`.
+   * A path that is not a usable symbolic link. `same` means a hard link to the target, and `empty` means an empty
+   * directory. `squatted` means a link that another user planted in a shared directory such as `/tmp`.
    */
   | { readonly kind: "same" | "file" | "directory" | "empty" | "squatted" | "other" };
 

@@ -110,8 +110,8 @@ function setLink({
 }
 
 /**
- * Returns the type of the existing entry if the link may replace it, and "nothing" otherwise. The link may replace
- * another link, the step's own hard link, or, with `force`, a file or empty directory.
+ * Returns the type of the file at the link's path if it may be overwritten, and "nothing" otherwise. Symbolic links and
+ * the step's own hard link may always be overwritten. Regular files and empty directories require `force`.
  */
 function getReplaceableType(
   settings: Planned<LinkSettings>,
@@ -127,7 +127,7 @@ function getReplaceableType(
 const isUpToDate = ({ kind, target }: Planned<LinkSettings>, facts: LinkFacts): boolean =>
   kind === "hard" ? facts.kind === "same" : facts.kind === "link" && facts.target === target;
 
-/** Returns whether the settings are known and differ from the entry on the host. */
+/** Checks whether the apply will change the link. Returns false if a setting is still unknown. */
 const willChange = (planned: Planned<LinkSettings>, facts: LinkFacts): boolean =>
   !hasUnknown([planned.target, planned.kind, planned.force]) && !isUpToDate(planned, facts);
 

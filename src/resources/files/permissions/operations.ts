@@ -28,7 +28,10 @@ export const computeDesiredMode = (
   { mode, kind }: PathFacts,
 ): number => parseModeChange(definiteValue(settings.mode) ?? "")?.(mode, kind === "directory") ?? mode;
 
-/** Returns the operation that sets the owner, group and mode of an existing object, or none if they are up to date. */
+/**
+ * Returns the operation that sets the owner, group and mode of an existing file or directory, or an empty list if they
+ * are up to date.
+ */
 export function setPermissions(
   desired: Pick<Desired<PermissionsSettings>, "path" | "mode" | "owner" | "group">,
   target: PathFacts,
@@ -60,8 +63,8 @@ export function setPermissions(
 }
 
 /**
- * Returns a script that fails if the object has changed since it was read. The new mode is derived from the old one, so
- * a user must not be able to swap in a different object afterwards.
+ * Returns a script that fails if the file's type, owner or mode has changed since it was read. This prevents a race
+ * condition in which a user swaps in another file, which would receive a mode computed for the original.
  */
 const requireUnchanged = ({ kind, mode, uid, gid }: PathFacts): Script =>
   script`# shellcheck disable=SC2046 # Each field of the output is an argument.

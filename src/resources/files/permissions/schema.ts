@@ -29,8 +29,8 @@ function checkMode(mode: string, show: Show): string | undefined {
 export type PermissionsSettings = typeof permissionsSettings;
 
 /**
- * The settings of `conn3x_permissions`. None of them is computed, because enforcing an observed value would revert
- * changes that other steps make in the same run.
+ * The settings of `conn3x_permissions`. Omitted settings are not filled in from the host. Otherwise this step would
+ * enforce those old values, and revert changes that other steps make in the same run.
  */
 export const permissionsSettings = {
   path: absolutePath(() => ({

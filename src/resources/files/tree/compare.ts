@@ -94,8 +94,8 @@ export function describeChangedPaths(
 }
 
 /**
- * Describes the entries that differ on the host, which `files` records in the form that {@link describeEntryDrift}
- * returns.
+ * Describes the drifted files of a tree for the plan. It uses the descriptions from {@link describeEntryDrift}, which a
+ * refresh stores in the `files` attribute.
  */
 export function describeEntries(
   expected: Displayed<TreeSettings>,

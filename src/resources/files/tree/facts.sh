@@ -23,7 +23,8 @@ c3x_enter_tree() {
 }
 
 # c3x_print_entries ./NAME...
-# Prints the type, mode and owner of each entry that exists, marks the squatted ones, and prints the hashes of the regular files.
+# Prints the type, mode and owner of each existing path, and the hash of each regular file. Paths that another user may
+# have planted are flagged.
 c3x_print_entries() {
   c3x_stat "entry:$c3x_f_mode:%u:%g:$c3x_words" "$@" 2>/dev/null
   for f do

@@ -55,8 +55,8 @@ export interface TreeFacts extends ResolvedDirectory {
    */
   readonly root?: EntryOwnership;
   /**
-   * The entries that no other step manages, except for non-empty directories. They are only read with `purge`, and the
-   * names may not be valid UTF-8.
+   * The candidates for `purge`: all files, links and empty directories that no other step manages. They are only read
+   * if `purge` is set. The names are buffers because they may not be valid UTF-8.
    */
   readonly leaves?: readonly Buffer[];
 }

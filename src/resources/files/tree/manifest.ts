@@ -52,7 +52,10 @@ export function listParents(name: string): readonly string[] {
   return slash < 0 ? [] : [name.slice(0, slash), ...listParents(name.slice(0, slash))];
 }
 
-/** The settings that affect the host but are not reflected in `files`. */
+/**
+ * The settings that change the host without changing the `files` attribute, which only records types, modes, hashes and
+ * link targets.
+ */
 export const settingsOutsideManifest = ["owner", "group", "purge"] as const;
 
 /**

@@ -43,8 +43,8 @@ import type { TreeSettings } from "./schema.ts";
 type Entries = readonly (readonly [name: string, entry: TreeEntry])[];
 
 /**
- * The settings of a tree. Some may be unknown, because the plan also builds the operations to report their errors
- * early.
+ * The settings of a `tree` step. Values may be unknown, because the operations are also built during the plan to detect
+ * errors early.
  */
 type Tree = Planned<TreeSettings>;
 
@@ -207,8 +207,8 @@ function purge(tree: Tree, leaves: readonly Buffer[]): readonly Operation[] {
 }
 
 /**
- * Returns the operations that delete the copied entries whose file type is unchanged. The root directory is also
- * deleted if Conn3x created it and it is empty.
+ * Returns the operations that delete the copied files and directories. A path is kept if its type has changed, for
+ * example from a file to a directory. The root directory is only deleted if Conn3x created it and it is empty.
  */
 export function removeTree({
   prior,

@@ -18,8 +18,8 @@ import { directorySettings } from "../directory/schema.ts";
 const { follow, managed, extra } = directorySettings;
 
 /**
- * The options for settings whose effect is reflected in `files`. Only a change to `files` counts as a change on the
- * host and updates the revision.
+ * The schema options for settings that only affect the host through the computed `files` attribute. Editing such a
+ * setting does not count as a change unless `files` changes too.
  */
 const manifestSettingOptions = { optional: true, hostEffect: false } as const;
 

@@ -66,7 +66,8 @@ export const treeKind = defineStep({
     query: treeQuery,
     absent: null,
     followUp: purgeFollowUp,
-    // A tree that Conn3x created exists even without files, because a killed run may have created only the directories.
+    // Once created, the tree counts as existing even if it has no files. An interrupted apply may have created only its
+    // directories.
     exists: ({ facts, settings, wasCreated }) => wasCreated === true || hasAnyFile(facts, settings),
     values: readValues,
     differences: {
@@ -106,8 +107,8 @@ export const treeKind = defineStep({
 });
 
 /**
- * Returns the desired settings, with `files` restored from the prior state if `owner`, `group` or `purge` was edited.
- * Such an edit must be applied even if `drift { mode = "warn" }` makes `files` externally managed.
+ * Ensures that an edit to `owner`, `group` or `purge` is applied even with `drift { mode = "warn" }`. That mode omits
+ * `files` from the desired settings, so this function restores it from the prior state.
  */
 function withEditedFiles({
   desired,
@@ -123,8 +124,8 @@ function withEditedFiles({
 }
 
 /**
- * Checks whether any of the tree's files exists on the host. A directory without any of them is not adopted, so the
- * copied files are deleted when the step is removed.
+ * Checks whether any file from the source already exists on the host. If none does, the tree counts as newly created
+ * instead of adopted, so destroying the step deletes the copied files.
  */
 function hasAnyFile({ entries }: TreeFacts, settings: Planned<TreeSettings>): boolean {
   const files = [...parseManifest(settings)].filter(([, { type }]) => type !== "directory");

@@ -100,7 +100,10 @@ export function explainUnmetGuards({ created, unless }: GuardFacts): string | un
     : `The command succeeded, but ${causes.join(" and ")}, so it would run again in every apply. Correct the command or its condition.`;
 }
 
-/** Returns a query subject that does not follow symbolic links, so that even a dangling link satisfies `creates`. */
+/**
+ * Builds the lookup for the `creates` path. Symbolic links are not followed, so even a dangling link counts as
+ * existing.
+ */
 const toPathSubject = (path: string): PathSubject => [path, false];
 
 const configuredPaths = (subjects: readonly (string | null)[]): readonly string[] =>
@@ -142,7 +145,8 @@ export const guardCommands: FollowUpHooks<CommandStepSettings, GuardFacts> = {
       ]),
     );
     if (!stdout.toString("utf8").endsWith(`${endMarker}\n`)) {
-      // The output of the guards is discarded, so this is the reason why they could not start, such as a refused cwd.
+      // The guards' own output is discarded, so anything on stderr explains why they could not start, such as an
+      // untrusted working directory.
       const reason = stderr.toString("utf8").trim().replace(/\.$/, "");
       throw new ResponseError(
         `could not be checked: ${reason || "the unless or only_if script did not finish"}`,
@@ -166,8 +170,8 @@ const buildGuardLine = (name: "unless" | "only_if", text: string): string =>
   `( eval ${quote(` ${text}\n`)} ) </dev/null >/dev/null 2>&1; echo "conn3x-${name} $?"`;
 
 /**
- * Returns whether the command does not need to run. Otherwise a refresh reports it as absent, so that the plan runs it
- * again.
+ * Checks whether the command can be skipped. If it cannot, the refresh reports the resource as missing, so that the
+ * next apply runs the command again.
  */
 export function isSatisfied({ facts, settings }: ExistsRequest<CommandStepSettings, GuardFacts>): boolean {
   if (findUntrustedResult(facts, settings) !== undefined) return false;

@@ -38,8 +38,8 @@ export function commandText({ run, script, interpreter }: CommandSource): string
 }
 
 /**
- * Shell code that exits before the user's command starts. It prints a cause line, so that the error is not reported as
- * a failure of the command.
+ * Shell code that aborts before the user's command starts. It prints a marker to stderr, so that Conn3x can distinguish
+ * a setup failure from a failure of the command itself.
  */
 const exitNotStarted = "{ printf '\\036cause=not-started\\n' >&2; exit 126; }";
 

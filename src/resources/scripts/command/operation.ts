@@ -32,7 +32,8 @@ export function runCommand(settings: Command): CommandOperation {
     written: buildMaskedInvocation(settings, commandText(settings)),
     ...(typeof stdin === "string" ? { stdin: Buffer.from(stdin, "utf8") } : {}),
     ...(typeof timeout === "number" ? { timeout } : {}),
-    // Commands with the same `creates` path count as the same work, even if the command was edited between two runs.
+    // Use the `creates` path as the key that prevents concurrent duplicate runs, so that the key stays the same if the
+    // command is edited.
     ...(typeof settings.creates === "string" ? { work: `creates ${settings.creates}` } : {}),
     purpose: "run the command",
     subject: "the command",

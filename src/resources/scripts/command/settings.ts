@@ -1,6 +1,6 @@
 /**
- * @module Declares the settings that are shared by all kinds that run a user's command, such as the command step and
- * handler.
+ * @module Declares the settings that are shared by everything that runs a user's command, such as the command step and
+ * the command handler.
  */
 
 import {

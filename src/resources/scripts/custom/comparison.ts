@@ -1,6 +1,6 @@
 /**
- * @module Compares the desired state of an object with its current state, as text or as JSON. JSON numbers keep their
- * full precision.
+ * @module Compares the desired and current state of a custom resource, as text or as JSON. JSON numbers keep their full
+ * precision.
  */
 
 import {
@@ -40,7 +40,10 @@ export const comparisonSettings = (defaultMode: "text" | "json" | "json_subset")
  * A strategy for comparing the desired state of an object (`wanted`) with its current state on the host (`present`).
  */
 export interface Comparison {
-  /** Returns the compared parts of the current state, or `wanted` unchanged if the two states are equal. */
+  /**
+   * Returns the value to record in the state: the current value without its ignored parts. If nothing has drifted, it
+   * returns `wanted` verbatim to avoid a spurious diff.
+   */
   readonly observed: (wanted: string, present: string) => string;
   /**
    * Returns the state that an update writes: the desired state, plus the current values of all ignored and unmanaged

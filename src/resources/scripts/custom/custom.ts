@@ -125,7 +125,7 @@ function validateScripts({ config }: ValidateRequest<CustomSettings>): Problems 
 const maxVariableBytes = 100_000;
 
 /**
- * Returns the command settings for running one of the object's scripts.
+ * Returns the command settings for running a read, create, update or delete script of a `conn3x_custom` step.
  *
  * @param states additional environment variables. Values larger than {@link maxVariableBytes} are omitted.
  */

@@ -56,7 +56,8 @@ export function copyAtPath(
       ? copyAtPath(getChild(target, key), getChild(source, key), rest)
       : getChild(target, key);
   if (isJsonArray(target)) {
-    // The array grows only if the path selects whole elements.
+    // Only extend the array if the path ends at its elements, as in `items[*]`. A path such as `items[*].id` never adds
+    // elements.
     const length = Math.max(target.length, rest.length === 0 && isJsonArray(source) ? source.length : 0);
     return Array.from({ length }, (_, index) => copyChild(index)).filter((element) => element !== undefined);
   }
@@ -67,7 +68,7 @@ export function copyAtPath(
   })
     .map((key) => [key, copyChild(key)])
     .filter(([, member]) => member !== undefined);
-  // An object that contains only the selected value is created and removed together with that value.
+  // Do not leave an empty parent object behind if the copied value was, or would have been, its only key.
   const isOnlyHolder = target === undefined || (source === undefined && Object.keys(target).length > 0);
   return members.length === 0 && isOnlyHolder ? undefined : Object.fromEntries(members);
 }

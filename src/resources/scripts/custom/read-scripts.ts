@@ -1,6 +1,6 @@
 /**
- * @module Runs the read scripts of all objects of a kind in one request. Each script runs in a subshell and has a
- * separate result.
+ * @module Batches the read scripts of all steps of one resource type into a single request to the host. Each script
+ * runs in its own subshell and has its own result.
  */
 
 import {
@@ -27,13 +27,13 @@ export interface ScriptResult {
   readonly stderr: string;
 }
 
-/** The settings that a read script depends on. Objects with identical settings share a single read. */
+/** The settings that a read script depends on. Reads are deduplicated across steps with identical settings. */
 export type ScriptSubject = { readonly timeout: number | null; readonly user?: string | null };
 
 interface ScriptReader<F, Q, O> {
   /** Returns the settings that the read depends on, or null if any of them is unknown. */
   readonly subject: (settings: O) => Q | null;
-  /** Returns the `/bin/sh` script that reads the object. */
+  /** Returns the `/bin/sh` script that reads the current state of one resource. */
   readonly script: (subject: Q) => string;
   readonly interpret: (result: ScriptResult, subject: Q) => ReadResult<F>;
 }
@@ -47,7 +47,7 @@ export const defaultReadTimeout = 20;
  */
 const isolateOutput = ({ user }: ScriptSubject): Script => raw(typeof user === "string" ? " | cat" : "");
 
-/** Defines a fact query that runs one script for each object and interprets its exit status and output. */
+/** Defines a query that runs one read script per resource and interprets each script's exit status and output. */
 export const defineScriptQuery = <F, Q extends ScriptSubject & Plain, O>(
   reader: ScriptReader<F, Q, O>,
 ): FactQuery<F, Q | null, O> => ({

@@ -38,7 +38,7 @@ import {
 import { buildCheckedCurlScript, buildCurlScript, curlSettings, type Request } from "./curl.ts";
 import { type HttpRequestSettings, httpRequestSettings } from "./schema.ts";
 
-/** The object as the server returned it, or null if it does not exist. */
+/** The response body for the managed API object, or null if that object does not exist. */
 type HttpFacts = string | null;
 
 const readSettings = ["url", "select", "sensitive", ...curlSettings, "timeout"] as const;

@@ -132,9 +132,9 @@ ${work}
 fi`;
 
 /**
- * Returns a script that exits unless `mv` can rename the home directory into the working directory. Otherwise `mv`
- * would copy and delete files by path, and the user could swap a directory for a symbolic link in the meantime.
- * rename(2) requires the same mount, and on Btrfs the same subvolume.
+ * Returns a script that exits unless the home directory can be moved to the working directory with an atomic rename(2),
+ * which requires the same mount and the same Btrfs subvolume. Otherwise `mv` would copy and delete each file, which is
+ * open to a symlink attack by the user.
  */
 const requireSameFileSystem = (
   home: string,
@@ -143,8 +143,8 @@ const requireSameFileSystem = (
   c3x_refuse ${`is on a different file system than ${home}, and only usermod can copy a home directory safely. Install the package shadow in an earlier step, or move the directory manually while the user cannot log in`}`;
 
 /**
- * Returns a script that transfers the user's files in the home directory to a new UID. The user could replace a listed
- * file with another owner's file in the meantime, so the owner is checked again once the file is pinned.
+ * Returns a script that changes the owner of the user's files in the home directory to a new UID. To avoid a race
+ * condition in which the user swaps in another user's file, each file's owner is checked again right before chown.
  */
 function changeFileOwners({ home, uid }: User, newUid: number): Script {
   const action = script`c3x_act() { find "$@" -prune -user ${uid} -exec chown -h ${newUid} {} +; }`;

@@ -13,8 +13,8 @@ import { shadowUtils } from "./shadow-utils.ts";
 import type { AccountTools } from "./tools.ts";
 
 /**
- * The diff methods that are needed to plan the host-assigned values of an account. `N` is the union of those settings'
- * names.
+ * The subset of the plan diff API that is needed to plan host-assigned account settings, such as the UID. `N` is the
+ * union of the names of those settings.
  */
 interface AccountDiff<N> {
   get(name: "state"): Plain;

@@ -64,10 +64,10 @@ export interface AccountTools {
 export const accountsLock = (): string => "/etc/passwd";
 
 /**
- * Returns one operation that runs the commands and stops at the first failure, or no operation if there are no
+ * Combines account commands into one operation that stops at the first failure. Returns an empty list if there are no
  * commands.
  *
- * @param mayTakeLong whether the commands traverse a home directory
+ * @param mayTakeLong whether the commands process a whole home directory, which can be slow
  */
 export const buildAccountOperations = (
   { prologue }: AccountTools,

@@ -1,9 +1,12 @@
 # Reads a file in the home directory of a user. Needs the section functions and print-text-file.sh.
 
 # c3x_print_home_file USER PATH
-# Prints the section "located" with UID:GID:FULL_PATH, and the file. PATH starts with a slash and is relative to the home.
-# If the home is not a directory, it prints "missing" with the home, which is empty if the user does not exist (status 2 of
-# getent(1), or no getent). It prints "failed" if the lookup failed. Sets $c3x_entry to the user's entry from the UID on, and $c3x_home.
+# Prints a file from USER's home directory. PATH is relative to the home, with a leading slash. The output has one of
+# these sections:
+# - "located": UID:GID:FULL_PATH, followed by the file.
+# - "missing": the home path, if it is not a directory. It is empty if the user or getent(1) does not exist.
+# - "failed": the user lookup failed.
+# Also sets $c3x_home, and sets $c3x_entry to the user's passwd fields starting at the UID.
 c3x_print_home_file() {
   c3x_entry=
   while IFS= read -r c3x_line || [ -n "$c3x_line" ]; do

@@ -41,7 +41,7 @@ import homeFileLibrary from "./home-file.sh";
 export interface SshFile extends TextFile {
   /** The absolute path of the file, or undefined if the user or the home directory does not exist. */
   readonly path: string | undefined;
-  /** The path of the user's home directory. It is only set if the user exists but that path is not a directory. */
+  /** The user's home path, for error messages. It is only set if the user exists but the home directory does not. */
   readonly missingHome?: string;
   /** The UID and GID of the user whose `~/.ssh` directory contains the file. */
   readonly account?: { readonly owner: string; readonly group: string };
@@ -68,7 +68,7 @@ export const createLocator =
   ({ user, path }) =>
     definiteValue(path) ?? (typeof user === "string" ? `~${user}/.ssh/${name}` : system);
 
-/** Declares the `user` and `path` settings for a kind that edits a system-wide file by default. */
+/** Declares the `user` and `path` settings for a resource type that edits a system-wide OpenSSH file by default. */
 export const locationSettings = (name: string, system: string) => ({
   user: string({
     optional: true,
@@ -92,8 +92,8 @@ export const splitHomeLocation = (location: string): readonly string[] | undefin
   /^~([^/]+)(.*)$/.exec(location)?.slice(1);
 
 /**
- * Replaces `~USER` at the start of an id with the user's conventional home. A step that names a file by `user` then has the same id
- * as one that names it by `path`.
+ * Expands a leading `~USER` in an ID, such as `~alice` to `/home/alice`. This gives a file the same ID whether a step
+ * selects it with `user` or with `path`.
  */
 export const expandHome = (id: string): string =>
   id.replace(/^~([^/]*)/, (_, user: string) => conventionalHome(user));
@@ -149,8 +149,8 @@ export function parseFile(
 }
 
 /**
- * Checks whether an entry is externally managed, meaning that it is present but has no configured value. This happens
- * only with `drift.ignore = ["state"]`, after an entry that was declared absent has been added on the host.
+ * Checks whether an entry in an OpenSSH file is externally managed and must be left alone. This happens if the step
+ * declares the entry absent, sets `drift.ignore = ["state"]`, and the entry is later added manually.
  */
 export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown<string> | null): boolean =>
   !value && state !== "absent";
