@@ -47,7 +47,10 @@ export function describeChange(change: PlannedChange, names: ReasonNames): strin
 
 export const whenFalseReason = 'its "when" condition is false';
 
-/** Describes a step that its `when` condition disables or has just re-enabled. Returns undefined for any other step. */
+/**
+ * Describes a step or handler that is skipped, for example because `when` is false, or that will stop being skipped.
+ * Returns undefined in all other cases.
+ */
 function describeSkipping(
   { before, after, decision, role }: PlannedChange,
   names: ReasonNames,
