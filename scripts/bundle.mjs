@@ -24,7 +24,7 @@ const withoutProtoFiles = {
 };
 
 /** Keeps the 600 kB CEL evaluator in a separate bundle, so that only runs with CEL policies load it. */
-const celApart = {
+const separateCelBundle = {
   name: "cel-apart",
   setup: ({ onResolve }) =>
     onResolve({ filter: /^\.\/cel-library\.ts$/ }, () => ({ path: "./conn3x-cel.cjs", external: true })),
@@ -35,7 +35,7 @@ const celApart = {
  * The provider and the libraries include it, because each of them is a single file.
  */
 const protobufModules = ["@bufbuild/protobuf", "@bufbuild/protobuf/codegenv2", "@bufbuild/protobuf/wire"];
-const protobufApart = {
+const separateProtobufBundle = {
   name: "protobuf-apart",
   setup: ({ onResolve }) =>
     onResolve({ filter: /^@bufbuild\/protobuf/ }, ({ path }) =>
@@ -46,7 +46,7 @@ const protobufApart = {
 };
 
 /** Keeps the X.509 library out of the CLI's main bundle. Only runs with a plug-in program create a certificate. */
-const certificateApart = {
+const separateCertificateBundle = {
   name: "certificate-apart",
   setup: ({ onResolve }) =>
     onResolve({ filter: /\/grpc\/certificate\.ts$/ }, () => ({
@@ -78,7 +78,7 @@ export const bundleOptions = (version) => ({
   format: "cjs",
   external: ["*.node", "cpu-features"],
   define: { CONN3X_VERSION: JSON.stringify(version) },
-  plugins: [celApart, withoutProtoFiles, withPluginThread, esbuildShellText],
+  plugins: [separateCelBundle, withoutProtoFiles, withPluginThread, esbuildShellText],
   legalComments: "none",
   logLevel: "warning",
 });
@@ -146,7 +146,7 @@ export async function buildCli(directory, version) {
     buildProgram("src/cli/main.ts", join(directory, "conn3x.cjs"), version),
     build({
       ...commands,
-      plugins: [...commands.plugins, protobufApart, certificateApart],
+      plugins: [...commands.plugins, separateProtobufBundle, separateCertificateBundle],
       outfile: join(directory, "conn3x-commands.cjs"),
     }),
     build({

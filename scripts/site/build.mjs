@@ -52,7 +52,7 @@ function writePages() {
       if (link === undefined) return code;
       const source = linkedSource(from, link);
       sources.add(source);
-      return relative(dirname(pageOf(from)), pageOf(source));
+      return relative(dirname(getPagePath(from)), getPagePath(source));
     });
   for (const source of sources) {
     if (isImage(source)) {
@@ -60,34 +60,36 @@ function writePages() {
       continue;
     }
     const text =
-      source.endsWith(".md") || isDirectory(source) ? follow(markdownOf(source), source) : listingOf(source);
-    write(pageOf(source), text);
-    titles.set(pageOf(source), /^# (.+)/m.exec(text)?.[1].replaceAll("`", "") ?? source);
+      source.endsWith(".md") || isDirectory(source)
+        ? follow(renderMarkdown(source), source)
+        : renderListing(source);
+    write(getPagePath(source), text);
+    titles.set(getPagePath(source), /^# (.+)/m.exec(text)?.[1].replaceAll("`", "") ?? source);
   }
   return titles;
 }
 
 function linkedSource(from, link) {
-  const path = join(dirname(pageOf(from)), link).replace(/\/$/, "");
+  const path = join(dirname(getPagePath(from)), link).replace(/\/$/, "");
   if (!existsSync(join(root, path))) fail(`${from} links to ${link}, which does not exist.`);
   return existsSync(join(root, path, "README.md")) ? join(path, "README.md") : path;
 }
 
-function pageOf(source) {
+function getPagePath(source) {
   if (isDirectory(source)) return join(source, "index.md");
   return source.endsWith(".md") || isImage(source)
     ? source.replace(/README\.md$/, "index.md")
     : `${source}.md`;
 }
 
-function markdownOf(source) {
+function renderMarkdown(source) {
   // mdBook would treat the file name after a code block's language as a CSS class.
   if (!isDirectory(source)) return read(source).replace(/^(```\w+) .+$/gm, "$1");
   const names = readdirSync(join(root, source)).filter((name) => !/^(\..*|node_modules|dist)$/.test(name));
   return [`# ${basename(source)}\n`, ...names.map((name) => `- [${name}](${name})`)].join("\n");
 }
 
-function listingOf(source) {
+function renderListing(source) {
   return `# ${basename(source)}\n\n~~~~${extname(source).slice(1) || "text"}\n${read(source).trimEnd()}\n~~~~\n`;
 }
 
@@ -103,7 +105,7 @@ function readParts() {
     .map((section) => ({
       title: section.split("\n")[0],
       pages: [...section.matchAll(/^- \[.+?\]\(([^)#]+)/gm)].map(([, link]) =>
-        pageOf(linkedSource(documentationIndex, link)),
+        getPagePath(linkedSource(documentationIndex, link)),
       ),
     }));
 }
@@ -114,7 +116,7 @@ function readParts() {
  */
 function summary(titles) {
   const parts = readParts();
-  const frontPages = ["index.md", pageOf(documentationIndex)];
+  const frontPages = ["index.md", getPagePath(documentationIndex)];
   const listed = new Set([...frontPages, ...parts.flatMap(({ pages }) => pages)]);
   const unlisted = [...titles.keys()].filter((page) => !listed.has(page)).sort();
   const findParent = (page, folder = dirname(page)) => {
@@ -132,7 +134,7 @@ function summary(titles) {
   ];
   return [
     "[Overview](index.md)",
-    link(pageOf(documentationIndex)),
+    link(getPagePath(documentationIndex)),
     ...parts.flatMap(({ title, pages }) => [`\n# ${title}\n`, ...pages.flatMap(entry)]),
     ...children(undefined).flatMap(entry),
   ].join("\n");
