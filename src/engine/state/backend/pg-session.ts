@@ -127,8 +127,8 @@ function describePgError(error: unknown): string {
   const { message, code } = error as { readonly message?: string; readonly code?: string };
   if (message === "The server does not support SSL connections")
     return "the server does not support TLS. To connect without encryption, set sslmode=disable in the connection string";
-  // A five-character code is treated as an SQLSTATE code, and any other as a system error code.
-  return code?.length === 5 && message !== undefined
+  // Every SQLSTATE code contains a digit, which distinguishes it from a system error code such as EPIPE.
+  return /^(?=.*\d)[\dA-Z]{5}$/.test(code ?? "") && message !== undefined
     ? `PostgreSQL reported "${message}"`
     : describeConnectionError(error);
 }
