@@ -7,10 +7,10 @@ test("reports an internal error with its location and stack trace, but without i
   const diagnostic = internalErrorDiagnostic(error, "handling PlanResourceChange");
   expect(diagnostic).toMatchObject({ severity: "error", summary: "Internal error in Conn3x" });
   expect(diagnostic.detail).toMatch(
-    /^An unexpected error stopped the operation while handling PlanResourceChange: TypeError at .*defect\.test\.ts:\d+:\d+\)?\. /,
+    /^An unexpected error stopped the operation while handling PlanResourceChange: TypeError at .*internal-error\.test\.ts:\d+:\d+\)?\. /,
   );
   expect(diagnostic.detail).not.toContain("x is undefined");
-  expect(getStackTrace(diagnostic)).toMatch(/^TypeError\n +at .*defect\.test\.ts/);
+  expect(getStackTrace(diagnostic)).toMatch(/^TypeError\n +at .*internal-error\.test\.ts/);
 });
 
 test("reports only the type of a thrown non-error value, and returns no trace for ordinary diagnostics", () => {

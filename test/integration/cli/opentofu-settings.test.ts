@@ -53,6 +53,8 @@ describe("the documented table", () => {
         (path) =>
           /^(sdk\/api|cli|engine(?!\/external))\/.*\.ts$/.test(path) && !/\.test\.ts$|\/testing\//.test(path),
       )
+      // The explanations of errors mention variables in their examples but read none.
+      .filter((path) => !path.startsWith("cli/explain/topics/"))
       .map((path) => read(`src/${path}`))
       .join("\n");
     const used = new Set(source.match(/\b(?:TF|TOFU|OPENTOFU)_[A-Z_]+/g));
