@@ -11,12 +11,15 @@
 let segmenter: Intl.Segmenter | undefined;
 
 /**
- * Matches the position between a combining mark and a letter, which only rule GB9c joins. The two excluded letters are
- * spacing marks themselves.
+ * Matches the position between a combining mark and a following letter, where Unicode 15.0 starts a new character but
+ * newer versions may not (rule GB9c). Thai U+0E33 and Lao U+0EB3 are excluded because they behave as marks.
  */
 const conjunctBoundary = /(?<=[\p{M}\u200d])(?![\u0e33\u0eb3])(?=\p{Lo})/u;
 
-/** Matches the scripts that have viramas. Strings in other scripts do not need to be checked for conjuncts. */
+/**
+ * Matches scripts such as Devanagari, in which a virama sign joins consonants. Other text can skip the extra splitting
+ * step.
+ */
 const mayBeConjunct = /[\u0900-\u0dff\u1000-\u1aff\u1b00-\u1cff\ua800-\uabff\u{11000}-\u{11fff}]/u;
 
 /** Yields the characters (grapheme clusters) of a string in order. */

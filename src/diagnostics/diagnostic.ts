@@ -24,8 +24,8 @@ export interface Diagnostic {
    */
   readonly detail: string;
   /**
-   * A version of the detail that quotes no configuration values, for callers that cannot determine which values are
-   * sensitive.
+   * An alternative `detail` text that quotes no configuration values. It is shown when Conn3x cannot determine which
+   * values are sensitive.
    */
   readonly withoutValues?: string;
   /**
@@ -55,7 +55,7 @@ export interface Diagnostic {
   readonly failureCause?: FailureCause;
 }
 
-/** The code and summary of a problem whose detail is only known where it occurs. */
+/** The code and summary of a diagnostic. The function that detects the problem adds the detail text. */
 export type DiagnosticTitle = Pick<Diagnostic, "code" | "summary">;
 
 /** The fields of a diagnostic that identify where the problem occurred. */
@@ -102,7 +102,7 @@ export const maskShortReason = (diagnostic: Diagnostic, mask: (text: string) => 
 export const hasErrors = (diagnostics: readonly Diagnostic[]): boolean =>
   diagnostics.some((diagnostic) => diagnostic.severity === "error");
 
-/** Completes a diagnostic from a saved plan. Plans that were saved before codes were introduced have none. */
+/** Adds a fallback error code to a diagnostic from a saved plan, because older plan files do not contain codes. */
 export const withStoredCode = (
   stored: Omit<Diagnostic, "code"> & { readonly code?: string },
 ): Diagnostic => ({

@@ -13,7 +13,7 @@ interface OpenBlock {
   readonly start: number;
 }
 
-/** A block whose range extends from its header to its closing brace. */
+/** An HCL block that the scan has found. Its range extends from the block header to the closing brace. */
 interface FoundBlock {
   readonly header: string;
   readonly start: number;

@@ -7,11 +7,14 @@
  * it never appears in a message.
  */
 
-/** A cause of a failure on a host that changes how the failure is reported. Most failures have none. */
+/**
+ * A machine-readable reason for a failure on a host, such as `unsafe-path`. It selects the error's severity and advice.
+ * Most failures have no such reason.
+ */
 export type FailureCause = (typeof failureCauses)[number];
 
 const failureCauses = [
-  // Another user could redirect the path. `host/shell/walk/safe-walk.sh` has the rules.
+  // Another user could redirect the path, for example with a symlink attack. See `host/shell/walk/safe-walk.sh`.
   "unsafe-path",
   // The effective user lacks search permission on a parent directory.
   "search-denied",
@@ -31,7 +34,10 @@ const causePrefix = "\x1ecause=";
 // A terminal may end the line with a carriage return.
 const causeLine = new RegExp(`${causePrefix}(${failureCauses.join("|")})\\r?(?:\\n|$)`, "g");
 
-/** Separates the cause lines from a script's output. Returns the remaining text, and the last cause if there is one. */
+/**
+ * Removes the `cause=NAME` marker lines from a script's output. Returns the remaining text and the last reported
+ * failure cause.
+ */
 export function takeCauseLines(output: string): {
   readonly text: string;
   readonly cause: FailureCause | undefined;
@@ -47,8 +53,8 @@ interface ScriptOutput {
 }
 
 /**
- * Moves the cause lines of a script's output into the field `cause`, and keeps all other bytes. Standard output is
- * searched only after a failure, when it may include standard error because of `2>&1` or a terminal.
+ * Strips the `cause=NAME` marker lines from a script's output and returns the name as `cause`. If the script failed,
+ * stdout is searched as well as stderr, because `2>&1` or a terminal may have merged the two.
  */
 export function extractFailureCause(output: ScriptOutput): ScriptOutput & { readonly cause?: FailureCause } {
   const stderr = takeFromBytes(output.stderr);
@@ -65,8 +71,6 @@ function takeFromBytes(bytes: Buffer) {
   return { bytes: Buffer.from(text, "latin1"), cause };
 }
 
-/**
- * Attaches a failure cause to a diagnostic or refusal. If the cause is undefined, the problem is returned unchanged.
- */
+/** Returns a copy of an error object with its `failureCause` set, or the original object if the cause is undefined. */
 export const withFailureCause = <T extends object>(problem: T, failureCause: FailureCause | undefined): T =>
   failureCause === undefined ? problem : { ...problem, failureCause };

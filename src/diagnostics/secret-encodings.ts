@@ -15,8 +15,8 @@ export function listSecretEncodings(secret: string): readonly string[] {
 }
 
 /**
- * The maximum length, in characters, of a secret that is expanded to all encodings. Longer secrets are files, which do
- * not appear in URLs.
+ * The length in characters above which some encodings of a secret are skipped. Such long secrets are file contents,
+ * which do not appear in URLs.
  */
 const maxLengthForAllForms = 32 * 1024;
 
@@ -71,8 +71,8 @@ const ansiEscapes: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the JSON-escaped forms of a string: JavaScript's, Go's HTML-safe one and the ASCII-only one, each also nested
- * in JSON.
+ * Returns the ways in which a string can be escaped in JSON: JavaScript style, Go's HTML-safe style and ASCII-only.
+ * Each is also returned double-escaped, for JSON that is embedded in a JSON string.
  */
 function jsonForms(text: string): readonly string[] {
   const json = JSON.stringify(text).slice(1, -1);

@@ -3,7 +3,8 @@ import { isIPv6 } from "node:net";
 import { canonicalIPv6 } from "../values/ip-address.ts";
 
 /**
- * The maximum length, in characters, of a secret that has variants. Longer secrets are files, which are not normalised.
+ * The length in characters above which no alternative spellings of a secret are generated. Such long secrets are file
+ * contents, which programs do not reformat.
  */
 const maxLength = 4096;
 

@@ -65,7 +65,8 @@ const maxContextLength = 4000;
 type ExcerptReader = (from: number, to: number) => string;
 
 /**
- * Creates a function that reads masked excerpts from the file of a range. The range is left unmasked if `shown` is set.
+ * Creates a function that reads source excerpts with secrets masked. If the range is flagged as `shown`, its own text
+ * stays visible.
  */
 export const createExcerptReader =
   ({ file, start, end, shown }: SourceRange): ExcerptReader =>

@@ -29,7 +29,8 @@ const secretSettings = new Set(["stdin", "circuit_logins", "password_hash", "aut
 export const isSecretName = (name: string): boolean => secretName.test(name) || secretSettings.has(name);
 
 /**
- * The masked spans of each scanned file. The number of secret names at the time of the scan detects outdated entries.
+ * Caches the masked spans of each file. `names` is the number of secret setting names at scan time, so an entry is
+ * recomputed if more are added.
  */
 const spanCache = new WeakMap<SourceFile, { readonly names: number; readonly spans: readonly Span[] }>();
 
@@ -147,7 +148,10 @@ function trimSpan(text: string, from: number, to: number): readonly Span[] {
   return start < end ? [{ start, end }] : [];
 }
 
-/** A block or object that is being scanned. Its `candidates` are masked if it is declared sensitive or ephemeral. */
+/**
+ * An HCL block or object that is being scanned. `candidates` are the values to mask if it turns out to be declared
+ * sensitive or ephemeral.
+ */
 interface OpenScope {
   readonly candidates: Span[];
   sensitive: boolean;

@@ -17,7 +17,10 @@ export interface Position {
  */
 export class SourceFile {
   #lineStarts: number[] | undefined;
-  /** A cache, keyed by line number, of the offsets of code units that do not start a character. */
+  /**
+   * Caches, for each line, the offsets of UTF-16 code units that continue a character (such as combining accents) and
+   * so add no column.
+   */
   readonly #characters = new Map<number, readonly number[]>();
   /** A cache, keyed by line number, of the byte offset at which the line starts. */
   readonly #bytes = new Map<number, number>();

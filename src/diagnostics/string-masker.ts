@@ -20,7 +20,8 @@ export interface StringMasker {
 }
 
 /**
- * The default minimum length of a masked string. Shorter strings occur in many words, where the mask would reveal them.
+ * The default minimum length of a secret to mask. Masking a shorter one would also blank out parts of ordinary words,
+ * from which a reader could guess it.
  */
 export const defaultMinMaskLength = 4;
 

@@ -29,7 +29,7 @@ const descriptions: Readonly<Record<string, string>> = {
   EROFS: "the file system is read-only",
 };
 
-/** The suggested next step for each error code whose description does not imply one. */
+/** Troubleshooting advice by error code, for errors whose fix is not obvious from the description. */
 const advice: Readonly<Record<string, string>> = {
   EACCES: "Check the permissions of the user that runs Conn3x.",
   EAGAIN: "Stop some processes, or raise the process limit (ulimit -u).",

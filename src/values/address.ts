@@ -172,8 +172,9 @@ export const formatHostKey = ({ host, own }: HostKey): string =>
   own === undefined ? host : `${host}/${own}`;
 
 /**
- * Splits a step's instance key at the first slash, which cannot occur in a host name. Use it only if the string is the
- * sole source, as for instances that are no longer configured and for keys inside stored values.
+ * Splits a step's instance key, such as `web1/curl`, into the host name and the `for_each` key. Host names cannot
+ * contain slashes. Use it only if the parts are not available separately, for example for an instance that was removed
+ * from the configuration.
  */
 export function splitHostKey(key: string): HostKey {
   const slash = key.indexOf("/");

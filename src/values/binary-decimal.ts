@@ -17,7 +17,8 @@ export function formatMagnitude(mantissa: bigint, exponent: number, precision: n
   // If an integer fits within the precision, all of its digits are significant.
   if (exponent >= 0 && exponent <= spare) return (mantissa << BigInt(exponent)).toString();
 
-  // The unit is 2^unit, half the value of the last bit, so the neighbouring numbers are two units away.
+  // Count in units of 2^unit, which is half of the least significant bit. Adjacent floating-point numbers are then two
+  // units apart.
   const unit = exponent - spare - 1;
   const middle = mantissa << BigInt(spare + 1);
   const inclusive = (mantissa << BigInt(spare)) % 2n === 0n;

@@ -86,8 +86,9 @@ function convertNullOrUnknown({ type: got, data, marks }: Value, type: Type): Va
 }
 
 /**
- * Returns unknown elements for a non-null unknown tuple that becomes a list, or a set of at most one element. In these
- * cases the tuple's type determines the length. Otherwise the result is undefined.
+ * Returns placeholder elements when an unknown, non-null tuple is converted to a list, because the tuple's type already
+ * fixes the length. For a set, this works only with at most one element, since duplicates could merge. Returns
+ * undefined in all other cases.
  */
 function unknownTupleElements(
   got: Type,
@@ -166,7 +167,10 @@ function convertToMap({ type: got, data }: Value, element: Type): Conversion {
   return { value: { type: mapOf(same.type), data: map } };
 }
 
-/** Assigns untyped nulls in a map the type of the other elements, provided that those all have the same type. */
+/**
+ * Gives untyped nulls in a map the same type as the other elements. For example, the null in `{a = "x", b = null}`
+ * becomes a null string.
+ */
 function withTypedNulls(values: readonly Value[]): readonly Value[] {
   const isOpen = ({ type, data }: Value): boolean => type.kind === "dynamic" && data === null;
   const typed = values.filter((value) => !isOpen(value));

@@ -16,7 +16,8 @@ const unknownBrand = Symbol.for("conn3x.unknown");
 /** A placeholder for data that is only known after apply. */
 export class Unknown {
   static {
-    // The brand is on the prototype so that it does not affect copying or comparing values.
+    // The marker that `instanceof` checks is set on the prototype, so that it does not affect copying or comparing
+    // values.
     Object.defineProperty(Unknown.prototype, unknownBrand, { value: true });
   }
 

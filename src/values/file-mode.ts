@@ -11,11 +11,11 @@ export const setIdBits = 0o6000;
 export const isOctalMode = (text: string): boolean => /^0?[0-7]{3,4}$/.test(text);
 
 /**
- * Tests whether an octal mode may instead be the decimal value of another mode. Engines convert a number to a string before
- * the provider sees it, so the octal number 0400 of YAML, JSON or JavaScript arrives as "256".
+ * Checks whether a mode string might be an octal literal that was accidentally converted to decimal. For example, an
+ * unquoted 0400 in YAML is the number 256, and reaches the provider as "256".
  *
- * A converted number has no leading zero and is at most 4095. It also cannot have 6 or 7 as the owner's digit, unless it
- * stands for a set-id or sticky mode without practical use ("644" is 01204). So "644" and "2750" are not ambiguous.
+ * Such a string has no leading zero and is at most 4095. Strings whose owner digit is 6 or 7, such as "644" and "2750",
+ * are accepted, because as decimals they would be implausible modes (644 is 01204).
  */
 export const isAmbiguousMode = (text: string): boolean =>
   /^[1-7][0-7]{2,3}$/.test(text) && Number(text) <= 0o7777 && !/[67]..$/.test(text);

@@ -8,8 +8,8 @@ import { setValue, type Value } from "./value.ts";
 import { isElements, isWhollyKnown } from "./walk.ts";
 
 /**
- * Checks whether a value is a set whose size is unknown, because elements that are not wholly known may turn out to be
- * duplicates.
+ * Checks whether a set's size is known only after apply. This happens if it contains unknown values, which may turn out
+ * to be duplicates.
  */
 export function isSetOfUnknownSize({ type, data }: Value): boolean {
   return type.kind === "set" && isElements(data) && data.length > 1 && !data.every(isWhollyKnown);

@@ -1,7 +1,10 @@
 /** @module Formats the names of steps and handlers for plans, progress lines and diagnostics. */
 import { withKey } from "./address.ts";
 
-/** The position of an instance in its circuit. A resource outside of circuits has only an address. */
+/**
+ * Identifies the circuit, step and host of a resource instance. For a plain resource outside any circuit, only
+ * `address` is set.
+ */
 export interface StepIdentity {
   readonly address: string;
   readonly circuit?: string | undefined;

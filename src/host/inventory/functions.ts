@@ -16,7 +16,10 @@ import { InventoryError } from "./inventory-error.ts";
 export interface ProviderParameter {
   readonly name: string;
   readonly type: Type;
-  /** The paths within the argument that errors never quote. An error can be shown even if these parts are sensitive. */
+  /**
+   * The parts of the argument, such as `vault_password`, that never appear in error messages. Errors are therefore safe
+   * to show even if these parts are sensitive.
+   */
   readonly neverQuoted?: readonly Path[];
   /** The description of the parameter, in Markdown. */
   readonly description: string;
@@ -62,7 +65,7 @@ const ansibleInventory: ProviderFunction = {
   variadic: {
     name: "options",
     type: dynamicType,
-    // The options can be an object or a map, which need different path steps.
+    // The options argument can be an object or a map, so the password is listed both as an attribute and as a map key.
     neverQuoted: [at("vault_password"), at({ key: "vault_password" })],
     description:
       "An object with optional attributes. `ignore` lists the names of variables to skip, and supports the wildcards `*` and `?`. `playbook_dir` is the directory that contains the playbooks, and defaults to the root module's directory. If `skip_vaulted` is true, files and values that are encrypted with Ansible Vault are skipped. To decrypt them instead, set `vault_password` from a sensitive variable. This makes the whole result sensitive, so it cannot be used as a circuit's `hosts`. In that case, call the function twice: once with `skip_vaulted` to get the hosts, and once with `vault_password` to get the secrets. If you store the second result in `local.vaulted`, you can reference a secret as `local.vaulted[host.name].vars.NAME`.",

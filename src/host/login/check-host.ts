@@ -64,7 +64,8 @@ function checkHostObject(
       );
   }
   checkOneJumpPath(entries, reportUnusable);
-  // A value comes from source text that has already been checked, so warning again would create duplicates.
+  // Warn only when checking source text. The same host is checked again after evaluation, which would duplicate the
+  // warning.
   if (host.isFromSource) warnOfRepeatedJumpHosts(entries, report);
   if (entries.some(({ name }) => name === "address")) return unusable;
   if (!misspelt) report(missingAddressError({ range: host.range }));

@@ -72,11 +72,15 @@ const unknownSecretProblem: LoginProblem = {
 };
 
 /**
- * The `login` value that the compiler sets if a login secret is configured in a module. It is not a valid circuit name.
+ * The placeholder that the compiler writes to `login` if a child module configures an SSH secret. It cannot collide
+ * with a real circuit name.
  */
 export const moduleSecretMarker = "(secret in a module)";
 
-/** Returns the error for a login secret in a module. Only the root module can configure the provider, so the secret would be stored. */
+/**
+ * Returns the error for an SSH secret that is set in a child module. Secrets stay out of the state by being passed in
+ * the provider configuration, which only the root module can set.
+ */
 export const secretInModuleError = (location: Pick<Diagnostic, "range" | "attribute">): Diagnostic =>
   errorDiagnostic(
     "login-secret-in-module",

@@ -29,8 +29,8 @@ export function getEndpoint(ssh: Value | undefined): Endpoint | undefined {
 export const formatEndpoint = (endpoint: Endpoint): string => maskIfSecret(endpoint.replace(/:22$/, ""));
 
 /**
- * Checks whether an instance may be moving to an endpoint at which it has not been read. An unknown endpoint counts as
- * a change.
+ * Checks whether a resource's SSH address or port has changed since the resource was last read. An address that is
+ * known only after apply counts as a change.
  *
  * @param stored the `ssh` block in the prior state
  * @param desired the `ssh` block in the configuration
@@ -53,7 +53,10 @@ function isUnknownAt(ssh: Value, name: string): boolean {
   return value !== undefined && isUnknown(value);
 }
 
-/** Identifies the host of a session. It is the same for every user, but one address behind two bastions counts as two hosts. */
+/**
+ * Returns an identifier for the machine that a session connects to. It ignores the SSH user but includes the bastions,
+ * because two private networks can use the same address.
+ */
 export function getHostIdentity({
   login: { address, port, bastions = [], proxyJump },
 }: Pick<Session, "login">): string {

@@ -26,11 +26,17 @@ export function entryNameSegments<P>({ circuit, host, member }: EntryParts<P>): 
 
 export const formatEntryName = (parts: EntryParts): string => entryNameSegments(parts).join("");
 
-/** Returns the `MEMBER` part of a key. Handlers have a prefix, because a step and a handler may have the same name. */
+/**
+ * Returns the last segment of a `circuit_logins` key: `NAME` for a step, or `handler.NAME` for a handler. The prefix is
+ * needed because both can have the same name.
+ */
 export const entryMember = (role: "step" | "handler", name: string): string =>
   role === "step" ? name : `handler.${name}`;
 
-/** Returns the name of the step or handler in the `MEMBER` part of a key. */
+/**
+ * Extracts the step or handler name from the last segment of a `circuit_logins` key, so `handler.reload` becomes
+ * `reload`.
+ */
 export const getMemberName = (entryMember: string): string => entryMember.replace(/^handler\./, "");
 
 /**
@@ -43,8 +49,8 @@ export function parseEntryName(name: string): EntryParts {
 }
 
 /**
- * Returns the keys to try for a login, most specific first: the member on the host, the member on any host, the host,
- * the circuit.
+ * Returns the `circuit_logins` keys to look up, from most to least specific: `CIRCUIT/HOST/STEP`, `CIRCUIT//STEP`,
+ * `CIRCUIT/HOST` and `CIRCUIT`.
  */
 export function listFallbackNames({ circuit, host, member }: EntryParts): readonly string[] {
   return [

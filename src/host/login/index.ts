@@ -1,7 +1,6 @@
 /**
- * @module The public interface for logins, which provides the schema and validation of a host's settings, jump path and
- * secrets. The checks accept source text (for the compiler) and values (for the engine and the core). Connections are
- * made by `src/host/ssh`.
+ * @module Exports the schema and validation of SSH login settings, including jump hosts and secrets. The checks work on
+ * both HCL source text and evaluated values. Connections are made by `src/host/ssh`.
  */
 
 // The schema and the categories of settings.

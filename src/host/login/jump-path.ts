@@ -49,7 +49,7 @@ export function checkJumpHosts(input: LoginInput, report: Report, reportName: Re
   if (input.kind === "unknown" || input.kind === "null") return;
   if (input.items !== undefined)
     for (const jumpHost of input.items) checkJumpHost(jumpHost, report, reportName);
-  // An evaluated map or object is accepted in place of a list.
+  // Source text must be a list. An evaluated value may also be a map or an object.
   else if (input.isFromSource || input.kind !== "object") {
     report(
       errorDiagnostic(
@@ -111,8 +111,8 @@ export function checkOneJumpPath(
 }
 
 /**
- * Checks whether a setting is set. In source text, anything but `null` counts. Unknown values and empty lists do not
- * count.
+ * Checks whether a setting has a value. In source text, any expression other than `null` counts as set. After
+ * evaluation, unknown values and empty lists also count as unset.
  */
 const isSet = ({ kind, isFromSource, items }: LoginInput): boolean =>
   isFromSource ? kind !== "null" : kind !== "null" && kind !== "unknown" && items?.length !== 0;

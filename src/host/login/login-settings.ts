@@ -5,7 +5,10 @@ import { Unknown, type Value } from "../../values/value.ts";
 import type { Bastion, Login, PartialLogin } from "../ssh/index.ts";
 import { isJumpPathSetting, jumpHostSecretName, jumpPathSettings } from "./jump-path.ts";
 
-/** The reason why a login cannot be determined. `problem` consists of complete sentences. */
+/**
+ * Explains why the SSH settings are unusable, for example because the address is missing. `problem` is the message, in
+ * complete sentences.
+ */
 export interface LoginProblem {
   readonly problem: string;
   /** Whether the cause is a value that is known only after apply. */
@@ -23,7 +26,7 @@ export function mergeLoginSettings(...blocks: readonly (Value | undefined)[]): P
     const plain = block === undefined ? null : toPlain(block);
     if (!isPlainObject(plain)) continue;
     const set = Object.entries(plain).filter(([, value]) => isSet(value));
-    // A block that has any jump path setting replaces the whole jump path of the outer blocks.
+    // If a block sets `bastion`, `proxy_jump` or `proxy_command`, it discards the inherited values of all three.
     if (set.some(([name]) => isJumpPathSetting(name)))
       for (const name of jumpPathSettings) settings.delete(name);
     for (const [name, value] of set) settings.set(name, value);

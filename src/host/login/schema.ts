@@ -192,7 +192,8 @@ export const sshBlock: BlockSchema = {
       check: validateAddress,
     }),
     ...loginSettings,
-    // This setting affects the host, because a different file may map the same address to a different machine.
+    // Changing this setting counts as a change to the host, because another file may map the same alias to a different
+    // machine.
     ssh_config_file: string({
       optional: true,
       description:

@@ -1,6 +1,7 @@
-# Saves and restores the capabilities of a file (capabilities(7)), which the kernel clears when the file is written to or its owner
-# changes. It uses the tools of libcap, or else GNU cp, which can copy extended attributes to an empty file and back.
-# Without either, no capabilities are saved.
+# Saves and restores file capabilities (capabilities(7)), which the kernel clears on a write or chown.
+# It uses getcap and setcap if they are installed. Otherwise GNU cp saves the extended attributes on an empty temporary
+# file.
+# If neither is available, capabilities are not preserved.
 
 c3x_caps="" c3x_attributes=
 

@@ -26,17 +26,18 @@ c3x_has_acl() {
 }
 
 # c3x_require_trusted_acl
-# Exits if the old file belongs to a trusted user and is in a shared directory, because another user may have moved it
-# there.
+# Exits if the old file is owned by root or the effective user, but is in a directory that other users can modify. An
+# attacker could have moved the file there to make its replacement inherit its ACL.
 c3x_require_trusted_acl() {
   [ -z "$c3x_shared" ] || ! c3x_is_trusted "${old_owner%:*}" ||
     refuse 'it has an ACL and is in a directory that other users can modify, so one of them may have moved it there. Remove the ACL with setfacl -b'
 }
 
 # c3x_copy_acl FILE [closed]
-# Gives FILE the ACL of $name. If $name has none, it removes the ACL that FILE inherited from its directory. With "closed", the
-# mask stays empty until the caller sets the mode. It fails unless FILE has the expected ACL afterwards.
-# GNU cp treats an ACL as part of the mode. It is the fallback for hosts without getfacl(1), and for NFSv4 ACLs.
+# Copies the ACL of the file $name to FILE, and fails if the result differs. If $name has no ACL, any ACL that FILE
+# inherited from its directory is removed.
+# With "closed", the ACL mask is left empty, so the entries grant no access until the caller runs chmod.
+# GNU cp, which copies the ACL along with the mode, is the fallback for NFSv4 ACLs and for hosts without getfacl(1).
 c3x_copy_acl() {
   acl=unknown
   if command -v getfacl >/dev/null 2>&1 && acl=$(c3x_print_acl "$name" "$1") && [ -n "$acl" ]; then
@@ -65,8 +66,9 @@ other::---"
 c3x_same_xattrs() { [ "$(c3x_print_xattrs "$name")" = "$(c3x_print_xattrs "$temp")" ]; }
 
 # c3x_copy_xattrs
-# Copies the extended attributes of $name to $temp, and fails if one is lost. It uses names, so the directory must not be shared.
-# Without getfattr(1), only the error messages of cp can show a loss.
+# Copies the extended attributes of $name to $temp, and fails if any is lost. Both files are accessed by path, so this
+# is unsafe in a directory that other users can modify.
+# If getfattr(1) is not installed, a loss is detected only from the error output of cp.
 c3x_copy_xattrs() {
   failure=$(LC_ALL=C exec cp --attributes-only --preserve=xattr -- "$name" "$temp" 2>&1)
   if command -v getfattr >/dev/null 2>&1; then

@@ -19,9 +19,11 @@ export const cloneFile: Script = lines([raw(printXattrsLibrary), raw(cloneFileLi
 const aclLost = raw("c3x_refuse_loss 'access control list' 'Install the acl package, or remove the ACL'");
 
 /**
- * Copies the attributes to the temporary file. Run it after chown, which clears capabilities, and before chmod, so that the mode
- * limits the ACL. Extended attributes are not copied in a shared directory, where another user may have chosen them.
- * Elsewhere the file is addressed by its name, because the `ls` of uutils cannot see an ACL through `/proc/self/fd`.
+ * Copies the old file's ACL and extended attributes to the temporary file. Run it after chown, which clears
+ * capabilities, and before chmod, so that the final mode limits the ACL.
+ *
+ * If other users can modify the directory, extended attributes are skipped because an attacker could have set them.
+ * Otherwise the file is accessed by name, because uutils `ls` cannot see an ACL through `/proc/self/fd`.
  */
 export const copyAttributes: Script = script`[ -z "$old" ] || [ -n "$c3x_shared" ] || c3x_copy_xattrs ||
   c3x_refuse_loss 'extended attributes' 'Set become = true, or remove them with setfattr -x'
@@ -29,8 +31,9 @@ if [ -n "$c3x_shared" ]; then new=$held; else new=$temp; fi
 [ -z "$like_owner" ] || c3x_copy_acl "$new" closed || ${aclLost}`;
 
 /**
- * Removes the ACL that a new file has inherited in a user's directory, unless the file is for that user. The user chooses the default
- * ACL, and the group bits of a mode such as 0640 would unmask its entries. Run it after chown and before chmod.
+ * Removes the default ACL that a new file inherits from another user's directory. That user controls the ACL and could
+ * use it to read a file with a mode such as 0640. The ACL is kept if the user also owns the new file. Run it after
+ * chown and before chmod.
  */
 export function dropInheritedAcl({ mode, owner }: PutRequest): Script {
   if (owner === undefined || mode === undefined || (mode & 0o070) === 0 || (mode & 0o004) !== 0)
@@ -50,8 +53,8 @@ export const copyAclToBackup = (args: Script): Script =>
   script`( c3x_copy_acl ${args} || ${aclLost} ) || { status=$?; rm -f -- "$kept"; exit "$status"; }`;
 
 /**
- * Returns a script that checks the temporary file's mode, and that the old owner and group were kept unless the request
- * sets them.
+ * Returns a script that verifies the temporary file's mode. It also verifies that the old file's owner and group were
+ * preserved, unless new ones were requested.
  */
 export function verifyModeAndOwner({ mode, owner, group }: PutRequest): Script {
   const expectSame = (property: string, actual: string, expected: string) =>

@@ -13,9 +13,11 @@ c3x_is_private() {
 }
 
 # c3x_make_private NAME FILE
-# Checks the new, empty file NAME, which is open as descriptor 4 and reachable as FILE. If other users may have opened it, it is
-# replaced with a file that was created inside a private directory. Descriptor 4 is then that file.
-# A file system on which chmod has no effect is accepted. Ends the script after a failure.
+# Ensures that no other user has opened the new, empty file NAME. The file must be open on descriptor 4, and FILE is a
+# path to it.
+# If its permissions were too wide, it is replaced with a file created in a private directory, and descriptor 4 is
+# reopened.
+# File systems that ignore chmod are tolerated. Any other failure ends the script.
 c3x_make_private() {
   ! c3x_is_private "$2" && chmod 600 "$2" 2>/dev/null && c3x_is_private "$2" || return 0
   dir=$(mktemp -d ./.conn3x-XXXXXX) && exec 6<"$dir/." || exit 1

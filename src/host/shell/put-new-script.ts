@@ -58,12 +58,13 @@ ${lines(named.map(putSingleFile))}`;
 }
 
 /**
- * Returns the fast path that writes, verifies, syncs and renames all files together.
+ * Returns the fast path, which writes, verifies, syncs and renames all files as one batch.
  *
- * Coreutils before 8.24 would ignore file names and sync all file systems, but it rejects `sync -d`. That option need
- * not flush modes and owners. A journaling file system commits them before the rename, and on other file systems a
- * power failure leaves a private file, which is detected as drift. The script traps SIGXFSZ because the shell itself
- * writes the files.
+ * It uses `sync -d` because coreutils before 8.24 rejects that option, whereas a plain `sync FILE` would flush every
+ * file system. `-d` may not flush modes and owners, but a journaling file system commits them before the rename. On
+ * other file systems, a power failure can leave a file with private permissions, which the next plan reports as drift.
+ *
+ * SIGXFSZ is trapped because the shell itself writes the files.
  */
 function putAllAtOnce(files: readonly ScriptFile[], run: string): Script {
   // Without a colon, GNU chown may interpret `john.doe` as a user and a group.
@@ -117,7 +118,10 @@ const listTemporaryPaths = (files: readonly ScriptFile[]): Script =>
 const formatOwner = ({ owner = "", group }: ScriptFile): string =>
   group === undefined ? owner : `${owner}:${group}`;
 
-/** Runs `tool` once for each distinct non-empty value, on all temporary files that have this value. */
+/**
+ * Runs `tool` (such as chmod) once per distinct value (such as a mode), passing all temporary files that need that
+ * value. Empty values are skipped.
+ */
 const forEachValue = (
   tool: string,
   files: readonly ScriptFile[],

@@ -1,6 +1,6 @@
 /**
- * @module Defines the request to write a file on a host. A kind's operation creates the request, and the session
- * executes it.
+ * @module Defines the request to write a file on a host. Resource types create these requests, and the SSH session
+ * executes them.
  */
 
 /** The options for writing a file on a host. The content is passed separately. */
@@ -15,7 +15,7 @@ export interface PutRequest {
   readonly owner?: string;
   readonly group?: string;
   /**
-   * The name or UID of a user who is trusted to own a parent directory in a location such as `/tmp`. Defaults to
+   * The user (name or UID) who may own a parent directory under a world-writable location such as `/tmp`. Defaults to
    * `owner`.
    */
   readonly directoryOwner?: string;
@@ -32,8 +32,8 @@ export interface PutRequest {
    */
   readonly validate?: string;
   /**
-   * Whether the kind, not the user, supplied `validate`. A built-in command runs in the existing shell without another
-   * `sudo`.
+   * Whether the `validate` command is built into Conn3x rather than supplied by the user. A built-in command runs in
+   * the existing shell, which saves a `sudo` call.
    */
   readonly isValidationBuiltIn?: boolean;
   /** Whether to keep a backup of the replaced file, named `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`. */

@@ -134,12 +134,14 @@ const refuseInPlace = raw(
 );
 
 /**
- * Writes the temporary file and sets `$held` to a path that no other user can redirect.
+ * Writes the temporary file and sets `$held` to a path to it that is safe from symlink attacks.
  *
- * The path refers to the read-only descriptor 3. The file is closed for writing because a validation command may
- * execute it. If `/proc` is unavailable, the file's name is used instead, which is allowed only if other users cannot
- * modify the directory. The check for a default ACL costs a process, so it is skipped for a world-readable file in such
- * a directory.
+ * That path is `/proc/self/fd/3`, a read-only descriptor. No write descriptor stays open, because the validation
+ * command may execute the file. Without `/proc`, the file name is used instead, provided that other users cannot modify
+ * the directory.
+ *
+ * To save a process, the default ACL check is skipped if the file will be world-readable and other users cannot modify
+ * the directory.
  */
 const writeTemporary = (
   source: Script,
@@ -175,8 +177,8 @@ const validateInDirectory = (command: string): Script => script`file=$c3x_reache
 ${runValidation(command, '"$file"')}`;
 
 /**
- * Validates a private copy of the file, for shared directories. It must run before other users gain write access to the
- * file.
+ * Runs the validation command on a private copy of the file, because other users can modify the target directory. It
+ * must run before the file becomes writable by other users.
  */
 const validateCopy = (command: string): Script => script`copy=$(mktemp -d) || exit 1
 trap 'rm -rf -- "$copy"; rm -f -- "$temp"; c3x_remove_created' EXIT
@@ -265,8 +267,8 @@ const preserveSelinuxLabel = registerFragment(script`if ${hasSelinux}; then
 fi`);
 
 /**
- * Resets the group that a new file inherits from an untrusted user's setgid directory, so that user cannot choose its
- * readers.
+ * Resets the group that a new file inherits from an untrusted user's setgid directory. Otherwise, that user could
+ * control which group can read the file.
  */
 const resetInheritedGroup = raw(`elif [ -g . ] && ! c3x_is_trusted "$c3x_owner"; then
   chgrp -- "$(id -g)" "$held" || exit 1`);

@@ -1,8 +1,9 @@
-# The last part of put-script.ts: renames the temporary file $temp to $name and cancels the cleanup. Exits with 1 after a failure.
+# The last part of put-script.ts. It renames the temporary file $temp to $name and cancels the cleanup trap, or exits
+# with 1.
 # Needs rename-over.sh and the function "refuse".
 #
-# A plain mv would move the file into a directory that a link at $name leads to. If c3x_rename cannot replace such a link, the path
-# is missing for a moment. That is safe only where no other user can create the link again.
+# If $name is a symlink to a directory, a plain mv would move the file into that directory. c3x_rename may have to
+# delete the symlink first, which is safe only if no other user can recreate it before the rename.
 if [ -n "$c3x_shared" ]; then
   c3x_rename "$temp" "$name" || exit 1
   # Another user may have replaced the temporary file, so the result is compared with the open file.

@@ -7,7 +7,8 @@ import { quote, type Script } from "./script.ts";
 const fragments: string[] = [];
 
 /**
- * The registered fragments, escaped for use in single quotes. The list only grows, so an index identifies a fragment.
+ * The registered shell fragments, escaped for use in single quotes. The list is append-only, so an index is a stable
+ * ID.
  */
 export const sharedFragments: readonly string[] = fragments;
 

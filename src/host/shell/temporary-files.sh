@@ -2,9 +2,11 @@
 # Their names have the form .conn3x-FAMILY-RUN-NONCE-PID, where FAMILY is a hash of the target's path: see temporary-files.ts.
 
 # c3x_sweep FAMILIES
-# Removes the temporary files in the working directory whose writer has ended and that belong to the effective user. Root removes
-# those of every user. FAMILIES is a list separated by spaces. A file of another family must also be older than a minute, because
-# its writer may run on another machine that shares the directory. It prints nothing, and the exit status has no meaning.
+# Removes stale temporary files from the working directory. A file is stale if the process that wrote it has exited.
+# Only root removes other users' files.
+# FAMILIES is a space-separated list of target path hashes whose stale files are removed immediately. Other files must
+# be over a minute old, because their writer may be running on another machine that mounts the directory.
+# It prints nothing, and its exit status is meaningless.
 c3x_sweep() {
   for t in ./.conn3x-????????????-????????-????????-*; do
     n=${t##*/.conn3x-} p=${t##*-}
@@ -28,10 +30,11 @@ c3x_sweep() {
 }
 
 # c3x_sweep_links NAME PHYSICAL_PATH
-# Enters and empties a temporary directory in which a recursive operation kept hard links (one-by-one.sh). The directory must
-# belong to the effective user and have mode 0700 (0x1c0). Each entry must be a hard link to the entry of the same name in the
-# parent, or belong to the user $c3x_writer_uid, who may have removed the original. So nothing is lost if another directory was
-# given such a name. It fails at the first entry that must stay.
+# Empties a leftover temporary directory of hard links from a recursive operation (one-by-one.sh).
+# To avoid deleting real data, the directory must be owned by the effective user and have mode 0700 (0x1c0). An entry
+# is deleted only if the parent directory has a hard link of the same name, or if its owner is $c3x_writer_uid, who may
+# have removed that link.
+# The function fails at the first entry that it cannot delete safely.
 c3x_sweep_links() {
   cd -P -- "$1" && [ "$PWD" = "$2" ] || return
   # shellcheck disable=SC2046 # The output is two numbers.

@@ -43,8 +43,8 @@ export const sweep = (paths: readonly string[]): Script =>
 export const sweepDirectory = (directory: string): Script => sweepDirectories([[directory, ""]]);
 
 /**
- * Runs {@link sweepDirectory} in the parent of each path. The abandoned files of these paths are removed regardless of
- * their age.
+ * Removes abandoned temporary files from the parent directory of each path. Temporary files that were created for these
+ * paths are removed even if they are recent.
  */
 export function sweepParentDirectories(paths: readonly string[]): Script {
   const familiesByDirectory = new Map<string, string[]>();

@@ -36,7 +36,7 @@ export type HostErrorCode =
 /** An expected failure of a request to a host. The message is shown to the user and contains no secrets. */
 export class HostError extends Error {
   override readonly name = "HostError";
-  /** The cause that the script has reported, if a file could not be written. */
+  /** The machine-readable reason for a failed file write, such as `unsafe-path`, if the host script reported one. */
   readonly failureCause: FailureCause | undefined;
 
   /**
@@ -111,7 +111,10 @@ export const unresponsiveHostAdvice =
 export const excessOutputError = (host: string, message: string, advice = ""): HostError =>
   new HostError("too_much", host, message, advice, true);
 
-/** Returns an error with the given `started` flag, so that one failure can be reported for several requests. */
+/**
+ * Returns the error with its `started` flag set as given. One connection failure can affect several requests, of which
+ * only some had started.
+ */
 export function withStarted(error: HostError, started: boolean): HostError {
   if (error.started === started) return error;
   return new HostError(error.code, error.host, error.message, error.advice, started, {

@@ -1,6 +1,6 @@
 /**
- * @module Implements the session for one login. Short scripts are queued for the fact shell, while commands and large
- * files use separate channels.
+ * @module Implements the SSH session for one login. Short built-in scripts share one persistent shell on the host. User
+ * commands and large uploads each use a separate channel.
  */
 
 import { deferred, toTimerDelay } from "./concurrency.ts";
@@ -20,7 +20,10 @@ import type { Transport } from "./transport/transport.ts";
 /** Aborts a running request with an error. */
 type AbortRequest = (error: HostError) => void;
 
-/** The default time budget for all reads from a host in one phase. A longer `command_timeout` overrides it. */
+/**
+ * The default limit on the total time spent reading from one host. It resets after a change to the host. A longer
+ * `command_timeout` overrides it.
+ */
 const defaultReadBudgetSeconds = 300;
 
 const readBudgetMs = ({ commandTimeout }: Login, seconds = defaultReadBudgetSeconds): number =>
@@ -148,7 +151,9 @@ export function createHostSession(
     }
   };
 
-  /** Runs a read-only command on a separate channel, and abandons it when the read budget is exhausted. */
+  /**
+   * Runs a read-only command on a separate channel, and gives up when the host's total time limit for reads is reached.
+   */
   const readWithinBudget = async (request: RunRequest, environment: Environment): Promise<CommandResult> => {
     assertReadTimeLeft();
     const late = deferred<never>();
@@ -204,7 +209,8 @@ export function createHostSession(
     async put(request, onQueued) {
       assertOpen();
       const job = createPutJob(login, request);
-      // User-supplied commands never run in the fact shell.
+      // A user's validation command needs its own channel, because the shared persistent shell runs only built-in
+      // scripts.
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
       const work = ownChannel ? runOnOwnChannel(job, "facts") : queue.mutate(job.script, request.link);

@@ -12,7 +12,9 @@ export interface ReadBudget {
   /** Marks the budget as exhausted, so that no further reads are allowed. */
   exhaust(): void;
   isExhausted(): boolean;
-  /** Starts a new phase with a full budget after a change to the host. An exhausted budget stays exhausted. */
+  /**
+   * Resets the elapsed time after a change to the host. It has no effect if the time limit has already been exceeded.
+   */
   renew(): void;
   /** Restores the full budget after a reboot, even if it was exhausted. */
   reset(): void;

@@ -32,7 +32,10 @@ export interface SessionPoolOptions {
    * overrides it.
    */
   readonly reading?: number;
-  /** A string that identifies all runs against the same state. The default is the working directory and workspace. */
+  /**
+   * Identifies the project, so that runs against the same state can be recognised. It defaults to the working directory
+   * and workspace.
+   */
   readonly project?: string;
   /** Receives each distinct warning about a login once. */
   warn?(warning: LoginWarning): void;
@@ -168,8 +171,8 @@ function connectionKey(login: Login): string {
 const separator = /%.|[\s"'`$\\|&;<>()[\]=,:@]/;
 
 /**
- * Returns the strings that must be masked in messages about a login. A secret in `proxy_command` or `proxy_jump` is split
- * before a program sees it, so each of its words is included too.
+ * Returns the strings to mask in messages about a login. A secret in `proxy_command` or `proxy_jump` may be split into
+ * arguments and echoed in pieces, so each of its words is masked separately as well.
  */
 function sensitiveStrings(login: Login): readonly string[] {
   const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop));

@@ -16,7 +16,10 @@ export interface CommandResult {
   readonly stderr: Buffer;
   /** Whether the command had a terminal (sudo's `requiretty`): both streams are then in `stdout`, in order. */
   readonly merged?: true;
-  /** The cause that one of our scripts has reported. Its cause line is not part of the streams. */
+  /**
+   * The machine-readable failure reason that a built-in script reported. Its marker line has been removed from the
+   * output.
+   */
   readonly cause?: FailureCause;
 }
 
@@ -54,13 +57,19 @@ export interface RunRequest {
    */
   readonly isBuiltIn?: boolean;
   /**
-   * Keys that identify a command which must not run twice concurrently. Two requests of a project do the same work if
-   * they share a key. {@link Session.findOrphanedCommand} finds commands by these keys.
+   * Keys that identify a command which must not run twice concurrently. {@link Session.findOrphanedCommand} uses them
+   * to detect that the same command is still running from an earlier run of this project.
    */
   readonly work?: readonly string[];
-  /** Keys like {@link work} that also match across projects, such as for package manager operations. */
+  /**
+   * Like {@link work}, but these keys also match commands that other projects started, such as package manager
+   * operations.
+   */
   readonly sharedWork?: readonly string[];
-  /** Whether the command is read-only and therefore counts against the host's read budget. Defaults to false. */
+  /**
+   * Whether the command is read-only, so that its duration counts towards the host's total time limit for reads.
+   * Defaults to false.
+   */
   readonly reads?: boolean;
   readonly written?: LogOptions;
 }
@@ -82,8 +91,8 @@ export interface StreamedContent {
 export interface FilePut extends PutRequest {
   readonly content: Buffer | StreamedContent;
   /**
-   * The request's position in a pipeline (see {@link Session.mutate}). It requires inline content and no validation
-   * command.
+   * The position of this write in a sequence of pipelined requests (see {@link Session.mutate}). Only small files without
+   * a validation command can be pipelined.
    */
   readonly link?: PipelineSlot;
   /** The log options for the validation command. File content is never logged. */
@@ -188,11 +197,11 @@ export interface SessionAccess {
 }
 
 export interface SessionCounters {
-  /** The number of request batches that were written to the fact shell. */
+  /** The number of request batches that were written to the host's persistent shell. */
   readonly flushes: number;
-  /** The number of requests that were sent to the fact shell. */
+  /** The number of requests that were sent to the host's persistent shell. */
   readonly requests: number;
-  /** The number of channels that were opened, including the fact shell's. */
+  /** The number of SSH channels that were opened, including the one for the persistent shell. */
   readonly channels: number;
 }
 

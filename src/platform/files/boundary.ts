@@ -29,7 +29,10 @@ interface Boundary {
   readonly grants: Map<string, Grant>;
 }
 
-/** A permission to access a path that the operator or Conn3x chose, even if it is outside the boundary. */
+/**
+ * An exception that allows access to a path outside the repository. Only paths chosen by the operator or by Conn3x
+ * receive one.
+ */
 interface Grant {
   readonly path: ResolvedPath;
   readonly access: Access;
@@ -82,7 +85,10 @@ export function checkAccess(path: string, access: Access, subject: "entry" | "ta
     throw boundaryError(resolved[subject], access, root);
 }
 
-/** Checks a path from the configuration like {@link checkAccess}, but ignores grants. */
+/**
+ * Checks that a path from the configuration stays within the permitted directory. Unlike {@link checkAccess}, it
+ * ignores the exceptions made with {@link grantAccess}.
+ */
 export function checkConfiguredPath(path: string, access: Access): void {
   const root = boundary?.roots[access];
   if (root === undefined) return;
@@ -111,11 +117,11 @@ function covers(
 ): boolean {
   if (requested === "write" && access === "read") return false;
   if (extent === "file") return isCompanion(entry, path.entry) || isCompanion(entry, path.target);
-  // The missing parents of a directory have to be created.
+  // Write access to a directory also covers its ancestors, because missing ones have to be created.
   return isInside(target, path.target) || (requested === "write" && isInside(path.target, target));
 }
 
-/** Returns whether `path` is `file`, or is named after it as `FILE.backup` and `.FILE.journal` are. */
+/** Checks whether `path` is `file` itself or one of its sidecar files, such as `FILE.backup` or `.FILE.journal`. */
 function isCompanion(path: string, file: string): boolean {
   const stem = (one: string): string => `${basename(one).replace(/^\.+/, "")}.`;
   return dirname(path) === dirname(file) && stem(path).startsWith(stem(file));

@@ -36,8 +36,8 @@ export async function readRegular(path: string): Promise<Buffer> {
 }
 
 /**
- * Reads a file like {@link readRegular}, but without the boundary check. `src/host/ssh` checks the paths of login files
- * itself.
+ * Like {@link readRegular}, but may read outside the repository. It is meant for SSH keys and configuration files,
+ * whose paths `src/host/ssh` checks itself.
  */
 export async function readLoginFile(path: string): Promise<Buffer> {
   const file = await open(path, flags);

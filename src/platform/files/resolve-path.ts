@@ -37,7 +37,8 @@ export function resolvePath(path: string): ResolvedPath {
   const follow = (link: string): string => {
     if (links.push(link) > maxLinks) throw systemError("ELOOP", "too many symbolic links");
     const text = readlinkSync(link);
-    // Node replaces invalid UTF-8, so the rest of the walk would inspect a different path than the kernel uses.
+    // Node replaces invalid UTF-8 in a link target with U+FFFD, so continuing would check a different path than the
+    // kernel follows.
     if (text.includes("\uFFFD"))
       throw systemError("EILSEQ", "the target of a symbolic link is not valid UTF-8");
     return walk(dirname(link), text).target;

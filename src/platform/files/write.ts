@@ -9,7 +9,8 @@ import * as fs from "node:fs";
 import { checkAccess, grantAccess } from "./boundary.ts";
 
 /**
- * The check for each leading path argument: `target` if the operation follows a final symbolic link, otherwise `entry`.
+ * How to check each path argument of a file operation: `target` follows a symlink in the last component, and `entry`
+ * checks the link itself.
  */
 type Subjects = readonly ("entry" | "target")[];
 type Operation = (...args: never[]) => unknown;

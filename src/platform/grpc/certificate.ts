@@ -96,7 +96,10 @@ const namePart = (type: string, utf8String: string) =>
     new AttributeTypeAndValue({ type, value: new AttributeValue({ utf8String }) }),
   ]);
 
-/** Returns 126 random bits after the bits 01, because DER allows neither a negative serial number nor a leading zero byte. */
+/**
+ * Returns a random 128-bit serial number. Its top two bits are fixed to 01, so that it is positive and has no leading
+ * zero byte, as its DER encoding requires.
+ */
 function serialNumber(): ArrayBuffer {
   const serial = new Uint8Array(randomBytes(16));
   serial[0] = (serial[0]! & 0x3f) | 0x40;

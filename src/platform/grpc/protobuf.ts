@@ -29,8 +29,8 @@ export interface Codec<Schema extends DescMessage> {
 }
 
 /**
- * The handling of unknown fields when decoding. Use `"refuse"` for instructions, where dropping a field would be
- * unsafe.
+ * Whether the decoder skips or rejects unknown fields. Use `"refuse"` for messages that describe actions to perform,
+ * where ignoring a field would be unsafe.
  */
 export type UnknownFields = "skip" | "refuse";
 
@@ -50,7 +50,8 @@ export function createCodec<Schema extends DescMessage>(
         return fromBinary(schema, bytes, { readUnknownFields: false });
       } catch (error) {
         if (error instanceof ProtobufError || !(error instanceof Error)) throw error;
-        // The library's own messages name only field numbers and encodings.
+        // The library's error messages are safe to show, because they contain field numbers and wire types but no
+        // values.
         throw new ProtobufError(error instanceof RangeError ? "the message is truncated" : error.message);
       }
     },

@@ -18,8 +18,8 @@ export interface CachedModule<Exports> {
   /** Whether V8 accepted an existing code cache for this module. */
   readonly wasCached: boolean;
   /**
-   * Adds the functions that have run to the cache, unless it is complete. Call it only at exit, because it resets V8's
-   * flags.
+   * Saves the bytecode compiled during this run to the cache, unless the cache is already complete. Call it only at
+   * exit, because it resets V8's flags.
    */
   save(): void;
 }

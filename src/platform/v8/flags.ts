@@ -10,8 +10,8 @@ import { setFlagsFromString } from "node:v8";
 const hasInterruptBudget = process.versions.v8.startsWith("11.3.");
 
 /**
- * Delays V8's optimizing compiler. By default, it uses a quarter of the CPU time of an eight-host plan, which is too
- * short to benefit.
+ * Delays V8's optimizing compiler. It would otherwise use a quarter of the CPU time of an eight-host plan, and such a
+ * short run does not benefit from it.
  */
 export function delayOptimization(): void {
   if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=1000000");

@@ -44,8 +44,8 @@ export type JsonSelection = true | MemberSelection;
 /** The members to parse from a JSON object. */
 export interface MemberSelection {
   /**
-   * The selection for one member. A function receives the members parsed so far and may return undefined to skip this
-   * member.
+   * Selects how much of one JSON property to parse. A function receives the properties parsed so far, and can return
+   * undefined to skip this one.
    */
   readonly [name: string]: JsonSelection | ((object: JsonObject) => JsonSelection | undefined);
 }

@@ -5,7 +5,9 @@
 import type { Decoder, DecoderOptions, ExtData } from "@msgpack/msgpack";
 import { MsgpackError } from "./value-error.ts";
 
-/** An item that can be encoded. An integer needs to be a bigint unless it fits into 32 bits: see {@link integerItem}. */
+/**
+ * A value that can be encoded as MessagePack. Integers wider than 32 bits must be bigints (see {@link integerItem}).
+ */
 export type Item =
   | null
   | boolean
@@ -18,8 +20,8 @@ export type Item =
   | { readonly [key: string]: Item };
 
 /**
- * The library decodes a map into an object. This prefix on every string key keeps the order of keys such as "10" and "9", and hides
- * the key `__proto__` from the library, which would refuse it.
+ * A prefix that is added to every map key during decoding. Without it, JavaScript would reorder numeric keys such as
+ * "10" and "9", and the library would reject the key `__proto__`.
  */
 const keyPrefix = ".";
 
@@ -79,7 +81,10 @@ export const encodeItem = (item: Item): Uint8Array =>
 export const encodeIntegerMap = (entries: readonly (readonly [number, Item])[]): Uint8Array =>
   Buffer.concat([Uint8Array.of(0x80 + entries.length), ...entries.flat().map(encodeItem)]);
 
-/** Returns the item for an integer of up to 64 bits. The library writes a larger number as a float, and any bigint in nine bytes. */
+/**
+ * Prepares an integer for encoding: as a number if it fits in 32 bits, and otherwise as a bigint. The library would
+ * encode a larger number as a float, and it always uses nine bytes for a bigint.
+ */
 export const integerItem = (integer: number | bigint): Item =>
   integer >= -(2 ** 31) && integer < 2 ** 32 ? Number(integer) : BigInt(integer);
 

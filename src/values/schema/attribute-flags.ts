@@ -56,7 +56,8 @@ export const settingsInPathPattern = ({ pattern }: Pick<DerivedPath, "pattern">)
   [...pattern.matchAll(/\{(\w+)\}/g)].map(([, name]) => name!);
 
 /**
- * Fills in the pattern of a {@link DerivedPath}: with values for the core, or with expressions for the compiler.
+ * Expands a path pattern such as `/etc/sudoers.d/{name}`. The placeholders become values at plan time, or HCL
+ * expressions at compile time.
  *
  * @param setting returns undefined or null for a setting that is not set
  * @returns the pieces of the path, or undefined if a setting is not set and has no default

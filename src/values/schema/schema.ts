@@ -55,18 +55,18 @@ export interface AttributeOptions<P extends Plain = Plain> {
   /** Whether the attribute is read from the host during a refresh, so that drift is detected. */
   readonly observed?: boolean;
   /**
-   * Whether a computed attribute may change at any time. Its value is unknown in the plan for a new object, and a
-   * change never aborts an apply.
+   * Whether a computed attribute can change on its own at any time. It is shown as "known after apply" for a new
+   * resource, and a change between plan and apply is not an error.
    */
   readonly volatile?: boolean;
   /**
-   * Whether a computed attribute records an identity. A new value from a refresh is not drift, and becomes the baseline
-   * for the next refresh.
+   * Whether a computed attribute merely records the identity of the object on the host. If a refresh finds a different
+   * value, it stores the new value without reporting drift.
    */
   readonly recorded?: boolean;
   /**
-   * The settings from which a computed attribute is derived. The attribute is externally managed if any of these
-   * settings is, and it is sensitive if any of them is sensitive.
+   * The settings from which a computed attribute is derived, as a checksum is derived from the content. If drift is
+   * ignored for any of them, it is also ignored for this attribute. Sensitivity is inherited in the same way.
    */
   readonly follows?: readonly string[];
   /**
@@ -75,8 +75,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly reveals?: readonly string[];
   /**
-   * Whether the setting affects the host. If false, changing the setting does not change the revision (rule C3). The default
-   * is true.
+   * Whether the setting affects the host (default: true). If false, editing the setting leaves the resource's
+   * `revision` attribute unchanged (rule C3).
    */
   readonly hostEffect?: boolean;
   /**
@@ -85,13 +85,13 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly writeOnly?: string;
   /**
-   * For a write-only setting, the computed attribute that holds the SHA-256 of the content when an ordinary setting
-   * supplies that content instead.
+   * For a write-only setting that has a regular, stored alternative: the name of the computed attribute that holds the
+   * content's SHA-256 when that alternative is used.
    */
   readonly twin?: string;
   /**
-   * For a setting that contains an absolute path on the host, a function that describes the object which the step
-   * manages or creates at that path.
+   * For a path setting, describes the file, directory or link that the step manages at that path. Conn3x uses this to
+   * detect conflicts between steps.
    */
   readonly occupies?: Occupies;
   /** The name of a group of mutually exclusive attributes and blocks. At most one member of the group may be set. */
@@ -119,15 +119,18 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly default?: P;
   /**
-   * Whether an apply receives the host's value when the setting is externally managed, instead of null or `ignored`.
-   * Set it if the kind always writes the whole object.
+   * Whether apply receives the host's current value for this setting if drift on it is ignored. By default, it receives
+   * null or `ignored`. Set this if the resource type always rewrites all settings at once.
    */
   readonly inheritsHostValue?: boolean;
-  /** Whether a computed setting is null in the prior object unless the configuration set it explicitly. */
+  /**
+   * Whether to pass this setting as null in the prior state if its value was only read from the host and not
+   * configured. For example, this distinguishes a configured package hold from one set outside Conn3x.
+   */
   readonly explicitOnly?: boolean;
   /**
-   * Whether the setting only grants permission for an operation. The kind then receives the configured value, even if
-   * editing it planned no change.
+   * Whether the setting only permits an operation and does not describe the host. The resource type always receives its
+   * currently configured value, even if editing it planned no change.
    */
   readonly permissionOnly?: boolean;
   /** Whether the setting names a file on the controller, which Conn3x reads and hashes for the plan. */
@@ -149,8 +152,8 @@ export interface Occupant<N extends string = string> {
   /** Whether the path may be a symbolic link to the object. */
   readonly followsLinks: boolean;
   /**
-   * For a directory, whether the step creates entries in it that no setting lists. Purging a parent directory preserves
-   * these entries.
+   * Whether the step creates files in this directory that are not listed in its settings. They are preserved when
+   * another step purges a parent directory.
    */
   readonly fills?: boolean;
   /** Set if the step manages the entire content of a file. `text` is that content, if it is known. */
@@ -158,19 +161,22 @@ export interface Occupant<N extends string = string> {
   /** For a step that edits part of a file, checks whether the step would change the given content. */
   readonly edits?: (content: Uint8Array) => boolean;
   /**
-   * For a step that only changes metadata, the settings that must match the settings of the same name in the step that
-   * creates the path.
+   * For a step that only changes metadata, the names of the settings (such as `mode`) that must agree with the step
+   * that creates the path.
    */
   readonly adjusts?: readonly N[];
   /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
   readonly leadsTo?: string;
 }
 
-/** Returns the value of one of the settings `N`, without its default. The result is undefined while the value is unknown. */
+/**
+ * Returns the configured value of a setting without applying its default, or undefined if the value is not known yet.
+ */
 export type SettingReader<N extends string = string> = (name: N) => Plain | undefined;
 
 /**
- * Describes the object at a path. The result is undefined if that is unknown, or if nothing has to exist there.
+ * A function that describes the file, directory or link that a step expects at a path. It returns undefined if this is
+ * not known yet or the path does not have to exist.
  *
  * @template N the settings that the function uses. `defineStep` checks that the kind declares them.
  */
@@ -213,8 +219,8 @@ export interface BlockSchema {
 /** The schema of a resource type. */
 export interface ResourceSchema extends BlockSchema {
   /**
-   * The paths that the object uses in addition to those in attributes with `occupies`. They are excluded from purges
-   * and checked for conflicts.
+   * Additional host paths that the resource manages but that no setting contains directly, such as
+   * `/etc/sudoers.d/{name}`. They are protected from directory purges and checked for conflicts.
    */
   readonly paths?: readonly DerivedPath[];
   /** The checksum of the plugin program that declared the schema. A saved plan is valid only for that exact program. */
@@ -237,7 +243,10 @@ export interface Attribute<T> extends AttributeSchema {
   readonly "~value": T;
 }
 
-/** An attribute whose options refer only to the settings named in `N`. */
+/**
+ * A type-level marker that records which other settings (`N`) an attribute refers to, so that TypeScript can check that
+ * they exist.
+ */
 export interface References<N> {
   /** Carries `N` for type checks. It does not exist at run time. */
   readonly "~references": N;

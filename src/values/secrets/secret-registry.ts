@@ -19,8 +19,8 @@ import { StringIndex } from "./string-index.ts";
 const length = { min: 4, max: 16 * 1024 };
 
 /**
- * The maximum number of secrets that are searched for without the index. Native searches are faster up to this number,
- * especially in file contents.
+ * Up to this many secrets are searched for one by one, which is faster than using the index, especially in large file
+ * contents.
  */
 const maxUnindexed = 50;
 
@@ -31,7 +31,7 @@ let index = new StringIndex(length.min);
 export const markedStrings = (value: Value): readonly string[] =>
   (value.marks?.size ?? 0) > 0 ? collectStrings(value) : [...children(value)].flatMap(markedStrings);
 
-/** Registers strings that are secret as a whole. */
+/** Registers each string as a secret to be masked. */
 export function registerSecrets(secrets: readonly string[]): void {
   for (const secret of secrets) {
     if (secret.length < length.min || secret.length > length.max || registered.has(secret)) continue;
@@ -40,7 +40,10 @@ export function registerSecrets(secrets: readonly string[]): void {
   }
 }
 
-/** Registers the values of sensitive settings as a whole, except those whose secret parts are already registered. */
+/**
+ * Registers the values of sensitive settings as secrets. A value that contains an already registered secret is skipped,
+ * so in `--token=SECRET` only the token is masked.
+ */
 export const registerSensitiveSettings = (settings: readonly string[]): void =>
   registerSecrets(
     settings.filter((setting) => !registered.has(setting) && findRegisteredSecrets([setting]).length === 0),

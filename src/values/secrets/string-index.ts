@@ -5,7 +5,10 @@
 
 /** A trie node for the strings that share a prefix. */
 interface PrefixNode {
-  /** The strings that are less than twice as long as the prefix, grouped by length. */
+  /**
+   * The strings stored at this trie node, grouped by length. Strings at least twice as long as the node's prefix are
+   * stored in its children.
+   */
   readonly byLength: Map<number, Set<string>>;
   /** The nodes for longer strings, keyed by a prefix of twice the length. */
   readonly children: Map<string, PrefixNode>;

@@ -32,7 +32,10 @@ const pluginSetting =
     return Object.hasOwn(known, name) ? known[name]! : `must be one of ${Object.keys(known).join(", ")}`;
   };
 
-/** Rejects a secret variable, because the plugin protocol cannot mark part of a function's result as sensitive. */
+/**
+ * Rejects an Ansible variable that holds a secret, such as a password. A provider function cannot mark part of its
+ * result as sensitive, so the secret would be exposed.
+ */
 const secretSetting =
   (setting: string): Translate =>
   () =>

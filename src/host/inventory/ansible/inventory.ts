@@ -8,8 +8,8 @@ export interface Variable {
   /** The location of the definition, as `FILE:LINE`. */
   readonly location: string;
   /**
-   * The reason why the value could not be fully evaluated. It causes an error only if no other value overrides this
-   * one.
+   * Set if the value is a Jinja template or is vault-encrypted, and could not be evaluated. This is an error only if no
+   * higher-precedence variable overrides it.
    */
   readonly unresolved?: "jinja" | "vault" | undefined;
 }

@@ -35,8 +35,8 @@ $c3x_f_names"
 c3x_is_trusted() { [ "$1" = 0 ] || [ "$1" = "$c3x_euid" ]; }
 
 # c3x_is_own_group UID GID
-# Succeeds if GID is the private group of the user. It either has the user's number or, like the groups of system accounts,
-# the user's name and no other member.
+# Succeeds if GID is the user's private group. That is the case if GID equals UID, or if the group is named after the
+# user and has no other members (as is usual for system accounts).
 c3x_is_own_group() {
   [ "$1" = "$2" ] || awk -F: -v u="$1" -v g="$2" '
     NR == FNR { if ($4 == g) { if ($3 == u) name = $1; else others = 1 }; next }
@@ -70,7 +70,8 @@ c3x_check_ancestors() {
   set -- $(c3x_exec_stat "$c3x_f_uid_mode %g" "$@")
   [ $# -eq $((3 * c3x_levels)) ] || return 1
   c3x_owner=$1 c3x_writer_uid="" c3x_restricted="" c3x_below="" c3x_passed=
-  # Each round handles one directory: $1 is its UID, $2 its mode and $3 its GID. $c3x_below is the UID of the previous one.
+  # Each iteration checks one directory: $1 is its UID, $2 its mode and $3 its GID. $c3x_below is the owner of the
+  # subdirectory that was checked before it.
   while [ $# -gt 0 ]; do
     c3x_level_writer=
     if ! c3x_is_trusted "$1"; then

@@ -6,9 +6,10 @@
 c3x_is_empty() { [ "$(ls -A && echo .)" = . ]; }
 
 # c3x_mkdir UMASK NAME
-# Creates a directory inside the working directory. The error output and the exit status are those of mkdir or Perl.
-# The mkdir of uutils calls chmod(2) with the name afterwards, which another user may have replaced with a link. In a shared
-# directory Perl is used instead, which is an essential package on Debian and Ubuntu. BusyBox prints no version.
+# Creates a directory inside the working directory, and passes on the error output and exit status.
+# The uutils version of mkdir calls chmod(2) by path afterwards, which allows a symlink attack. If other users can
+# modify the directory, Perl (always installed on Debian and Ubuntu) is used instead. BusyBox mkdir prints no version
+# string.
 c3x_mkdir() (
   umask "$1"
   [ -z "$c3x_shared" ] || case $(exec mkdir --version 2>/dev/null) in
@@ -19,8 +20,10 @@ c3x_mkdir() (
 )
 
 # c3x_is_new_directory UMASK
-# Succeeds if the working directory has the owner and the mode that mkdir(1) gives it under UMASK. Sets $c3x_reason.
-# A default ACL or mount options can override both, so in case of a difference it is compared with a temporary subdirectory.
+# Succeeds if the working directory has the owner and mode expected of a directory just created with UMASK. Sets
+# $c3x_reason.
+# A default ACL or mount options can change those values, so on a mismatch it creates a temporary subdirectory and
+# compares with that.
 c3x_is_new_directory() {
   c3x_reason='was not created because a new directory in its path was replaced. Find out who renamed it'
   # shellcheck disable=SC2046 # The output is two numbers.

@@ -1,7 +1,8 @@
 # Reports a refused path on standard error. Needs safe-walk.sh.
 
 # c3x_print_error SUBJECT REASON
-# Prints both arguments on one line. If the last walk has set $c3x_cause, the cause line of diagnostics/failure-cause.ts follows.
+# Prints both arguments on one line. If $c3x_cause is set, it also prints the machine-readable line that
+# diagnostics/failure-cause.ts parses.
 c3x_print_error() {
   printf '%s %s\n' "$1" "$2"
   [ -z "$c3x_cause" ] || printf '\036cause=%s\n' "$c3x_cause"

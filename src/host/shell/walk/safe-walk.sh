@@ -23,7 +23,7 @@ c3x_read_euid() {
   c3x_euid=$(id -u)
 }
 
-# Several queries may share a shell, and only the first one needs to read the UID.
+# The UID is cached, because several queries may run in the same shell process.
 [ "$c3x_euid_pid" = "$$" ] || { c3x_read_euid; c3x_euid_pid=$$; }
 c3x_created=0 c3x_links_followed=0 c3x_cause=
 
@@ -96,10 +96,11 @@ c3x_read_link() {
 }
 
 # c3x_cd_create DIR
-# Like c3x_cd, but creates missing directories with mode 0755 and counts them in $c3x_created. Returns 1 after a failure.
-# A directory that root creates inside a user's directory is given to that user, which is safe while it is empty and entered.
-# If other users can rename a new directory, it must have the expected owner and mode. One that has entries is treated as an
-# existing directory and is not counted, because a concurrent step may have filled it.
+# Like c3x_cd, but creates missing directories with mode 0755 and counts them in $c3x_created. Returns 1 on failure.
+# If root creates a directory inside a user's directory, it transfers ownership to that user. This is safe because the
+# new directory is still empty and is the working directory.
+# If other users could have swapped the new directory, its owner and mode are verified. A non-empty directory is not
+# counted as created, because a concurrent step may have filled it.
 c3x_cd_create() {
   c3x_cd "$1"
   c3x_r=$?

@@ -1,5 +1,6 @@
 /**
- * @module Reaches a path safely on a host where other users own directories. `safe-walk.sh` describes the rules.
+ * @module Enters directories on a host in a way that resists symlink attacks by other local users. `safe-walk.sh` describes
+ * the rules.
  */
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { lines, raw, type Script, script } from "../script.ts";
@@ -37,8 +38,8 @@ export const enterParent = (path: string, follow: boolean, parents = false): Scr
   script`c3x_cd_parent ${removeExtraSlashes(path)} ${follow ? "y" : "n"} ${parents ? "c3x_cd_create" : "c3x_cd"} || c3x_refuse "$c3x_reason"`;
 
 /**
- * Defines the `c3x_refuse` that {@link enterParent} calls. It prints an error about `subject` and exits with
- * status 1.
+ * Defines the shell function `c3x_refuse`, which {@link enterParent} calls for an unsafe or inaccessible path. It
+ * prints `subject` and the reason, and exits with status 1.
  */
 export const exitOnRefusal = (subject: string): Script =>
   script`c3x_refuse() { c3x_print_error ${subject} "$1"; exit 1; }`;

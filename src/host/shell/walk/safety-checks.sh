@@ -1,10 +1,12 @@
-# Decides which operations are safe on an object that another user may have moved or linked to where it was found. Needs safe-walk.sh.
+# Decides which operations are safe on a file or directory that an attacker may have moved or hard-linked into place.
+# Needs safe-walk.sh.
 #
-# A user who can rename entries of a directory can move another user's file or directory there, even one that they cannot read or
-# modify. Only its owner reveals that. If that user (or everyone, if there are several such users) could already read the object,
-# then reading it, changing its owner or widening its mode discloses nothing new. Otherwise these operations are refused.
+# A user with write access to a directory can move another user's file into it, even without permission to read that
+# file. Reading the file, changing its owner or loosening its mode could then expose it. These operations are therefore
+# allowed only if the potential attacker can already read the file. If there are several potential attackers, it must
+# be world-readable.
 #
-# Files are held open meanwhile. The owner of a directory can change the meaning of a name, but not that of a descriptor.
+# Files are kept open during the check to prevent race conditions: a name can be redirected, but a descriptor cannot.
 
 # c3x_is_safe_to OPERATION MODE UID LINKS GID
 # Succeeds if OPERATION is safe on an object in the directory that c3x_check_ancestors inspected last. Otherwise it returns 1 and
@@ -36,7 +38,8 @@ c3x_is_safe_to() {
 }
 
 # c3x_is_accessible MODE GID
-# Succeeds if the user $c3x_writer_uid can already reach and read an object with this hexadecimal mode and this group.
+# Succeeds if the untrusted user $c3x_writer_uid can already reach and read a file with this mode (in hexadecimal) and
+# group.
 c3x_is_accessible() {
   for c3x_ancestor in $c3x_restricted; do
     case $c3x_ancestor in
@@ -47,7 +50,8 @@ c3x_is_accessible() {
       *) return 1 ;;
     esac
   done
-  # The bits that the group and others need: none for a symbolic link, r for a file, rx for a directory, and rw for the rest.
+  # Select the permissions that count as access: none for a symlink, r for a file, rx for a directory, and rw for other
+  # types.
   case $((0x$1 & 0xf000)) in
     40960) return 0 ;;
     32768) c3x_need=$((0x24)) ;;
@@ -118,8 +122,9 @@ else
 fi
 
 # c3x_is_fd_safe_to OPERATION FIELD...
-# Like c3x_is_safe_to, for the regular file that is open as descriptor 5. The fields are the output of c3x_stat_fd.
-# A file of another owner must still have the name "./$c3x_name", because it may have been opened through a symbolic link.
+# Like c3x_is_safe_to, but checks the regular file that is open on descriptor 5. FIELD... is the output of c3x_stat_fd.
+# To detect a symlink attack, its inode must match that of "./$c3x_name", unless the untrusted user owns the file
+# anyway.
 c3x_is_fd_safe_to() {
   c3x_reason='changed while it was being checked'
   [ $# -gt 5 ] && [ $((0x$2 & 0xf000)) -eq $((0x8000)) ] || return 1

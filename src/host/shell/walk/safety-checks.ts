@@ -1,5 +1,6 @@
 /**
- * @module Decides which operations are safe on an object that another user may have moved or linked. `safety-checks.sh` describes the rules.
+ * @module Decides which operations are safe on a file that an attacker may have moved or hard-linked into place.
+ * `safety-checks.sh` describes the rules.
  */
 
 import { raw, type Script } from "../script.ts";

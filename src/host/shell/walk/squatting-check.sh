@@ -1,8 +1,10 @@
-# Detects an object that another user may have created in advance in a directory such as /tmp. Needs safe-walk.sh.
+# Detects squatting, in which an attacker pre-creates a file or directory in a world-writable location such as /tmp.
+# Needs safe-walk.sh.
 
 # c3x_is_squatted PARENT OBJECT
-# Succeeds if PARENT is sticky and world-writable (0x202), and OBJECT belongs neither to root, nor to the effective user, nor to
-# the owner of PARENT. It also succeeds if PARENT is sticky and stat(1) fails. Other parents cost no process.
+# Succeeds if another user may have pre-created OBJECT. That is the case if PARENT is sticky and world-writable (0x202)
+# like /tmp, and OBJECT has an untrusted owner. Root, the effective user and the owner of PARENT are trusted.
+# stat(1) runs only if PARENT is sticky. If it fails, OBJECT is assumed to be squatted.
 c3x_is_squatted() {
   [ -k "$1" ] || return 1
   # shellcheck disable=SC2046 # The output is two numbers for each path.

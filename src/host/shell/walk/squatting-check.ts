@@ -1,5 +1,6 @@
 /**
- * @module Detects an object that another user may have created in advance in a directory such as `/tmp`.
+ * @module Detects squatting, in which an attacker pre-creates a file or directory in a world-writable location such as
+ * `/tmp`.
  */
 
 import { raw, type Script, script } from "../script.ts";
@@ -18,8 +19,8 @@ export const squattedReason = (ownerSetting: string): string =>
   `is in a directory that every user can write to, and its owner may have created it in advance. Remove it or choose another path. If you trust the owner, set ${ownerSetting} to that user (if the step supports it), or set become_user to that user in the step's ssh block`;
 
 /**
- * Defines the function that {@link requireNoSquattedParent} calls. It is part of `walkFunctions`, so it is sent only
- * once.
+ * Defines the shell function behind {@link requireNoSquattedParent}. It is included in `walkFunctions`, so it is sent
+ * to the host only once per connection.
  */
 export const squattedParentCheck: Script = script`c3x_check_parents() {
   [ -z "$c3x_squatted_dir" ] || { [ $# -eq 1 ] && [ -n "$(find "$c3x_squatted_dir" -prune -user "$1")" ]; } ||

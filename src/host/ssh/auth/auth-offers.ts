@@ -11,7 +11,7 @@ import type { EffectiveLogin } from "../config/effective-login.ts";
 import { printableExcerpt } from "../host-error.ts";
 import { findOriginalKey, rsaBits, signatureVariants } from "./rsa-signatures.ts";
 
-/** The maximum number of notes in the error for a failed login. */
+/** The maximum number of explanatory notes, such as why a key was skipped, in an authentication error. */
 export const maxNotes = 20;
 
 /** One credential that can be offered to a host with one authentication method. */
@@ -25,11 +25,16 @@ export interface AuthOffer {
   readonly publicKey?: Buffer;
 }
 
-/** A group of authentication offers that is only loaded when the login reaches it. */
+/**
+ * A group of credentials, such as the SSH agent's keys. It is loaded lazily, after the earlier groups have been tried.
+ */
 export interface OfferStage {
   readonly method: AuthenticationType;
   readonly label: string;
-  /** Whether the whole stage is skipped with a single note if the host does not accept its method. */
+  /**
+   * Whether to report one note for the whole group, rather than one per credential, if the host does not accept this
+   * authentication method.
+   */
   readonly isReportedAsGroup?: true;
   find(): Promise<readonly AuthOffer[]>;
 }

@@ -27,9 +27,12 @@ export interface Authentication {
    * @param partial whether the last offer succeeded but the host requires further authentication (RFC 4252, 5.1)
    */
   next(accepted: readonly string[] | null, partial: boolean): Promise<AnyAuthMethod | undefined>;
-  /** Returns a description of the most recent offer for the log. */
+  /** Describes the most recently offered credential, for the log. */
   lastOfferLabel(): string;
-  /** Returns the public key of the most recent offer in SSH wire format, or undefined if the offer was not a key. */
+  /**
+   * Returns the most recently offered public key in SSH wire format, or undefined if the last credential was a
+   * password.
+   */
   lastOfferedKey(): Buffer | undefined;
   /** Returns an error that lists the credentials that were tried and the methods that the host accepts. */
   refusalError(reason?: string): HostError;
@@ -57,7 +60,8 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
   let last: AuthOffer | undefined;
 
   const isWanted = ({ method, label }: Pick<AuthOffer, "method" | "label">): boolean => {
-    // Sending a wrong password by both methods would count twice towards an account lockout.
+    // Sending a wrong password through both `password` and `keyboard-interactive` would count twice towards an account
+    // lockout.
     const again = method === "keyboard-interactive" && tried.includes("password");
     if (accepted.includes(label) || (again && hostAccepts?.includes("password"))) return false;
     if (hostAccepts === null || hostAccepts.includes(method)) return true;
@@ -82,7 +86,8 @@ export async function createAuthentication(login: EffectiveLogin): Promise<Authe
       hostAccepts = methods ?? hostAccepts;
       if (partial && last !== undefined) {
         accepted.push(last.label);
-        // The host may now accept a method that it rejected earlier, so all stages start again.
+        // After a partial success, the host may accept methods that it rejected before, so all credentials are
+        // considered again.
         [waiting, found] = [[...stages], []];
       }
       for (let offer = await nextOffer(); offer !== undefined; offer = await nextOffer()) {
@@ -170,7 +175,7 @@ async function createOfferStages(login: EffectiveLogin, notes: string[]): Promis
   ];
 }
 
-/** Creates a public key stage that calls `find` at most once. */
+/** Creates a lazily loaded group of public keys to offer to the host. The result of `find` is memoized. */
 function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): OfferStage {
   let found: Promise<readonly AuthOffer[]> | undefined;
   return {
@@ -186,8 +191,8 @@ function keyStage(label: string, find: () => Promise<readonly AuthOffer[]>): Off
 const agentLabel = (key: ParsedKey): string => `key ${fingerprint(key.getPublicSSH())} (agent)`;
 
 /**
- * Loads the login's configured key. If the key is encrypted or only its public part is available, and the SSH agent may
- * have it, the problem is returned instead of thrown.
+ * Loads the configured private key. If the key is encrypted or only its public part is available, the SSH agent may
+ * still be able to sign with it. In that case the error is returned rather than thrown.
  */
 async function tryLoadConfiguredKey(
   login: EffectiveLogin,

@@ -41,8 +41,8 @@ const promptPauseMs = 200;
 const afterPrompt = " -H";
 
 /**
- * Checks whether privilege escalation needs a dialogue, because the bootstrap line alone cannot start the become user's
- * shell.
+ * Checks whether privilege escalation needs an interactive exchange. This is the case with a terminal, a become
+ * password or `su`.
  */
 export const needsDialogue = ({ become, becomeMethod, becomePassword }: Login, terminal: boolean): boolean =>
   become && (terminal || becomePassword !== undefined || becomeMethod === "su");
@@ -73,15 +73,18 @@ export function createBecomeDialogue(
     events.send(`${login.becomePassword}\n`);
   };
   /**
-   * Counts sudo's prompts. A login shell with `set -x` also prints the prompt as part of our command line, which is
-   * recognised by the option that follows it.
+   * Counts sudo's password prompts. A login shell with `set -x` echoes the sudo command line, which also contains the
+   * prompt text. Such echoes are followed by ` -H` and are not counted.
    */
   const countPrompts = (): number =>
     output
       .split(prompt)
       .slice(1)
       .filter((after) => !after.startsWith(afterPrompt)).length;
-  /** Checks whether the output after our marker ends with an unfinished line. */
+  /**
+   * Checks whether su or doas appears to be waiting at a prompt, which means that its output does not end with a
+   * newline.
+   */
   const isAtPrompt = (): boolean => {
     const at = output.indexOf(prompt);
     const line = output
@@ -107,8 +110,8 @@ export function createBecomeDialogue(
         if (end >= 0) {
           isClosed = true;
           clearTimeout(timer);
-          // The shell starts with a `read` that discards one line. That is this line, or a password that was sent
-          // unnecessarily.
+          // The new shell discards its first input line, so that a password that was not needed is never run as a
+          // command. This no-op line gives it a line to discard.
           events.send(":\n");
           return events.up(stdout.subarray(end + 1));
         }

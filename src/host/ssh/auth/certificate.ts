@@ -1,6 +1,6 @@
 /**
- * @module Extracts the keys from an OpenSSH certificate (PROTOCOL.certkeys). The certificate is not verified, so the result
- * may only be used to refuse a host.
+ * @module Extracts the keys from an OpenSSH certificate (PROTOCOL.certkeys). The signature is not verified, so use the
+ * result only to reject a host, never to trust one.
  */
 import { keyType } from "../../shell/ssh-keys.ts";
 

@@ -44,8 +44,10 @@ export interface HostKeyPolicy {
    */
   recorded(): Promise<void>;
   /**
-   * Returns an error if the key or the authority of the host's certificate is revoked. It is only set if the host's key would
-   * be accepted as new and a revoked key applies to the host, because fetching the certificate costs a connection.
+   * Returns an error if the host certificate's key or its signing CA has been revoked.
+   *
+   * Fetching the certificate takes an extra connection, so this callback is defined only when needed: the host would be
+   * trusted on first use, and a revocation entry applies to it.
    *
    * @param certificate in SSH wire format
    */
@@ -260,8 +262,8 @@ async function recordHostKey(login: EffectiveLogin, name: string, key: Buffer): 
   const names = login.hashKnownHosts ? hashHostName(name, randomBytes(20)) : name;
   const line = `${names} ${keyType(key)} ${key.toString("base64")}`;
   try {
-    // The check also applies to the default file, because the checkout controls the host name and, through a jump host,
-    // the key.
+    // Check even the default known_hosts path. An untrusted configuration chooses the host name, and can supply the key
+    // through its own jump host.
     checkConfiguredPath(file, "write");
     makeDirectory(dirname(file), 0o700);
     await appendFile(file, `${separator}${line}\n`, { mode: 0o600 });

@@ -8,7 +8,7 @@ import type { Login } from "../login/login.ts";
 export interface AuthenticationSummary {
   /** The labels of the credentials that were offered. */
   readonly tried: readonly string[];
-  /** The methods of {@link tried} that the host accepted as a part of the login. */
+  /** The entries of {@link tried} that succeeded as one factor of a multi-factor login. */
   readonly accepted: readonly string[];
   /** The reasons why other credentials were not offered. */
   readonly notes: readonly string[];

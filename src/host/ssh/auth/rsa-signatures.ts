@@ -27,7 +27,8 @@ export function signatureVariants(key: ParsedKey, accepted: readonly string[]): 
 }
 
 function createSha2Variant(key: ParsedKey, algorithm: string, hash: RsaHash): ParsedKey {
-  // With the algorithm as its type, `ssh2` does not recognise the key as RSA and does not choose a hash itself.
+  // Set the key's type to the signature algorithm. `ssh2` then no longer recognises it as RSA and does not pick its own
+  // hash.
   const other = Object.create(key, {
     type: { value: algorithm },
     sign: { value: (data: Buffer | string) => key.sign(data, hash) },

@@ -15,14 +15,17 @@ export const userConfig = "~/.ssh/config";
 /** The system-wide `ssh_config` file, which is read after the user's file. */
 export const systemConfig = "/etc/ssh/ssh_config";
 
-/** Returns whether a file is one that `ssh` reads by default, which a checkout cannot have supplied. */
+/**
+ * Checks whether a path is `~/.ssh/config` or `/etc/ssh/ssh_config`. These files are trusted because they do not come
+ * from the repository.
+ */
 export const isOperatorConfig = (file: string): boolean =>
   file === systemConfig || file === expandHome(userConfig);
 
 /**
- * Checks that a checkout may name a file as an `ssh_config` file.
+ * Checks that the configuration is allowed to use this path as its `ssh_config` file.
  *
- * @param shown the name in the error
+ * @param shown the path to show in the error
  * @throws SshConfigError if `-untrusted` forbids reading it
  */
 export function checkConfigPath(path: string, shown = path): void {
@@ -53,7 +56,9 @@ export interface ConfigQuery {
   readonly user?: string | undefined;
   readonly localUser: string;
   readonly home: string;
-  /** Whether `ssh` reads the files too, and so follows an `Include` that this module cannot resolve. */
+  /**
+   * Whether the system's `ssh` also reads these files. If so, it handles any `Include` that this module cannot resolve.
+   */
   readonly isReadBySsh?: boolean;
 }
 
@@ -91,7 +96,7 @@ interface LookupPass {
   readonly final: boolean;
   readonly values: Map<string, ConfigValue[]>;
   readonly warnings: Set<string>;
-  /** Whether the files are the operator's own, which may include any other file. */
+  /** Whether these are the default user or system `ssh_config` files, which are trusted to include any other file. */
   readonly isTrusted: boolean;
   wantsFinal: boolean;
 }

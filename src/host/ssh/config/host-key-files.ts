@@ -15,8 +15,8 @@ export interface HostKeyFiles {
   /** The files that list revoked host keys. */
   readonly revokedKeysFiles: readonly string[];
   /**
-   * The file and line that set `KnownHostsCommand`. The `ssh2` transport does not run the command, so a host that seems
-   * new may already have a known key.
+   * The file and line at which `KnownHostsCommand` is set. The `ssh2` transport does not run that command, so it cannot
+   * be sure that a host missing from `known_hosts` is really new.
    */
   readonly knownHostsCommandAt?: string;
 }

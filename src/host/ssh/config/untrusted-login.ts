@@ -53,7 +53,7 @@ export function checkUntrustedLogin(
 }
 
 function findProblem(path: string): string | undefined {
-  // Messages show expanded paths, so a variable would reveal the environment.
+  // Error messages show expanded paths, so an untrusted configuration could use `${VAR}` to leak environment variables.
   if (/^~|[$%]/.test(path)) return "-untrusted does not allow ~, variables or tokens in paths";
   try {
     for (const suffix of ["", ".pub", "-cert.pub"]) checkConfiguredPath(path + suffix, "read");

@@ -8,7 +8,10 @@ import { HostError } from "../host-error.ts";
 import type { Login } from "../login/login.ts";
 import type { CommandResult, FilePut, NewFilePut, PutResult } from "../session.ts";
 
-/** The largest content that is embedded in the script, which saves opening a channel. */
+/**
+ * The maximum size of file content that is embedded in the script. Larger files are uploaded over a separate SSH
+ * channel.
+ */
 const maxInlineBytes = 32 * 1024;
 /**
  * The limit for embedded content after escaping. Beyond it, parsing in the shell takes longer than opening a channel.
@@ -16,8 +19,8 @@ const maxInlineBytes = 32 * 1024;
 const maxInlineEncodedLength = 64 * 1024;
 
 /**
- * The components of the timeout for finishing a write after the upload: a fixed time, and the slowest assumed rate of
- * writing and hashing.
+ * The timeout for finishing a write after the upload is 120 seconds, plus the time to write and hash the file at 2
+ * MB/s.
  */
 const [baseWriteSeconds, minDiskBytesPerSecond] = [120, 2_000_000];
 

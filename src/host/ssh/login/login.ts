@@ -89,7 +89,10 @@ export interface Login {
   readonly refusalAdvice?: string;
   /** The settings that were filled in with defaults, and that `ssh_config` can therefore override. */
   readonly defaulted?: readonly (keyof Login)[];
-  /** Whether `hostKeyChecking` comes from the host behind this jump host. A stricter `ssh_config` value then takes precedence. */
+  /**
+   * Whether this jump host inherited `hostKeyChecking` from the target host. If so, a stricter value in `ssh_config`
+   * takes precedence.
+   */
   readonly inheritsHostKeyChecking?: boolean;
 }
 

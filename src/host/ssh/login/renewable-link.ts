@@ -9,7 +9,7 @@ import { createHostLink, type HostLink, type LinkEvents } from "../transport/hos
 import type { AuthenticatedLogin, Transport } from "../transport/transport.ts";
 import type { Login } from "./login.ts";
 
-/** Settings that replace a login's own once sshd listens on another port. */
+/** The port and pinned host key that override the login settings after sshd has moved to a new port. */
 type PortChange = Pick<Login, "port" | "hostKey">;
 
 /** The state that all sessions to the same sshd share. */
@@ -55,7 +55,7 @@ export function createRenewableLink(
       time,
       {
         ...events,
-        // The script proves that the new login works, so it must never fall back on the old one.
+        // The test script must prove that the new login works, so it is never retried on the old connection.
         unstarted: (requests) => (link === next ? events.unstarted(requests) : probe.requeue(requests)),
       },
     );
@@ -74,8 +74,8 @@ export function createRenewableLink(
   }
 
   /**
-   * Switches to the new link once the session is idle. Requests are only ordered within one shell, and running requests
-   * must not be interrupted.
+   * Switches to the new connection once the session is idle. Switching earlier could interrupt or reorder pending
+   * requests.
    */
   const switchTo = (next: HostLink): Promise<void> =>
     new Promise((resolve) =>

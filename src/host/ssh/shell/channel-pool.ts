@@ -10,7 +10,7 @@ import type { OpenChannel } from "./shell.ts";
 
 /** Opens channels for one login within the host's limit. */
 export interface ChannelPool {
-  /** Opens a long-lived channel for the fact shell. */
+  /** Opens a long-lived channel for the persistent shell that runs built-in scripts. */
   readonly openPermanent: OpenChannel;
   /** Opens a channel for one command, and waits first if the host's limit has been reached. */
   readonly openTemporary: OpenChannel;
@@ -21,7 +21,10 @@ export interface ChannelPool {
 /** The default of sshd's MaxSessions. A connection's limit is lowered when the host refuses a channel. */
 const defaultLimit = 10;
 
-/** The number of retries, and the delay between them, if the host refuses a channel although none is open. */
+/**
+ * How many times to retry, and how long to wait, if the host refuses a new channel even though no other channel is
+ * open.
+ */
 const maxRetries = 20;
 const retryDelayMs = 50;
 
@@ -127,7 +130,8 @@ export function createChannelPool(
     for (let retriesLeft = maxRetries; ; ) {
       const link = links.find((one) => one.permanent + one.temporary < one.limit);
       if (!link) {
-        // A command can wait for another command to finish, but the fact shell uses a new connection instead.
+        // A command waits if another command will free a channel. Otherwise, and for the persistent shell, open another
+        // connection.
         const soon = kind === "temporary" && links.some((one) => one.temporary > 0);
         await (soon ? new Promise<void>((wake) => waiting.push(wake)) : addConnection());
         continue;

@@ -22,7 +22,7 @@ import { openShell } from "./shell.ts";
 
 /** A script for the fact shell, with the callbacks for its result. */
 export interface FactRequest extends ShellRequest {
-  /** Whether the script is read-only and therefore counts against the host's read budget. */
+  /** Whether the script is read-only, so that its duration counts towards the host's total time limit for reads. */
   readonly reads: boolean;
   /** The size limit of the response in bytes (default: 16 MiB). */
   readonly maxBytes?: number | undefined;
@@ -50,8 +50,8 @@ export interface FactShellEvents {
 /** The timeout for one query, unless the script announces a slow operation. A longer `command_timeout` overrides it. */
 const queryTimeoutSeconds = 30;
 /**
- * The transfer rate above which a query's timeout is extended. It allows for slow networks, but not for a host that
- * stalls by trickling data.
+ * A query's timeout is extended while data arrives at least this fast. This tolerates slow networks, but stops a host
+ * from stalling a run by trickling data.
  */
 const minBytesPerSecond = 10_000;
 /** The timeout for one change, which allows for slow disks. A longer `command_timeout` overrides it. */
@@ -116,7 +116,8 @@ export async function openFactShell(
     shell.close();
     const message = `A request to ${login.host} took longer than ${allowed}`;
     first!.reject(new HostError("timeout", login.host, message, "", true));
-    // The remaining requests are safe to resend, because the old shell exits when it cannot write a BEGIN mark.
+    // The remaining requests are safe to resend. The old shell prints a BEGIN marker before each request and exits if
+    // that write fails, so it cannot run them.
     events.ended(rest);
   };
   /** Rejects all pending requests with the same error, and records for each whether it may have started. */
@@ -172,7 +173,8 @@ export async function openFactShell(
       },
       ended(lost) {
         if (over) return;
-        // If the connection was lost, a BEGIN mark may have been in transit, so any request may have started.
+        // If the connection was lost, BEGIN markers may have been lost with it, so assume that any request may have
+        // started.
         if (lost) return failAll(lost, () => true);
         const ended = new HostError(
           "lost",

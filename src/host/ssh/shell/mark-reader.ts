@@ -10,7 +10,7 @@ import { createByteBuffer } from "./byte-buffer.ts";
 export interface MarkReader {
   /** Processes the next chunk of the stream and reports each complete mark. */
   push(chunk: Buffer): void;
-  /** Returns the bytes that have arrived since the last mark. */
+  /** Returns the output that has arrived since the last delimiter line (mark). */
   rest(): Buffer;
   /** The number of bytes in {@link rest}. */
   size(): number;
@@ -18,7 +18,10 @@ export interface MarkReader {
 
 const newline = 0x0a;
 
-/** The maximum length in bytes of a label such as `-eN-STATUS`. A token with a longer suffix is treated as content. */
+/**
+ * The maximum length in bytes of the label after a delimiter token, such as `-eN-STATUS`. Anything longer is treated as
+ * ordinary output.
+ */
 const maxLabelLength = 64;
 
 /**
@@ -32,9 +35,9 @@ export function createMarkReader(
   onMark: (content: Buffer, label: string) => void,
 ): MarkReader {
   const needle = Buffer.from(token, "latin1");
-  /** The bytes before `tail`, which are known to contain no mark. */
+  /** The buffered output that has already been searched and contains no delimiter. */
   const settled = createByteBuffer();
-  /** The bytes that may contain the start of a mark. */
+  /** The end of the buffered output, which may be the start of a delimiter that continues in the next chunk. */
   let tail: Buffer = Buffer.alloc(0);
 
   const settle = (count: number): void => {
@@ -71,7 +74,7 @@ export type Stream = "stdout" | "stderr";
 export interface ShellEvents {
   /** Called for each mark, with the bytes since the previous mark on the same stream. */
   mark(stream: Stream, content: Buffer, label: string): void;
-  /** Returns the number of bytes that both streams together may deliver before the next mark. */
+  /** Returns the size limit, in bytes, for stdout and stderr combined until the next delimiter. */
   maxBytes(): number;
   /** Called when the output exceeds the size limit. */
   flooded(): void;

@@ -9,7 +9,8 @@ import { type Script, script } from "../../shell/script.ts";
 import type { RunRequest } from "../session.ts";
 
 /**
- * The environment variable for the mark. Its value is `KEYS-RUN-NONCE` in hexadecimal, with dots between multiple keys.
+ * The environment variable that tags a running command so that it can be found after a lost connection. Its value is
+ * `KEYS-RUN-NONCE` in hexadecimal, with dots between keys.
  */
 export const markVariable = "CONN3X_OPERATION";
 
@@ -25,20 +26,23 @@ export const projectHash = (run: string): string => run.slice(0, 8);
 const digest = (text: string, length: number): string =>
   createHash("sha256").update(text).digest("hex").slice(0, length);
 
-/** Returns the hashed keys of a request. Requests for the same work have a key in common, even in different runs. */
+/**
+ * Returns the hashed keys that identify a command. They are stable across runs, so a later run can detect that the same
+ * command is still running.
+ */
 export const operationKeys = (
   { work = [], sharedWork = [] }: Pick<RunRequest, "work" | "sharedWork">,
   run: string,
 ): readonly string[] =>
   [...work.map((text) => `${projectHash(run)} ${text}`), ...sharedWork].map((text) => digest(text, 32));
 
-/** Creates a unique mark for one execution of a command. */
+/** Creates the unique tag that identifies one execution of a command in the host's process list. */
 export const createOperationMark = (request: Pick<RunRequest, "work" | "sharedWork">, run: string): string =>
   `${operationKeys(request, run).join(".")}-${run}-${randomBytes(4).toString("hex")}`;
 
 /**
- * A script that prints the marks of all processes whose environment is readable. It prints nothing on hosts without
- * `/proc`.
+ * A script that prints the `CONN3X_OPERATION` value of every process whose environment is readable. It prints nothing
+ * on hosts without `/proc`.
  */
 export const listMarks: Script = script`printf '%s\0' /proc/[0-9]*/environ |
   xargs -0 cat 2>/dev/null | tr '\0' '\n' | sed -n 's/^CONN3X_OPERATION=//p'`;

@@ -14,13 +14,15 @@ import {
 } from "./operation-mark.ts";
 
 export interface OrphanTracker {
-  /** Returns a new operation mark for a command that is about to run. */
+  /**
+   * Returns a unique tag for a command that is about to run, so that its process can be found after a lost connection.
+   */
   mark(request: RunRequest): string;
   /** Records that the connection to a marked command was lost, so the command may still be running. */
   lost(mark: string): void;
   /**
-   * Returns the owner of an orphaned command that matches one of the requests, or undefined if no such command is
-   * running.
+   * Checks whether a matching command is still running from an earlier run or a lost connection. Returns whether this
+   * project or another one started it, or undefined if there is no match.
    */
   findOwner(requests: readonly RunRequest[]): Promise<CommandOwner | undefined>;
 }

@@ -15,7 +15,7 @@ export interface RequestQueue {
   mutate(script: string, link?: PipelineSlot): Promise<CommandResult>;
   /** Queues a read-only script, or shares the result of an identical query that has not been sent yet. */
   queryOnce(script: string, options?: Pick<FactRequest, "maxBytes" | "isTidy">): Promise<CommandResult>;
-  /** Returns requests that were sent but never started to the front of the queue. */
+  /** Requeues requests that were sent but never started, ahead of all other requests. */
   requeue(requests: readonly FactRequest[]): void;
   /** Rejects all requests that have not been sent yet. */
   fail(error: HostError): void;

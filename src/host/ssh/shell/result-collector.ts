@@ -1,9 +1,12 @@
-/** @module Combines the marks on a shell's stdout and stderr into command results, in request order. */
+/**
+ * @module Splits a shell's stdout and stderr at the BEGIN and END markers into one result per command, in request
+ * order.
+ */
 import { extractFailureCause } from "../../../diagnostics/failure-cause.ts";
 import type { CommandResult } from "../session.ts";
 
 export interface ResultCollector {
-  /** Processes a mark and the output that preceded it (see `shell-lines.ts`). */
+  /** Processes a BEGIN or END marker and the output that preceded it (see `shell-lines.ts`). */
   mark(stream: "stdout" | "stderr", content: Buffer, label: string): void;
   /** Returns the number of bytes that are buffered for incomplete results. */
   bufferedBytes(): number;
@@ -19,7 +22,7 @@ export interface ResultEvents {
   completed(id: number, result: CommandResult): void;
 }
 
-/** The label of the mark with which a request announces a slow operation. */
+/** The marker label that a script prints before a slow operation, so that it does not hit the normal query timeout. */
 export const slowLabel = "-a";
 
 const totalLength = (parts: readonly Buffer[]): number => parts.reduce((sum, { length }) => sum + length, 0);
@@ -28,7 +31,7 @@ const totalLength = (parts: readonly Buffer[]): number => parts.reduce((sum, { l
 export function createResultCollector(events: ResultEvents): ResultCollector {
   const stdout = new Map<number, { readonly status: number; readonly content: Buffer }>();
   const stderr = new Map<number, Buffer>();
-  /** The standard output that preceded the current request's slow mark. */
+  /** The stdout that the current request printed before it announced a slow operation. */
   let early: Buffer[] = [];
   let bufferedBytes = 0;
 

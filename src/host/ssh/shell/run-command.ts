@@ -16,7 +16,7 @@ import { openShell } from "./shell.ts";
 import type { Environment, Input } from "./shell-lines.ts";
 import { inOwnShell, inSubshell, requestLine, withInputLength, withTimeLimit } from "./shell-lines.ts";
 
-/** How long the output must pause after the exit status before a command without END marks is considered complete. */
+/** If a command exits without printing its END markers, its output is considered complete after this much silence. */
 const quietPeriodMs = 300;
 /** The time that is allowed for sending each byte of a request, which assumes a very slow network. */
 const transferMsPerByte = 0.1;

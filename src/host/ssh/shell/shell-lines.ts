@@ -127,10 +127,11 @@ export function inOwnShell(script: string, input: Input, mark?: string): string 
 }
 
 /**
- * Returns a command like {@link inOwnShell} whose process group is killed after `seconds`, which results in status 137.
- * A supervising shell in a new session starts the watcher in another session, detached from the streams. The script
- * runs in the foreground so that it does not ignore SIGINT. The supervising shell traps signals, so it can still stop
- * the watcher after the script has run `kill 0`.
+ * Like {@link inOwnShell}, but kills the command's process group after `seconds`, which results in exit status 137.
+ *
+ * A supervisor shell starts a detached watchdog in a separate session. It then runs the script in the foreground,
+ * because background jobs ignore SIGINT. The supervisor traps signals so that it can cancel the watchdog even if the
+ * script runs `kill 0`.
  */
 export function withTimeLimit(script: string, input: Input, seconds: number, mark?: string): string {
   const watcher = `$conn3x_s /bin/sh -c "sleep ${seconds}; kill -9 -$$" </dev/null >/dev/null 2>&1 3<&- & conn3x_w=$!`;
@@ -142,8 +143,8 @@ export function withTimeLimit(script: string, input: Input, seconds: number, mar
 }
 
 /**
- * Returns a command that starts a shell with an operation mark in its environment. Child processes do not inherit the
- * mark.
+ * Returns a command that starts a shell tagged with `CONN3X_OPERATION`, so that it can be found in `/proc` later. Child
+ * processes do not inherit the variable.
  */
 const markedShell = (mark: string, prefix: string, text: string): string =>
   `${markVariable}=${mark} ${prefix} /bin/sh -c ${quote(`unset ${markVariable}; ${text}`)}`;
@@ -165,8 +166,8 @@ const findSetsid =
   "conn3x_s=setsid; command -v setsid >/dev/null 2>&1 || conn3x_s='perl -MPOSIX -ePOSIX::setsid();exec(@ARGV)'";
 
 /**
- * The shell code that kills the watcher. After a fast command, the watcher may not have created its session yet, so the
- * code tries its group, its process, and its group again.
+ * The shell code that cancels the timeout watchdog. It races with the watchdog's `setsid` call, so it tries to kill the
+ * process group, then the process, then the group again.
  */
 const endWatcher =
   "for conn3x_p in -$conn3x_w $conn3x_w -$conn3x_w; do kill -9 $conn3x_p 2>/dev/null && [ $conn3x_p = -$conn3x_w ] && break; done";

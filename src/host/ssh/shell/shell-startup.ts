@@ -25,7 +25,7 @@ export interface ShellStartup {
   attach(channel: Channel): void;
   /** Stops reporting events. */
   leave(): void;
-  /** Returns the bytes that have arrived on a stream since its last mark. */
+  /** Returns the output that has arrived on stdout or stderr since the last marker line. */
   rest(stream: Stream): Buffer;
   /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;
@@ -51,7 +51,7 @@ export interface StartupSettings {
   readonly terminal: boolean;
   /** The line that the login shell echoes first. */
   readonly nonce: string;
-  /** The prefix of the shell's marks. */
+  /** The random prefix of the marker lines that delimit each command's output. */
   readonly token: string;
 }
 
@@ -107,14 +107,16 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
       })
     : undefined;
   const greeting = createMarkReader(nonce, (_before, label) => {
-    // A forced command may print our whole command line. Only the output of `echo` ends directly after the nonce.
+    // An sshd forced command may echo the whole command line, including the nonce. Only a line that ends right after
+    // the nonce is the real ready signal.
     if (label !== "" || stage !== "login") return;
     if (!dialogue) return enterShell();
     stage = "become";
     if (!terminal) channel?.write(Buffer.from(`${dialogue.command}\n`));
   });
   const onMark = (stream: Stream, content: Buffer, label: string): void => {
-    // One stream can deliver a whole result before the other stream's first mark arrives.
+    // stdout and stderr are not synchronised, so one may deliver a whole result before the other delivers its start-up
+    // marker.
     if (executed[stream]) return void events.mark(stream, content, label);
     executed[stream] = label === "-s";
     if (!executed.stdout || !executed.stderr || stage === "over") return;
@@ -123,8 +125,8 @@ export function createShellStartup(settings: StartupSettings, events: ShellEvent
     up.resolve();
   };
   /**
-   * Returns the logical stream of a mark. On a terminal, the second `-s` mark and the END marks without a status belong
-   * to stderr.
+   * Determines whether a marker belongs to stdout or stderr when a terminal has merged them. The second start-up marker
+   * (`-s`) and END markers without an exit status belong to stderr.
    */
   const streamOf = (stream: Stream, label: string): Stream =>
     terminal && (/^-e\d+$/.test(label) || (label === "-s" && executed.stdout)) ? "stderr" : stream;

@@ -13,7 +13,7 @@ import { isPlainUser, prologue } from "./shell-lines.ts";
 import { createShellStartup } from "./shell-startup.ts";
 
 export interface Shell {
-  /** The prefix of the shell's marks. */
+  /** The random prefix of the marker lines that delimit each command's output. */
   readonly token: string;
   /**
    * Resolves when the shell has executed its first line. It rejects with code `become_refused` or `no_shell` if the
@@ -26,7 +26,7 @@ export interface Shell {
   /** Closes the shell's standard input. */
   end(): void;
   close(): void;
-  /** Returns the bytes that have arrived on a stream since its last mark. */
+  /** Returns the output that has arrived on stdout or stderr since the last marker line. */
   rest(stream: Stream): Buffer;
   /** Returns the `performance.now()` time at which the host last sent data. */
   lastActivity(): number;

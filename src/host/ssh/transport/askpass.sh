@@ -1,9 +1,11 @@
-# The SSH_ASKPASS program for OpenSSH. It runs on the controller, and $1 is the prompt. It prints the passphrase or the password of
-# hop number $CONN3X_HOP from the environment. It exits with 1 if there is none, or if all attempts are used up.
+# The SSH_ASKPASS helper for OpenSSH, which runs on the controller with the prompt in $1. It prints the password or key
+# passphrase for the host selected by $CONN3X_HOP, taken from the environment. It exits with 1 if the secret is unset
+# or no attempts remain.
 #
-# A password is given once. A wrong one would count twice towards a lockout, and it is not the response to a second prompt.
-# A passphrase never reaches a host, so it is given four times, which still ends an endless loop. Its prompts are those of ssh and
-# ssh-add. A host cannot imitate them, because its prompts begin with "(user@host) " since OpenSSH 8.5.
+# A password is supplied only once, because repeating a wrong one would count twice towards a lockout, and a second
+# prompt may be for something else. A passphrase never leaves the controller, so it is supplied up to four times.
+# A server cannot spoof the passphrase prompts of ssh and ssh-add, because OpenSSH 8.5 and later prefixes server
+# prompts with "(user@host) ".
 hop=${CONN3X_HOP:-0}
 case $1 in
   "Enter passphrase for "* | "Bad passphrase, try again"*)

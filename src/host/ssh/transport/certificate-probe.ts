@@ -8,9 +8,12 @@ import { certificateSuffix } from "../auth/certificate.ts";
 import type { Ssh2Error } from "./ssh2-errors.ts";
 import { HandshakeDroppedError } from "./ssh2-errors.ts";
 
-/** The replies of a key exchange that start with the host key: RFC 4253, 8, RFC 5656, 7.1 and RFC 4419, 5. */
+/**
+ * The SSH message numbers of the key exchange replies that contain the host key (RFC 4253, 8; RFC 5656, 7.1; RFC 4419,
+ * 5).
+ */
 const replyMessages: readonly number[] = [31, 33];
-/** The limit, in bytes, for the data before that reply. */
+/** The maximum number of bytes that the server may send before its key exchange reply. */
 const maxHandshakeSize = 256 * 1024;
 
 /**
@@ -33,7 +36,7 @@ export function probeHostCertificate(
     if (signal.aborted) return dropped();
     signal.addEventListener("abort", dropped, { once: true });
     client.on("close", dropped);
-    // The login that follows reports incompatible algorithms in detail.
+    // Ignore an algorithm mismatch here, because the real login that follows reports it in more detail.
     client.on("error", ({ level }: Ssh2Error) => (level === "handshake" ? resolve(undefined) : dropped()));
     client.connect({
       sock: stream,

@@ -12,15 +12,15 @@ import type { Connection, Transport } from "./transport.ts";
 /** The file descriptors that are reserved for other uses, such as the program itself, the journal, keys and logs. */
 const reservedDescriptors = 40;
 /**
- * The descriptors that a connection needs: a socket and a file read during login, or several processes with three pipes
- * each.
+ * The file descriptors needed per connection: 2 for the built-in client (a socket and a file), and 12 if subprocesses
+ * with pipes are used.
  */
 const [socketCost, processCost] = [2, 12];
 /** The interval between checks for an idle connection. */
 const pollIntervalMs = 50;
 /**
- * The time after which a waiting connection proceeds anyway. This prevents a deadlock if the open connections depend on
- * it.
+ * How long a new connection waits for a free slot before it exceeds the limit. This prevents a deadlock if the open
+ * connections are waiting for the new one.
  */
 const maxWaitMs = 60_000;
 

@@ -42,7 +42,10 @@ interface ActiveConnection {
 export interface LinkEvents {
   /** Called when a channel has been opened. */
   channel(): void;
-  /** Called with requests that were sent to a fact shell but definitely did not start. */
+  /**
+   * Called with requests that were sent to the host's persistent shell but never started, and are therefore safe to
+   * retry.
+   */
   unstarted(requests: readonly FactRequest[]): void;
   /** Called when the host has sent too much data. No further requests may be sent to it. */
   flooded(error: HostError): void;

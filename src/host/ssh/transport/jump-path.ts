@@ -15,7 +15,8 @@ export interface JumpPath {
 }
 
 /**
- * The maximum number of hosts on a path. Jump host names that contain tokens could otherwise produce an endless path.
+ * The maximum length of a jump host chain. A `ProxyJump` value with a token such as `%h` could otherwise recurse
+ * forever.
  */
 const maxPathLength = 10;
 
@@ -47,8 +48,8 @@ async function resolveHop(login: Login, trail: readonly string[], declaringLogin
   const jumpHosts = listJumpHosts(reached);
   const last = jumpHosts.at(-1);
   if (last) {
-    // The earlier entries of the list are the route to the last jump host. Its own configuration only decides the route
-    // if it is the sole entry.
+    // In `a,b,c`, the jump host `c` is reached through `a` and `b`. A jump host's own proxy settings apply only if it
+    // is the only entry.
     const before = jumpHosts.slice(0, -1);
     const jumpHost = jumpHostLogin(declaringLogin, last, before);
     return {

@@ -31,7 +31,8 @@ export function opensshArguments(
   const namedFile = login.knownHostsFile?.includes("%") ? effective.knownHostsFiles[0] : login.knownHostsFile;
   const configuredFile = isSet("knownHostsFile") ? namedFile : undefined;
   const hostKeyChecking = prepared.hostKey === undefined ? effective.hostKeyChecking : "strict";
-  // Without checking, ssh would record the unverified key, and later strict logins would trust it.
+  // With host key checking off, use /dev/null. Otherwise ssh would record the unverified key, and later strict logins
+  // would trust it.
   const knownHostsFile =
     isSet("hostKeyChecking") && effective.hostKeyChecking === "off" ? "/dev/null" : configuredFile;
   return [
@@ -43,8 +44,8 @@ export function opensshArguments(
       (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", quoteConfigPath(knownHostsFile)))),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
-    // A weaker value from ssh_config is left to ssh, which also evaluates the blocks that Conn3x ignores, such as Match
-    // exec.
+    // If ssh_config relaxes host key checking, do not pass the option. ssh then decides itself, including any
+    // `Match exec` blocks, which Conn3x ignores.
     ...(isSet("hostKeyChecking") || hostKeyChecking === "strict"
       ? option("StrictHostKeyChecking", strictHostKeyCheckingValues[hostKeyChecking])
       : []),

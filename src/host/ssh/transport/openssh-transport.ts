@@ -28,7 +28,10 @@ import { ChannelRefusedError } from "./transport.ts";
 const exitTimeoutMs = 1000;
 /** The time after which a channel without output is assumed to be open, because `ssh` does not report that event. */
 const assumeOpenAfterMs = 500;
-/** The maximum expected delay between the end of a lost connection's channels and the exit of its master process. */
+/**
+ * When a connection drops, its channels may close before the `ssh` master process exits. This is how long to wait for
+ * that exit.
+ */
 const masterExitGraceMs = 500;
 
 export function createOpensshTransport(
@@ -189,7 +192,7 @@ function opensshConnection(
     master.once("exit", () => {
       dead = true;
       ended.resolve(ending ? undefined : endError());
-      // Its last output may not have arrived yet.
+      // Close the streams after a delay, because the master process's final output may still be in transit.
       setTimeout(() => destroyStreams(master), masterExitGraceMs).unref();
       for (const channel of channels) channel.reportConnectionLoss(endError());
       leave().then(resolve, resolve);

@@ -60,7 +60,9 @@ interface LoginState extends LoginProgress {
   hostKey?: Buffer;
   opened?: ServerStream;
   traffic?: TrafficMonitor;
-  /** The host's response to the last offer, until the authentication handler consumes it. */
+  /**
+   * The host's response to the most recently offered credential. It is kept until the authentication handler reads it.
+   */
   lastAuthFailure?: { readonly methods: readonly string[]; readonly partial: boolean };
   /** Whether the host has responded to any authentication request. */
   hasAuthResponse?: true;
@@ -177,7 +179,7 @@ async function openChecked(
   if (checkCertificate !== undefined) {
     const probe = await open(signal);
     const certificate = await probeHostCertificate(probe.stream, algorithms, signal).catch((error) => {
-      // A failed proxy command is not retried: the login fails in the same way and reports the command's output.
+      // Ignore a proxy command failure here. The real login will fail in the same way and report the command's output.
       if (probe.exitDetails?.() === undefined) throw error;
       return undefined;
     });

@@ -41,8 +41,8 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
       options.report?.({ host: hostLogName(jumpPath.login), kind: "login", text: describeRoute(via) });
     const passphrase = await options.passphrases?.(jumpPath.login);
     const login = passphrase === undefined ? jumpPath.login : { ...jumpPath.login, passphrase };
-    // The jump host is acquired before the handshake slot. Otherwise, waiting logins could occupy the slot that the
-    // jump host needs.
+    // Connect to the jump host before taking a slot in the handshake semaphore. Otherwise, logins that are waiting for
+    // the jump host could take every slot and deadlock.
     const jumpHost =
       via !== "network" && "jumpHost" in via
         ? await acquireJumpHost(jumpHosts, login, via.jumpHost, signal)
