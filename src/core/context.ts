@@ -30,14 +30,17 @@ export interface Context {
   readonly machines: MachineRegistry;
   /** Serialises work that must not run at the same time on a host. */
   readonly locks: KeyedMutex;
-  /** The sessions that failed during planning. They are not retried for each further instance. */
+  /**
+   * The SSH sessions that failed during planning. They are remembered so that an unreachable host is not retried for
+   * every resource.
+   */
   readonly failedSessions: Set<Session>;
   /** The sessions in which privilege escalation has already been attempted, successfully or not. */
   readonly becomeChecked: Set<Session>;
   /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
   readonly objects: WrittenObjects;
-  /** The lock keys, such as paths of files, under which this run has updated or removed an object. */
+  /** The lock keys, usually file paths, of the objects that this run has updated or removed. */
   readonly changedLocks: Set<string | undefined>;
   readonly writes: WriteGuard;
   readonly restarts: RestartTracker;
@@ -88,7 +91,10 @@ function resolveSession({ configured, sessions }: Context, block: Value | undefi
   return sessions.session(login);
 }
 
-/** The failure that is thrown if login settings are known only after apply. It does not cause a plan to fail. */
+/**
+ * Thrown if the SSH login settings are only known after apply. Planning catches this error and continues without
+ * reading the host.
+ */
 export class UnknownLoginFailure extends Failure {}
 
 function missingLoginFailure({ problem, unknown }: LoginProblem): Failure {

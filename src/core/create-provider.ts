@@ -68,9 +68,9 @@ export interface ProviderOptions {
   readonly kinds?: ReadonlyMap<string, Kind>;
   /** The changes that an earlier provider has planned in the same run. Empty by default. */
   readonly plannedChanges?: PlannedChanges;
-  /** The errors that occurred while loading the schema. A request for the schema returns these errors instead. */
+  /** Errors from loading the schema, such as a broken plug-in. If there are any, schema requests fail with them. */
   readonly problems?: readonly Diagnostic[];
-  /** Whether the engine omits the sensitive paths from requests, so that all settings are searched for registered secrets. */
+  /** Set if the engine does not report which values are sensitive. Every setting is then scanned for known secrets. */
   readonly lacksSensitivePaths?: boolean;
 }
 
@@ -84,7 +84,7 @@ export function createProvider({
   lacksSensitivePaths = false,
 }: ProviderOptions): Provider {
   const stopping = new AbortController();
-  // Each host that is being waited for adds a listener, so the default limit is too low.
+  // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
   setMaxListeners(0, stopping.signal);
   const names = createCanonicalNames();
   const context: Context = {

@@ -47,7 +47,7 @@ export { createConflictIndex, type ConflictIndex } from "./objects/conflict-inde
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";
 
-// Removals and adoptions that involve more than one instance, or that delete data.
+// Helpers for planning adoptions, removals of shared objects, and changes that delete data.
 export { memberNames } from "./members/track-members.ts";
 export { adoptionKeys, plansAdoption } from "./objects/adoption.ts";
 export { configuredWithId } from "./objects/object-claims.ts";

@@ -66,7 +66,7 @@ export interface ReadResponse {
   readonly unread?: true;
   /** The canonical names of the object, if they differ from the stored names. */
   readonly realNames?: RealNames;
-  /** The drift that the kind describes in the host's terms. It may quote sensitive settings. */
+  /** Readable descriptions of the drift, such as "The file has an extra key". They may quote sensitive settings. */
   readonly differences?: Differences;
 }
 
@@ -78,9 +78,8 @@ export interface PlanRequest {
   /** The configured object, or null for a destroy. Unset attributes are null, and attributes may be unknown. */
   readonly config: Value;
   /**
-   * The private data that is stored with the prior object. For a create it is empty, unless an earlier create was
-   * interrupted. It then holds that run's planned private data, so that an existing object is not mistaken for one to
-   * adopt.
+   * The private state of the prior object. It is normally empty for a create. After an interrupted create, it holds
+   * that run's planned data, so that the half-created object is not mistaken for a pre-existing one.
    */
   readonly priorPrivate: Uint8Array;
   /**
@@ -169,8 +168,8 @@ export interface ApplyRequest {
     readonly sensitivePaths: readonly Path[];
   };
   /**
-   * The private data of the replaced instance, if a create takes over a host object that the replaced instance did not
-   * delete. The new instance inherits the record of whether Conn3x created the object.
+   * The private state of a replaced instance whose object was left on the host for this create to take over. It tells
+   * the new instance whether Conn3x originally created the object.
    */
   readonly inheritedPrivate?: Uint8Array;
   /** Whether the approved plan adopts an existing object. The apply then fails if the object is missing. Default: false. */
@@ -178,10 +177,11 @@ export interface ApplyRequest {
   /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
   readonly keepsObject?: boolean;
   /**
-   * Receives updated private data before the host is changed, so that the caller can recover if the run is killed.
-   * For a create, it is called if the origin of the object or its container differs from the plan. The argument then
-   * replaces `plannedPrivate` in the caller's recovery data. For an update, it is called if the object's ID changes,
-   * and the caller then records the planned object as it would for a create.
+   * Called with crash recovery data just before the host is changed.
+   * For a create, it is called if the object or its containing file has appeared or disappeared since the plan. The
+   * caller must save the argument in place of `plannedPrivate`.
+   * For an update, it is called if the ID changes. The caller must then record the planned object as it would for a
+   * create.
    */
   readonly onBegin?: (plannedPrivate: Uint8Array) => void;
   /**
@@ -189,7 +189,9 @@ export interface ApplyRequest {
    * the first write to the host. Defaults to false.
    */
   readonly checked?: boolean;
-  /** An optional callback that signals that an action has run and that only its result is still being monitored. */
+  /**
+   * Called once a handler has made its change and is only monitoring the result, so that the next handler can start.
+   */
   readonly onWatching?: () => void;
   /**
    * The private data from the plan. With an external engine, it comes from the second plan that runs during the apply.
@@ -218,8 +220,8 @@ export interface ApplyResponse {
  */
 export interface StepBatchCalls {
   /**
-   * Returns the family of an object, or undefined if it must be applied alone. Objects of the same family can share a
-   * step batch.
+   * Returns the batch group of a resource, such as `files` or `packages`. Adjacent steps in the same group can be
+   * applied together. Returns undefined if the resource cannot be batched.
    */
   familyOf(type: string, planned: Value): string | undefined;
   /**
@@ -281,8 +283,9 @@ export interface Provider {
   readResource(request: ReadRequest): Promise<ReadResponse>;
   planResource(request: PlanRequest): Promise<PlanResponse>;
   /**
-   * Reports an instance for which `planResource` is not called: one in a saved plan, or one that a partial run does not select.
-   * The apply then keeps the list members that it declares. Contacts no host.
+   * Registers an instance for which `planResource` is not called, because it comes from a saved plan or is not
+   * targeted. This prevents the apply from deleting list items, such as packages, that the instance still declares. No
+   * host is contacted.
    */
   recordUnplanned?(request: PlanRequest, planned: Value): void;
   /**

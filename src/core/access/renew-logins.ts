@@ -9,8 +9,8 @@ import type { RenewLoginsOperation } from "../../resources/framework/operation.t
 export type WarningReporter = Report | undefined;
 
 /**
- * Logs in again on each session that acts as the operation's user, or on all of the host's sessions if it names no
- * user.
+ * Reconnects the host's SSH sessions so that a change such as a new group membership takes effect. If the operation
+ * names a user, only that user's sessions are reconnected.
  */
 export const renewLogins = (
   session: Session,

@@ -9,7 +9,10 @@ import type { PlainObject } from "../../values/plain.ts";
 import type { Context } from "../context.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 
-/** Runs `work` after all earlier work on the same host that has the same {@link AnyStepKind.exclusive} key has finished. */
+/**
+ * Runs `work` while holding the step's lock on the host, so that two steps never edit the same file concurrently, for
+ * example. The lock key comes from {@link AnyStepKind.exclusive}.
+ */
 export function withApplyLock<T>(
   context: Context,
   session: Session,

@@ -1,4 +1,4 @@
-/** @module Creates, updates or deletes one instance of any kind. */
+/** @module Creates, updates or deletes one resource instance of any type. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
@@ -45,9 +45,10 @@ const stoppedDiagnostic = errorDiagnostic(
 );
 
 /**
- * Applies an action, the resource that a handler compiles to (rule C9).
- * A create runs the action. An update only records the new object, unless it removes the last trigger. A delete only
- * removes the instance from the state. A failed run is not recorded, so the handler stays pending.
+ * Applies an action resource, which is the compiled form of a handler (rule C9).
+ * Creating the resource runs the handler. An update only changes the state, except that removing the last trigger runs
+ * the handler one final time. A delete only changes the state. A failed run is not recorded, so the next apply retries
+ * it.
  */
 async function applyAction(
   context: Context,

@@ -11,7 +11,10 @@ import type { AnyStepKind } from "../read/step-facts.ts";
 import { assignRevision, resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";
 
-/** Removes the object that a skipped instance managed previously, if any, and records the instance as skipped. */
+/**
+ * Applies a step whose `when` condition is false. If the step previously managed an object on the host, it is handled
+ * as a removal. The step is then recorded as skipped in the state.
+ */
 export async function applySkipped(
   context: Context,
   kind: AnyStepKind,

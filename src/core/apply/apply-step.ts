@@ -45,7 +45,10 @@ import { listExplicitSettings, withAdvisorySettings } from "./kind-inputs.ts";
 import { applyDiagnostic, hasTouchedHost, mayStillBeRunning } from "./partial-failure.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 
-/** Creates or updates the object of a step while holding the lock that its kind requires. */
+/**
+ * Creates or updates the file, package or other object that a step manages. If the resource type defines a lock, it is
+ * held throughout.
+ */
 export async function applyStep(
   context: Context,
   kind: AnyStepKind,
@@ -97,7 +100,7 @@ export function hasMoved(kind: AnyStepKind, request: ApplyRequest): boolean {
 interface InitialHostState {
   readonly found: ReadResult<unknown>;
   readonly machine: string | undefined;
-  /** Whether the instance has moved to a machine on which its object must be created again. */
+  /** Whether the host's address now points to a different machine, so that the object must be created from scratch. */
   readonly recreate?: boolean;
 }
 
@@ -211,8 +214,8 @@ function buildPrivateData(
 }
 
 /**
- * Passes recovery data to the `onBegin` callback if the plan lacks information that the next run would need after a
- * crash.
+ * Passes updated crash recovery data to the `onBegin` callback before the host is changed. This is only needed if the
+ * planned data is out of date, for example because an earlier step has since created the object.
  */
 export function reportBegin(work: StepApply, before: InitialHostState): void {
   const { kind, request } = work;
@@ -237,8 +240,9 @@ export function reportBegin(work: StepApply, before: InitialHostState): void {
 }
 
 /**
- * Checks whether an instance whose address has changed is now on a different machine. Without both machine IDs, a
- * missing object counts as evidence of that.
+ * Checks whether a host whose address has changed is a different machine, on which the object must be recreated. The
+ * old and new machine IDs are compared. If either is unavailable, the machine is assumed to be different when the
+ * object is missing.
  */
 function needsRecreation(
   data: PrivateData,
@@ -264,8 +268,8 @@ function partialUpdateResponse(
 }
 
 /**
- * Returns the private data to store after an apply. Drift that only causes a warning stays recorded, because the next
- * plan would otherwise mistake it for a configuration change.
+ * Returns the private state to store after an apply. Drift under `mode = "warn"` is not reverted, so it must stay
+ * recorded. Otherwise the next plan would mistake it for a configuration change.
  */
 function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): PrivateData {
   const {
@@ -283,8 +287,8 @@ function privateDataAfterApply(kind: AnyStepKind, request: ApplyRequest): Privat
 }
 
 /**
- * Checks whether a read found the instance's object. An unreadable object counts as existing, so that it is not deleted
- * later.
+ * Checks whether the managed object exists on the host. An unreadable object is assumed to exist, so that Conn3x does
+ * not record it as its own creation and delete it later.
  */
 const countsAsExisting = (kind: AnyStepKind, found: ReadResult<unknown>, desired: PlainObject): boolean =>
   found.state === "present" ? belongsToInstance(kind, found.facts, desired) : found.state === "unreadable";
@@ -299,8 +303,8 @@ async function mayExistOnHost(work: StepApply): Promise<boolean> {
 }
 
 /**
- * Returns the desired settings of a step: the planned values, with null for unknown values, plus the write-only and
- * advisory values from the configuration.
+ * Returns the desired settings of a step. These are the planned values, with unknown values replaced by null.
+ * Write-only and permission-only settings are taken from the configuration instead.
  */
 function desiredSettings(kind: AnyStepKind, { planned, config }: ApplyRequest): PlainObject {
   const known = plainEntries(getFields(planned)!, (value, name) =>

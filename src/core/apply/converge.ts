@@ -27,11 +27,14 @@ import { beginWriting } from "./preflight-check.ts";
 import { determineUpdateChanges } from "./update-changes.ts";
 import { verifyObject } from "./verify-object.ts";
 
-/** Checks whether a request creates its object, because the instance is new or was skipped until now. */
+/**
+ * Checks whether the apply is a create. That is the case for a new instance, and for one whose `when` condition was
+ * previously false.
+ */
 export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || wasSkipped(getFields(prior));
 
 /**
- * Returns the names of the externally managed settings of an existing object, whose values on the host are preserved.
+ * Returns the names of the settings that an update must leave unchanged on the host, such as those in `drift.ignore`.
  */
 export const getIgnoredSettings = (
   kind: AnyStepKind,
@@ -99,8 +102,8 @@ export const readAfterApply = (
 ): Promise<ReadResult<unknown>> => context.facts.read(session, kind, desired, "verify");
 
 /**
- * Returns the operations that the kind requires for the given facts, together with the desired settings that they are
- * based on.
+ * Computes the operations that bring the object from its observed state to the desired state. Also returns the desired
+ * settings that were used.
  */
 export async function decideOperations(work: StepApply, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
@@ -121,17 +124,17 @@ export async function decideOperations(work: StepApply, found: ReadResult<unknow
     changing,
     removals,
   );
-  // A create without operations creates nothing, because the object is meant to be absent.
+  // If a create needs no operations, the desired state is "absent", so there is nothing to adopt.
   if (request.adopts && isCreate(request) && operations.length > 0 && !isPartOfChangedFile(work))
     assertAdoptable(kind, desired, found);
   return { found, desired, operations };
 }
 
 /**
- * Checks whether the object is part of a file that an earlier update or removal in this run has changed.
- * The earlier step may have deleted the same part under another ID. Failing would then leave the host without that
- * part, which could be an authorized key. `makesHolder` identifies the affected kinds, and the lock key represents the
- * file. The test also matches a few other kinds, such as `alternatives`.
+ * Checks whether the step manages an entry in a file that this run has already edited through an update or removal.
+ * That edit may have deleted the entry that this step was going to adopt. Failing the adoption would then leave the
+ * host without the entry, such as an authorized key. The check also matches a few kinds that do not edit files, such as
+ * `alternatives`.
  */
 function isPartOfChangedFile({ context, session, kind, desired }: StepApply): boolean {
   const key = kind.createsContainer && lockKey(context, session, kind, desired);
@@ -179,8 +182,8 @@ const isReadOnly = (operation: Operation): boolean =>
   operation.do === "wait" && operation.probe.type !== "command";
 
 /**
- * Runs the operations and reads the object again. If the host processes both in order, the read shares a round trip
- * with the last operation.
+ * Runs the operations and then reads the object back for verification. If possible, the read is pipelined behind the
+ * last operation to save a round trip.
  */
 async function performAndRead(
   work: StepApply,

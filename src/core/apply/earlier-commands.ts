@@ -12,7 +12,7 @@ import { Failure } from "../context.ts";
 import { toRunRequest } from "./perform-operations.ts";
 
 export interface EarlierCommandOptions {
-  /** The name that identifies the instance across runs, if it is known. */
+  /** A name for the resource instance that stays the same across runs, if available. */
   readonly instance?: string | undefined;
   /** The signal that is aborted when the run is interrupted. */
   readonly stopping: AbortSignal;
@@ -29,7 +29,8 @@ const maxPollMs = 2000;
 const graceSeconds = 15;
 
 /**
- * Waits until no earlier copy of the given operations is running on the host.
+ * Waits for commands that an earlier run left running on the host, so that the same command never runs twice
+ * concurrently.
  * @returns true if it had to wait, in which case the caller must read the host again
  * @throws Failure if the earlier command exceeds its timeout, or the run is interrupted
  * @throws HostError if the host cannot be queried

@@ -1,7 +1,4 @@
-/**
- * @module Prepares the inputs of a kind: the stored settings that were configured explicitly (`StepKind.explicitOnly`),
- * the current values of advisory settings (`StepKind.advice`), and the planned removals.
- */
+/** @module Prepares the settings and the list of planned removals that are passed to a resource type's hooks. */
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-object.ts";
 import { type PlainObject, toPlain } from "../../values/plain.ts";
@@ -12,8 +9,8 @@ import type { PlannedData } from "../stored/planned-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
 /**
- * Returns the stored object with `null` for each `StepKind.explicitOnly` setting that was read from the host but never
- * configured.
+ * Sets each `StepKind.explicitOnly` setting to null unless the user configured it. This keeps a value that was merely
+ * read from the host from being treated as managed.
  */
 export function withExplicitSettingsOnly(
   { explicitOnly = [] }: AnyStepKind,
@@ -25,8 +22,8 @@ export function withExplicitSettingsOnly(
 }
 
 /**
- * Returns the names of the `explicitOnly` settings that are configured now, or were configured earlier and still have
- * that value.
+ * Returns the names of the `explicitOnly` settings whose values came from the user rather than from the host. A setting
+ * that has been removed from the configuration still counts until its value changes.
  * @param after the object after the apply
  */
 export const listExplicitSettings = (
@@ -42,8 +39,8 @@ export const listExplicitSettings = (
   );
 
 /**
- * Returns the object with the configured values of its advisory settings, which are not part of the desired state. See
- * `StepKind.advice`.
+ * Copies the permission-only settings from the configuration into the object. These settings allow an operation but are
+ * not part of the desired state. See `StepKind.permissionOnly`.
  */
 export function withAdvisorySettings(
   { permissionOnly: advice = [] }: AnyStepKind,
@@ -56,8 +53,8 @@ export function withAdvisorySettings(
 }
 
 /**
- * Returns the objects of a kind that the run plans to remove from a host, and the side-effect removals that the plan
- * displayed.
+ * Returns the names of the objects of one resource type, such as packages, that this run will remove from a host.
+ * Explicit removals are listed separately from those that the plan showed as side effects.
  */
 export const getPlannedRemovals = (
   { plannedChanges }: Context,

@@ -1,6 +1,6 @@
 /**
- * @module Determines whether a failed step may have changed its host, and adds that information to the errors of
- * plug-ins. A plug-in cannot determine this itself, because the core runs its operations.
+ * @module Determines whether a failed step may have left its host partially changed. This information is added to
+ * plug-in errors, because Conn3x runs a plug-in's operations and the plug-in cannot see how far they got.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";

@@ -45,7 +45,7 @@ export interface Progress extends OperationProgress {
   readonly isQuiet?: boolean;
   /** Receives the warnings of operations that succeed. */
   readonly note?: Report;
-  /** The name that identifies the instance across runs, if it is known. */
+  /** A stable name for the resource instance, used to detect commands that an earlier run left running. */
   readonly instance?: string | undefined;
 }
 
@@ -246,8 +246,8 @@ async function runCommand(
 }
 
 /**
- * Hints for the exit statuses that sh(1p) defines. They do not prove that a command never started, because any line of
- * a script can cause them.
+ * Hints for the special exit statuses in sh(1p), such as 127 for "command not found". They are only hints, because any
+ * line of a script can exit with these statuses.
  */
 const shellStatusHints: Readonly<Record<number, string>> = {
   126: "Exit status 126 usually means that a program is not executable.",
@@ -263,7 +263,10 @@ function formatStreams(stdout: string, stderr: string): readonly string[] {
   return ["Standard output:", ...formatOutputTail(stdout), "Standard error:", ...formatOutputTail(stderr)];
 }
 
-/** Returns the request that runs an operation on a separate channel, or undefined if the operation does not use one. */
+/**
+ * Builds the request for a command or slow script that needs a dedicated SSH channel. Returns undefined for all other
+ * operations.
+ */
 export function toRunRequest(operation: Operation, instance?: string): RunRequest | undefined {
   if (operation.do !== "command" && !(operation.do === "script" && operation.dedicatedChannel))
     return undefined;
@@ -273,12 +276,13 @@ export function toRunRequest(operation: Operation, instance?: string): RunReques
     const { script, stdin } = operation;
     const input = stdin === undefined ? {} : { stdin };
     const run = `${script}\0${stdin?.toString("latin1") ?? ""}`;
-    // The instance name still identifies a running command if its script has been edited since it started.
+    // Also track the command by instance name, so that a copy left running by an earlier run is detected even if the
+    // script has been edited since.
     const own = [...(work === undefined ? [run] : []), ...(instance ? [`instance ${instance}`] : [])];
     return { script, ...input, ...limit, work: own, ...sharedWorkOption(work) };
   }
   const script = operation.script.text;
-  // A reboot terminates all earlier commands, so it does not need to be tracked.
+  // A reboot kills every running command, so there is no need to check for a copy left by an earlier run.
   if (operation.endsConnection) return { script, isBuiltIn: true, ...limit };
   return {
     script,
@@ -290,8 +294,8 @@ export function toRunRequest(operation: Operation, instance?: string): RunReques
 }
 
 /**
- * Returns the `sharedWork` option for a named operation. The name identifies the operation on the host across all
- * projects.
+ * Returns the `sharedWork` option, a host-wide key that prevents two Conn3x projects from running the same operation
+ * concurrently.
  */
 const sharedWorkOption = (work: string | undefined): Pick<RunRequest, "sharedWork"> =>
   work === undefined ? {} : { sharedWork: [work] };
@@ -322,8 +326,8 @@ function formatOutputTail(output: string): readonly string[] {
 }
 
 /**
- * Returns the exit status and the cause of a failure. If the output is hidden, the cause is omitted so that no advice
- * reveals it.
+ * Returns the exit status and machine-readable cause of a failure. The cause is omitted if the output is sensitive,
+ * because advice based on it could leak that output.
  */
 const getFailureStatus = ({ status, cause }: CommandResponse, isQuiet: boolean) => ({
   status,

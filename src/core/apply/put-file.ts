@@ -11,7 +11,7 @@ import {
 import type { PutOperation } from "../../resources/framework/operation.ts";
 import { loadLocalContent } from "./local-content.ts";
 
-/** Options that order an operation relative to other requests in the fact shell. */
+/** Options for pipelining an operation with other requests in the host's persistent shell. */
 export interface QueueOptions {
   readonly onQueued?: (() => void) | undefined;
   readonly link?: PipelineSlot | undefined;

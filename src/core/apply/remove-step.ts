@@ -86,7 +86,7 @@ async function removeLocked(
   { kind, prior, data, request, session }: Removal,
   progress: Progress & Required<Pick<Progress, "stopping" | "note">>,
 ): Promise<Diagnostic | undefined> {
-  // Remove the object as it was last applied, regardless of later drift.
+  // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
   const applied = plainObject(lastApplied(request.prior, data));
   const decide = async () => {
     const found = await context.facts.read(session, kind, prior, "act");
@@ -102,7 +102,8 @@ async function removeLocked(
     );
   };
   const first = await decide();
-  // Check again, because the read may have revealed that another instance wrote the same object under an alias.
+  // Check again, because the read may have resolved an alias, such as a symlinked path, to an object that another step
+  // has just written.
   if (context.objects.isWrittenByAnother(getHostIdentity(session), kind, prior))
     return writtenByAnotherWarning(session, kind, prior);
   const hasWaited = await waitForEarlierCommands(session, first, progress);

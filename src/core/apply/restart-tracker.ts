@@ -1,7 +1,6 @@
 /**
- * @module Tracks the services that this run has just started or restarted, so that redundant handlers can be skipped. A
- * reload is redundant after a start or restart, and a restart is redundant after a start, until the next change to the
- * host.
+ * @module Tracks service starts and restarts so that redundant handlers can be skipped. For example, there is no need
+ * to reload nginx if it was just restarted and nothing on the host has changed since.
  */
 import type { ServiceRestart, ServiceStart } from "../../resources/framework/kind.ts";
 
@@ -14,16 +13,19 @@ export interface RestartTracker {
   track<T>(host: string, renewal: ServiceRestart | undefined, work: () => Promise<T>): Promise<T>;
   /** Checks whether a reload is redundant because the service was restarted after the last change to the host. */
   isRedundant(host: string, renewal: ServiceRestart | undefined): boolean;
-  /** Returns a counter that increases whenever a change other than a restart or reload starts or ends on the host. */
+  /**
+   * Returns the host's change counter, which is incremented at the start and end of each change. Service restarts and
+   * reloads do not count as changes.
+   */
   changeCount(host: string): number;
   /**
-   * Records that a step has started a service that was not running.
-   * @param before the host's change count from before the service was found stopped
+   * Records that a step has started a stopped service.
+   * @param before the value of `changeCount` before the step read the service's status
    */
   recordStart(host: string, start: ServiceStart, before: number): void;
   /**
-   * Returns the record of a step starting the service, if no other change was made to the host since the service was
-   * found stopped.
+   * Returns the details of the service's start if a step has just started it and nothing else has changed on the host
+   * since. A restart may then be skipped.
    */
   recentStart(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
 }
@@ -37,7 +39,7 @@ interface HostActivity {
   readonly started: Map<string, { readonly start: ServiceStart; readonly changes: number }>;
 }
 
-/** The amount that one step adds to the change count: one when it starts and one when it ends. */
+/** Each step increments the host's change counter twice: once when it starts and once when it ends. */
 const changesPerStep = 2;
 
 export function createRestartTracker(): RestartTracker {

@@ -1,4 +1,7 @@
-/** @module Determines the changes that caused an update, which a kind receives when it chooses its operations (rule X5). */
+/**
+ * @module Determines which setting and dependency changes triggered an update. Resource types use them to choose their
+ * operations (rule X5).
+ */
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { ChangeContext } from "../../revision/decide.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";

@@ -46,7 +46,7 @@ export function verifyObject(
     const setting = quoted(displayName(kind.schema, name));
     const withoutValues = `${setting} does not have the expected value`;
     const withValues = `${setting} is ${formatValue(observed[name])} instead of ${formatValue(desired[name])}`;
-    // A hash or flag that represents another setting must not be shown as the value of that setting.
+    // Hide derived values such as a content hash, which would be misleading if shown as the value of the setting.
     const isStandIn = setting !== quoted(name) && name !== "rendered";
     const isHidden = isStandIn || isSensitive(kind.schema, desired, name);
     throw mismatch((isHidden ? "" : show(withValues)) || withoutValues, withoutValues);
@@ -84,7 +84,7 @@ export function verifyRemoval(kind: AnyStepKind, prior: PlainObject, after: Read
 const mismatchFailureFactory =
   (kind: AnyStepKind, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
   (problem: string, withoutValues = problem): Failure => {
-    // The reason for a failed read is already the best known cause.
+    // If the read failed, its error already explains the problem, so omit the generic advice.
     const fallback =
       after.state === "unreadable" ? "" : "Another process may be changing it. Run plan again to check.";
     const cause = kind.explainMismatch?.(desired, after, show) ?? fallback;

@@ -45,7 +45,8 @@ export function createWrittenObjects(names: CanonicalNames = createCanonicalName
 }
 
 /**
- * Returns a key that identifies an object across hosts, or undefined for kinds such as `command` that manage no object.
+ * Returns a unique key made of the host, resource type and object ID. Returns undefined for types such as `command`,
+ * which manage no persistent object.
  */
 function objectKey(
   host: string,

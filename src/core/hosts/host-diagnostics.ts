@@ -49,8 +49,8 @@ export function hostError(error: HostError, isOnce = false): Diagnostic {
 }
 
 /**
- * Converts a failure to read a host into a warning that the stored state is used until the host responds again (rule C12).
- * The text is the same for stored and planned objects, so that each host produces only one warning.
+ * Converts a connection error into a warning that the plan uses the stored state for this host (rule C12). The text
+ * does not depend on the resource, so the warnings deduplicate to one per host.
  */
 export const hostWarning = (error: HostError): Diagnostic =>
   warningDiagnostic(
@@ -143,7 +143,10 @@ const permissionDeniedPattern =
 const isPermissionError = ({ severity, detail, failureCause }: Diagnostic): boolean =>
   severity === "error" && (permissionDeniedPattern.test(detail) || failureCause === "search-denied");
 
-/** Adds the advice to set `become` to permission errors of a user who logged in without it. */
+/**
+ * Appends a hint to enable `become` to "permission denied" errors, if the login does not already use privilege
+ * escalation.
+ */
 export function withBecomeAdvice(
   logins: ProviderLogins,
   request: ApplyRequest,

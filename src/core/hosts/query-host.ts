@@ -1,6 +1,6 @@
 /**
- * @module Sends a single query. Built-in scripts run in the host's fact shell, users' scripts run on a separate
- * channel, and URLs are requested from the controller.
+ * @module Sends a single query to a host. Built-in scripts run in a persistent shell, and user-supplied scripts get a
+ * dedicated SSH channel. HTTP requests are sent from the controller.
  */
 
 import { raw } from "../../host/shell/script.ts";
@@ -54,7 +54,8 @@ export function queryHost(
 }
 
 /**
- * The log options for responses that contain file contents. More users may have access to a log than to those files.
+ * Log options that hide file contents in a response, because the log may be readable by users who cannot read the
+ * files.
  */
 export const hiddenFileContents: LogOptions = { output: () => "(file contents hidden)" };
 

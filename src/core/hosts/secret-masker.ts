@@ -37,15 +37,15 @@ const loginPath = at("ssh");
 const mask = "(sensitive value)";
 
 /**
- * The range of lengths, in characters, within which a secret is also masked in diagnostics about other objects. Shorter
- * values, such as `true` in a command's environment, match ordinary words. Longer values are never quoted in full.
+ * The minimum and maximum length of a secret that is masked in all diagnostics, not just those of its own resource.
+ * Masking a short value such as `true` would garble ordinary text, and very long values are never quoted in full.
  */
 const globalSecretLength = { least: 8, most: 64 * 1024 };
 
 /**
  * Creates an empty secret masker.
- * @param lacksSensitivePaths whether requests do not identify their sensitive settings, so that every setting is
- *   searched
+ * @param lacksSensitivePaths set if the engine does not report which values are sensitive. Every setting is then
+ *   scanned for known secrets.
  */
 export function createSecretMasker(
   { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,

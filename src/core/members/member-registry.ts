@@ -1,21 +1,25 @@
 /**
- * @module Records which instances of a run declare each member of a list, and which members Conn3x added: see `StepKind.members`.
+ * @module Tracks the individual items of list resources, such as the packages of a `package` step. It records which
+ * instances declare each item, and which items Conn3x added. See `StepKind.members`.
  */
 
 /**
- * The list members that the instances of one kind declare on one host. An owner is any string that identifies an
- * instance.
+ * Records which instances of one resource type declare which list items, such as package names, on one host. `owner` is
+ * a string that identifies the instance.
  */
 export interface MemberRegistry {
-  /** Replaces the members that the owner declares. */
+  /** Sets the list items, such as package names, that the instance `owner` declares. */
   declare(owner: string, members: readonly string[]): void;
-  /** Returns the complete member list of each other owner that declares the member. */
+  /** Finds the other instances that also declare the given list item, and returns the full list of each. */
   otherLists(owner: string, member: string): readonly (readonly string[])[];
-  /** The members that Conn3x added, in this run or according to the state of an instance that this run has seen. */
+  /**
+   * The list items, such as packages, that Conn3x added in this run or an earlier one, as opposed to those that already
+   * existed.
+   */
   readonly added: Set<string>;
   /**
-   * Whether this process refreshed the instances, and therefore planned the whole run. A process that only applies an
-   * external engine's plan learns about each instance when that instance is applied.
+   * Whether this process has planned every instance in the run. It is false if the process only applies a plan from
+   * OpenTofu or Terraform, because it then sees the instances one at a time.
    */
   hasWholePlan: boolean;
 }

@@ -1,8 +1,9 @@
 /**
- * @module Tracks the members of list-valued objects through plan and apply, so that a member can move between instances and a
- * removal deletes only the members that Conn3x added: see `StepKind.members`.
+ * @module Tracks the individual items of list resources, such as the packages of a `package` step. This lets an item
+ * move between steps without being deleted, and lets a removal keep the items that existed before Conn3x. See
+ * `StepKind.members`.
  *
- * Two instances with exactly the same members are one object. The rules for whole objects decide about its adoption and removal.
+ * Two instances with identical lists are treated as one object, and follow the ordinary adoption and removal rules.
  */
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
@@ -23,7 +24,7 @@ import type { AnyStepKind } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 
-/** The kind and the host session that select a member registry. */
+/** The resource type and host whose list items, such as packages, are being tracked. */
 export interface MemberScope {
   readonly context: Context;
   readonly session: Session;
@@ -34,7 +35,8 @@ const getRegistry = ({ context, session, kind }: MemberScope) =>
   context.plannedChanges.members(getHostIdentity(session), kind.type);
 
 /**
- * Returns the list members that an object declares, or an empty list while the settings that identify them are unknown.
+ * Returns the list items, such as package names, that a step declares. The result is empty while those settings are
+ * unknown.
  */
 function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly string[] {
   const fields = getFields(object);
@@ -44,32 +46,40 @@ function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly 
     : [];
 }
 
-/** Returns the names of the members that an object of a resource type declares. Most types have none. */
+/**
+ * Returns the list items, such as package names, that a resource declares. The result is empty for most resource types.
+ */
 export function memberNames(type: string, object: Value): readonly string[] {
   const kind = kinds.get(type);
   return kind?.role === "step" ? declaredMembers(kind, object) : [];
 }
 
 /**
- * Returns the registry key of an instance. The plugin protocol passes no addresses, so a stored instance is identified
- * by its revision and a new instance by its members.
+ * Returns a key that identifies a resource instance. The plugin protocol does not pass resource addresses, so an
+ * existing instance is keyed by its revision and a new one by its list items.
  */
 const ownerName = (prior: Value, members: readonly string[]): string =>
   isNull(prior) ? `new ${members.join()}` : String(plainObject(prior).revision);
 
 /**
- * Returns the members that Conn3x added. If the private data does not list them, `existedBefore` applies to all
- * members.
+ * Returns the list items that Conn3x added. If the private state has no per-item record, either all items or no items
+ * count as added, depending on `existedBefore`.
  */
 const addedMembers = (members: readonly string[], { added, existedBefore }: PrivateData): readonly string[] =>
   added ?? (existedBefore === false ? members : []);
 
-/** Records that this process plans the whole run for the host. Called for each refresh. */
+/**
+ * Notes that this process performs the refresh, which means that it will also see the plan of every instance on the
+ * host.
+ */
 export function recordRefresh(scope: MemberScope): void {
   if (scope.kind.members !== undefined) getRegistry(scope).hasWholePlan = true;
 }
 
-/** Records the members of a planned instance, including one that does not change. Skips hosts whose address is unknown. */
+/**
+ * Registers the list items, such as packages, that a planned instance declares, even if the plan is a no-op. Does
+ * nothing if the host's address is unknown.
+ */
 export function recordPlannedMembers(
   context: Context,
   kind: Kind,
@@ -93,16 +103,22 @@ export function recordPlannedMembers(
   }
 }
 
-/** Returns whether an instance other than the stored one declares a member. */
+/** Checks whether another instance also declares the given list item, such as a package. */
 const isShared = (scope: MemberScope, prior: PlainObject, member: string): boolean =>
   getRegistry(scope).otherLists(String(prior.revision), member).length > 0;
 
-/** Returns the stored object without the members that another instance declares. An update must not delete those. */
+/**
+ * Removes the list items that another step also declares from the prior state, so that an update does not delete them
+ * from the host.
+ */
 export function withoutSharedMembers(scope: MemberScope, prior: PlainObject): PlainObject {
   return scope.kind.members?.filter(prior, (member) => !isShared(scope, prior, member)) ?? prior;
 }
 
-/** Returns the facts with the members that other instances declare: see `Members.withDeclared`. */
+/**
+ * Lets the resource type adjust its facts for the list items that other steps declare, so that those items are not
+ * deleted. See `Members.withDeclared`.
+ */
 export function withDeclaredMembers(
   scope: MemberScope,
   prior: PlainObject,
@@ -114,7 +130,10 @@ export function withDeclaredMembers(
   return { ...found, facts: withDeclared(found.facts, isDeclared, prior) };
 }
 
-/** Returns the stored object with the members that its removal deletes. `on_remove = "delete"` includes adopted members. */
+/**
+ * Narrows the prior state to the list items that a destroy may delete. Items that existed before Conn3x are only
+ * included with `on_remove = "delete"`.
+ */
 export function withRemovableMembers(scope: MemberScope, prior: PlainObject, data: PrivateData): PlainObject {
   const { members } = scope.kind;
   if (members === undefined) return prior;
@@ -127,17 +146,17 @@ export function withRemovableMembers(scope: MemberScope, prior: PlainObject, dat
   return members.filter(prior, (member) => candidates.includes(member) && isUnshared(member));
 }
 
-/** Records that an instance was removed. */
+/** Unregisters the list items of a destroyed instance. */
 export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): void {
   if (scope.kind.members !== undefined) getRegistry(scope).declare(String(prior.revision), []);
 }
 
 /**
- * Records the members of an instance that was created or updated.
+ * Registers the list items, such as packages, of an instance that was just created or updated.
  *
- * @param before the host before the apply
+ * @param before the facts that were read before the apply
  * @param state the new state of the instance
- * @returns the private data with the members that Conn3x added
+ * @returns the private state, updated with the items that Conn3x added
  */
 export function recordAppliedMembers(
   scope: MemberScope,
@@ -154,7 +173,8 @@ export function recordAppliedMembers(
   const inherited = isNull(prior) ? inheritedPrivate && decodePrivate(kind.schema, inheritedPrivate) : data;
   const recorded = inherited === undefined ? [] : addedMembers(isNull(prior) ? members : former, inherited);
   const existing = before.state === "present" ? kind.members.existing(before.facts, object) : [];
-  // An existing member may come from an interrupted create, or from a later instance that this process has not seen yet.
+  // An item that already exists may still have been added by Conn3x, either in an interrupted create or for an instance
+  // that this process has not seen yet.
   const isOriginUnknown = (member: string) =>
     isNull(prior)
       ? decodePlanned(plannedPrivate).begun === true

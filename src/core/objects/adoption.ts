@@ -15,13 +15,16 @@ import { Failure } from "../context.ts";
 import { type AnyStepKind, belongsToInstance } from "../read/step-facts.ts";
 import { getIdentities } from "./object-identity.ts";
 
-/** Returns whether a decision adopts an existing object. A replacement does not: it may find the object that it deletes. */
+/**
+ * Checks whether the plan adopts an object that already exists on the host. Replacements never count, because the
+ * existing object may be the one that is being replaced.
+ */
 export const plansAdoption = ({ action, found }: Decision): boolean =>
   found !== undefined && (action === "create" || action === "update");
 
 /**
- * Returns keys that identify a planned object both in the plan and during the apply, when more of its values are known.
- * External engines do not pass the instance's address or the first plan's private data to the apply.
+ * Returns keys for matching an instance in the apply with its planned adoption. The keys are derived from the settings,
+ * because OpenTofu and Terraform pass neither the resource address nor the original plan's private state to the apply.
  */
 export function adoptionKeys(type: string, planned: Value): readonly string[] {
   const schema = kinds.get(type)?.schema;
@@ -33,7 +36,8 @@ export function adoptionKeys(type: string, planned: Value): readonly string[] {
 }
 
 /**
- * Checks that an object which the plan adopts still exists. Kinds without `on_remove`, such as `command`, own no object.
+ * Verifies that an object that the plan was going to adopt still exists. Resource types without `on_remove`, such as
+ * `command`, are skipped because they have nothing to adopt.
  *
  * @throws Failure if the object is missing
  */

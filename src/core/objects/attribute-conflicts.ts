@@ -8,8 +8,8 @@ import { describePath, hasSensitivePath, type PathClaim } from "./path-conflicts
 import { describeInstance, diagnosticLocation } from "./planned-instance.ts";
 
 /**
- * Returns an error for each instance that adjusts a path's mode or ownership in conflict with the instance that creates
- * the path.
+ * Returns an error for each step that sets a mode or owner on a path that another step creates with a different mode or
+ * owner.
  */
 export function findAttributeConflicts(claims: readonly PathClaim[]): readonly Diagnostic[] {
   const adjusters = claims.filter(({ adjusts }) => adjusts !== undefined);

@@ -50,8 +50,8 @@ export function createConflictIndex(): ConflictIndex {
 }
 
 /**
- * Returns the keys under which an instance is indexed (`known`), and the keys that find its possible conflicts
- * (`lookupKeys`). Keys represent objects, paths, and hosts on which a directory is purged or changed recursively.
+ * Returns two sets of index keys for an instance: `known` to store it under, and `lookupKeys` to find instances that may
+ * conflict with it. A key stands for an object, a path, or a host that has a purged or recursively managed directory.
  */
 function indexKeys(instance: PlannedInstance): {
   readonly known: readonly string[];
@@ -98,7 +98,10 @@ function createObjectCompactor(): (object: Value) => Value {
   };
 }
 
-/** Returns errors for instances that conflict, meaning that every run would revert one of them to satisfy another. */
+/**
+ * Returns errors for resources that conflict with each other and would never converge, such as two steps that write
+ * different content to one file.
+ */
 export function findConflicts(configured: readonly PlannedInstance[]): readonly Diagnostic[] {
   const instances = resolvePlannedLinks(configured);
   const claims = instances.flatMap(getPathClaims);

@@ -15,8 +15,8 @@ function getDataLossDeclaration(type: string) {
 }
 
 /**
- * Checks whether removing a stored object deletes data. It does not rely on a plan response, because engines do not
- * call the provider for the old object of a tainted instance or of `-replace`.
+ * Checks whether destroying a resource deletes data, such as the contents of a database. Only the state is used,
+ * because the provider is not called to plan the destroy of a tainted or `-replace` instance.
  */
 export function removalDeletesData(type: string, stored: Value): boolean {
   const declaration = getDataLossDeclaration(type);

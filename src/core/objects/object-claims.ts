@@ -1,9 +1,8 @@
 /**
- * @module Finds the instances that still declare an object which another instance removes. All engines and the provider use
- * these rules.
+ * @module Prevents the removal of one resource from deleting a host object, such as a file, that another resource still
+ * manages. All engines use these rules.
  *
- * An instance claims keys for the objects that it declares. A removal has keys for the objects that it would delete. The two
- * overlap if they have a key in common.
+ * Both declared and removed objects are mapped to lookup keys. A removal affects a declared object if they share a key.
  */
 import { getJumpPathKey } from "../../host/login/index.ts";
 import { kinds } from "../../resources/index.ts";
@@ -21,7 +20,7 @@ import { type InstanceObject, possibleIdentities } from "./object-identity.ts";
 import { getPathClaims, type PathClaim } from "./path-conflicts.ts";
 import { isSkipped } from "./planned-instance.ts";
 
-/** The stored or planned object of an instance, without marks. */
+/** The stored or planned value of a resource instance, with sensitivity marks removed. */
 export interface ManagedObject extends InstanceObject {
   /**
    * The address of the instance or, if the address is unknown, any string that distinguishes it from other instances.
@@ -34,24 +33,33 @@ export interface ManagedObject extends InstanceObject {
 /** The reason why a removed object stays on its host. */
 export interface Retention {
   /**
-   * The address of the instance that still declares the object, or something in it. This is the removed instance's own address
-   * if its replacement only changes the spelling of an object with data, or is created before the old object is deleted.
+   * The address of the instance that still manages the object or something inside it. It can be the removed instance's
+   * own address during a replacement: either the new object is created first, or it is the same data under another
+   * name.
    */
   readonly retainedBy: string;
   readonly keeps: Extract<KeepReason, "shared" | "same_object" | "managed_contents">;
 }
 
-/** An index of declared objects and removals, which may be added in any order. */
+/**
+ * An index for finding removals that would delete an object that is still managed. Entries can be added in any order.
+ */
 export class ObjectClaims {
   readonly #declared = new Map<string, ManagedObject[]>();
   readonly #removed = new Map<string, ManagedObject[]>();
 
-  /** Adds an object that exists after the apply. @returns the removals added so far that would delete it */
+  /**
+   * Registers an object that must exist after the apply.
+   * @returns the previously registered removals that would delete it
+   */
   declare(object: ManagedObject): readonly ManagedObject[] {
     return addAndMatch(object, declaredKeys(object), this.#declared, this.#removed);
   }
 
-  /** Adds a stored object that is to be removed. @returns the declared objects added so far that it would delete */
+  /**
+   * Registers a planned removal.
+   * @returns the previously registered objects that it would delete
+   */
   remove(object: ManagedObject): readonly ManagedObject[] {
     return addAndMatch(object, removedKeys(object), this.#removed, this.#declared);
   }
@@ -93,8 +101,8 @@ export function findRetentions(
 }
 
 /**
- * Returns an instance that probably declares a removed object with data under another id. It only applies if the host was not read for
- * one of the two, as with `-refresh=false`, `-step`, or a database login that an earlier step creates.
+ * Looks for an instance that probably manages the same data, such as a database, under a different ID. This heuristic
+ * prevents data loss if the IDs could not be resolved on the host, for example with `-refresh=false`.
  */
 function findPresumedHolder(
   removed: ManagedObject,
@@ -118,8 +126,8 @@ function findPresumedHolder(
 }
 
 /**
- * Returns whether a replacement that declares the old object only changes the name of an object with data. A replacement with an
- * unchanged id, as with `-replace`, is meant to delete the object.
+ * Checks whether a replacement merely switches to another name for the same data, which must then be kept. If the ID is
+ * unchanged, as with `-replace`, the deletion is intentional.
  */
 export const isAliasOnlyChange = (old: ManagedObject, replacement: ManagedObject): boolean =>
   !valuesEqual(field(old, "id"), field(replacement, "id")) && removalDeletesData(old.type.name, old.planned);
@@ -150,8 +158,8 @@ function declaredKeys(object: ManagedObject): readonly string[] {
 }
 
 function removedKeys(object: ManagedObject): readonly string[] {
-  // An object is located at the path in its ID, or in its only file, as for a sudoers step. A claim on one of its other
-  // paths does not justify keeping the whole object.
+  // Only the object's primary path counts: the path in its ID, or its only file, as for a sudoers step. Sharing a
+  // secondary path with another step is no reason to keep the whole object.
   const claims = pathClaims(object);
   const paths = claims.filter(
     ({ configured, whole }) => configured === field(object, "id").data || (whole && claims.length === 1),
@@ -173,8 +181,8 @@ const objectKeys = (object: ManagedObject): readonly string[] => [
 ];
 
 /**
- * Returns the keys that identify an object on its host. The jump path may be edited together with the step, so there is
- * a second key that uses the host's name in the circuit.
+ * Returns the keys that identify an object on its host. One key uses the host's connection details. A second uses the
+ * host's name, so that the object still matches if the jump host changes in the same run.
  */
 function identityKeys(object: ManagedObject): readonly string[] {
   const identities = [...possibleIdentities(object), ...equivalentIdentities(object)];
@@ -202,8 +210,8 @@ const pathClaims = (object: ManagedObject): readonly PathClaim[] =>
 const spellings = ({ path, written }: PathClaim): readonly string[] => [path, written];
 
 /**
- * Returns the keys for a claim on a whole file. Kinds such as `file` and `download` manage the same object if their
- * paths are equal.
+ * Returns path-based keys for a step that manages a whole file. The keys omit the resource type, so that a `file` step
+ * and a `download` step with the same path match.
  */
 const fileKeys = (claim: PathClaim): readonly string[] =>
   claim.whole === undefined ? [] : spellings(claim).map((path) => `file ${path} ${claim.host}`);

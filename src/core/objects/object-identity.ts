@@ -1,6 +1,6 @@
 /**
- * @module Identifies the host object that an instance manages, under any of its names, and finds instances that conflict over
- * one.
+ * @module Detects resources that manage the same object on a host with conflicting settings, even if they refer to it
+ * by different names.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getJumpPathKey } from "../../host/login/index.ts";
@@ -31,7 +31,7 @@ export type InstanceObject = Pick<PlannedInstance, "type" | "planned" | "realNam
 interface ObjectName {
   /** The name from the configuration, in normalised form. */
   readonly written: string;
-  /** A key that is equal for the same object at the same host address. It does not include the jump path. */
+  /** A comparison key made from the object's name and the host's address. Jump hosts are ignored. */
   readonly identity: string;
 }
 
@@ -60,14 +60,15 @@ function getObjectNames({
 }
 
 /**
- * Returns a key for each host object that an instance manages. The keys include the host address but not the jump path.
+ * Returns a comparison key for each object that an instance manages on its host. The keys include the host's address
+ * but ignore jump hosts.
  */
 export const getIdentities = (held: InstanceObject): readonly string[] =>
   getObjectNames(held).map(({ identity }) => identity);
 
 /**
- * Returns every identity under which another instance may know the same objects. The configured spelling is included because
- * the host may have been read for only one of two instances, as with `-refresh=false`.
+ * Returns the comparison keys for both the canonical and the configured names of an instance's objects. Both are needed
+ * because another instance's names may not have been resolved on the host, as with `-refresh=false`.
  */
 export function possibleIdentities({ type, planned, realNames }: InstanceObject): readonly string[] {
   const written = getIdentities({ type, planned });
@@ -90,8 +91,8 @@ const isSingleton = ({ attributes }: ResourceSchema): boolean =>
   Object.values(attributes).some(({ required, observed }) => required && observed);
 
 /**
- * Returns the settings that list several objects. A list that is itself an identity, such as the key path of a value in
- * a file, identifies only one object.
+ * Returns the list settings in which each element names a separate object, such as a list of packages. Lists that
+ * identify a single object, such as the key path of a value in a file, are excluded.
  */
 const nameListSettings = ({ attributes }: ResourceSchema): readonly string[] =>
   (attributes.id?.reveals ?? []).filter(
@@ -243,7 +244,7 @@ const hasSensitiveId = ({ type, marks }: PlannedInstance): boolean =>
     ({ path: [step] }) => step === undefined || isAttributeStep(step, "id"),
   );
 
-/** Creates a single error for an object, regardless of how many instances manage it. */
+/** Builds one error that covers all resources that conflict over the same host object. */
 function duplicateObjectError({ first, others, name }: ObjectConflict): Diagnostic {
   const all = [first, ...others];
   const names = [...new Set(all.map(({ written }) => written))];

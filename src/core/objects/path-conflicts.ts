@@ -48,8 +48,8 @@ export const findPathTypeConflicts = (claims: readonly PathClaim[]): readonly Di
   });
 
 /**
- * Returns directory claims for the absent paths that have managed paths below them, because a parent must be a
- * directory.
+ * Finds paths that one step requires to be absent while another step manages something inside them. Each is returned as
+ * an implicit directory requirement, so that the conflict is reported.
  */
 function impliedDirectories(claims: readonly PathClaim[]): readonly PathClaim[] {
   const absent = new Set(
@@ -66,14 +66,11 @@ function impliedDirectories(claims: readonly PathClaim[]): readonly PathClaim[] 
     );
 }
 
-/**
- * Returns one error for each file whose entire content is written by one instance and is overwritten or edited by
- * another.
- */
+/** Returns an error for each file that one step manages in full while another step overwrites or edits it. */
 export const findContentConflicts = (claims: readonly PathClaim[]): readonly Diagnostic[] =>
   [...groupBy(claims, ({ path, host }) => `${path} ${host}`).values()].flatMap((here) => {
     const writer = here.find(({ whole }) => whole !== undefined);
-    // Two instances of one kind are compared setting by setting.
+    // Conflicts between steps of the same resource type are detected elsewhere, by comparing their settings.
     const rival = here.find(
       ({ whole, instance }) => whole !== undefined && instance.type.name !== writer?.instance.type.name,
     );
@@ -187,8 +184,8 @@ export function getPathClaims(instance: PlannedInstance): readonly PathClaim[] {
 }
 
 /**
- * Checks whether two claims on the same path are incompatible. A link is compatible with a claim that follows links and
- * is applied after it, because that claim refers to the link's target.
+ * Checks whether two steps require incompatible file types at the same path. A symlink does not conflict with a later
+ * step that follows symlinks, because that step manages the link's target.
  */
 function isIncompatible(a: PathClaim, b: PathClaim): boolean {
   const isAny = ({ fileType }: PathClaim) => fileType === "anything" || fileType === "nothing";

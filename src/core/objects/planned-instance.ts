@@ -47,8 +47,8 @@ export interface PlannedInstance {
 const settingSetCache = new WeakMap<ResourceSchema, Map<string, ReadonlySet<string>>>();
 
 /**
- * Returns the names of the settings whose drift an instance reverts. These are the settings that are configured or have
- * a default, and the attributes derived from them. Externally managed settings are excluded.
+ * Returns the names of the settings that an apply enforces on the host: those that are configured or have a default,
+ * plus attributes derived from them. Settings whose drift is ignored are excluded.
  */
 export function enforcedSettings(schema: ResourceSchema, config: Value): ReadonlySet<string> {
   const fields = getFields(config);

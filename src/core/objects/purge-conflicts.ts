@@ -1,7 +1,7 @@
 /**
- * @module Reports a directory whose `purge` would delete, or whose `recurse` would change, a path that another instance
- * manages. The compiler exempts the paths of one configuration's circuits (`managed`); those of modules and plain resources
- * are only known here.
+ * @module Reports an error if a directory's `purge` or `recurse` option would affect a path that another resource
+ * manages. The compiler automatically exempts paths from the same configuration's circuits, but it cannot see those of
+ * modules and plain resources.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -60,8 +60,8 @@ export function findPurgeConflicts(claims: readonly PathClaim[]): readonly Diagn
 }
 
 /**
- * Converts a canonical path inside a directory to the form that the traversal sees, which starts with the directory's
- * configured path.
+ * Rewrites a resolved path so that it starts with the directory's configured path. For example, `/run/app/x` becomes
+ * `/var/run/app/x` if the directory is configured as `/var/run/app`.
  */
 const toTraversalPath = (path: string, { path: real, written }: PathClaim): string =>
   `${written}${path.slice(real.length)}`;
@@ -73,7 +73,7 @@ function getTraversedDirectories(claim: PathClaim): readonly TraversedDirectory[
   if (by === undefined) return [];
   const setting = "exclude" in type.schema.attributes ? "exclude" : "keep";
   const [managed, keep] = ["managed", setting].map((name) => knownSetting(planned, name));
-  // An unknown list may turn out to exempt the path.
+  // If either list is only known after apply, it may still exempt the path, so report no conflict.
   if (managed === undefined || keep === undefined) return [];
   const isKept = createKeepMatcher(
     claim.written,

@@ -1,5 +1,6 @@
 /**
- * @module Determines whether a planned change ends an instance's management of its stored object.
+ * @module Determines whether a planned change removes a managed object, and whether that object is deleted or left on
+ * the host.
  */
 import type { Decision, KeepReason } from "../../revision/decision.ts";
 import { getFields } from "../../revision/proposed-object.ts";
@@ -9,7 +10,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import type { AnyStepKind } from "../read/step-facts.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 
-/** The planned change of one instance, as all engines and the provider know it. */
+/** The planned change of one resource instance, in a form that all engines and the provider share. */
 export interface ObjectChange {
   /** The resource type, such as `conn3x_file`. */
   readonly type: string;
@@ -36,13 +37,17 @@ export function removesObject({ decision, before, after }: ObjectChange): "yes" 
   return skipped === undefined ? "possibly" : skipped ? "yes" : "no";
 }
 
-/** Returns the decision for a removal that leaves its object on the host, without the side effects of deleting it. */
+/**
+ * Adjusts a planned removal so that the object is left on the host. The side effects of deleting it are dropped from
+ * the plan.
+ */
 export function keepObject(
   { decision, after }: Pick<ObjectChange, "decision" | "after">,
   keeps: KeepReason,
 ): Decision {
   const { besides: _, ...withoutSideEffects } = decision;
-  // A replacement, or an update whose `when` is unknown, also lists the side effects of the planned object.
+  // The side effects of a replacement, or of an update with an unknown `when`, may come from the new object, so they
+  // must be kept.
   const onlyRemoves = decision.action === "delete" || wasSkipped(getFields(after));
   return { ...(onlyRemoves ? withoutSideEffects : decision), keeps };
 }

@@ -44,7 +44,10 @@ export function getSideEffects(
   return besides === undefined ? {} : { besides };
 }
 
-/** Returns the facts about the whole run that plan checks need. The login is only known after the host has responded. */
+/**
+ * Builds the context that plan-time checks receive, such as the other changes planned on the host. Call it after
+ * reading the host, because the login details are not available before then.
+ */
 export function getRunContext(
   { plannedChanges }: Context,
   session: Session,

@@ -71,7 +71,7 @@ export async function checkPlan(
   if (wasSkipped(getFields(planned))) return emptyCheckResult;
   if (context.failedSessions.has(session)) return { diagnostics: [], unseen: true };
   if (kind.role === "action") {
-    // A replacement is checked in its second plan, which plans the new object as a create.
+    // A replacement is planned a second time as a create, so it is checked then.
     const look = decision.action === "create" ? kind.planCheck?.(object) : undefined;
     if (look === undefined) return checkPrivilegeEscalation(context, session);
     return checkAction(context, session, look, context.plannedChanges.hasOthers(host, instance));
@@ -186,8 +186,8 @@ export async function findExistingObject(
 }
 
 /**
- * Marks a session as failed and converts its error into a check result. An unreachable host is a warning, and any other
- * host error is an error.
+ * Marks the SSH session as failed and converts the error into a diagnostic. An unreachable host only produces a
+ * warning, so that planning can continue.
  */
 function handleHostError(context: Context, session: Session, error: unknown): PlanCheckResult {
   if (!(error instanceof HostError)) throw error;
@@ -197,8 +197,8 @@ function handleHostError(context: Context, session: Session, error: unknown): Pl
 }
 
 /**
- * Checks privilege escalation for a change that needs no other read. The check runs once for each session and shares a
- * round trip with other queries.
+ * Verifies during planning that `become` works, for changes that would not otherwise contact the host. The check runs
+ * once per SSH session and is batched with other queries.
  */
 async function checkPrivilegeEscalation(context: Context, session: Session): Promise<PlanCheckResult> {
   if (!session.login.become || context.becomeChecked.has(session)) return emptyCheckResult;

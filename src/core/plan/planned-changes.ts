@@ -18,11 +18,17 @@ export interface PlannedChanges {
   recordRemovals(host: string, type: string, names: readonly string[]): void;
   /** Returns the names of the objects of the given type that the run will remove from the host. */
   removedNames(host: string, type: string): ReadonlySet<string>;
-  /** Records the names of the objects that an instance of the given type will provide on the host. */
+  /**
+   * Records the names, such as user names, that a step will create on the host, so that later steps do not report them
+   * as missing.
+   */
   provide(host: string, type: string, names: readonly string[]): void;
   /** Returns the names of the objects of the given type that the run will provide on the host. */
   provided(host: string, type: string): ReadonlySet<string>;
-  /** Returns the registry of the list members that instances of the given type declare on the host. */
+  /**
+   * Returns the registry that tracks which steps declare which list items, such as packages, for one resource type on
+   * the host.
+   */
   members(host: string, type: string): MemberRegistry;
   /**
    * Returns the computed attributes that the first plan of an instance predicted, or `now` if this is its first plan.

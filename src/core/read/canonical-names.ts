@@ -28,10 +28,10 @@ export function createCanonicalNames(): CanonicalNames {
   };
 }
 
-/** Returns the key of `RealNames` under which the `Identifier.alias` of an id is stored. */
+/** Returns the key under which an object's alias, such as its file system UUID, is stored in `RealNames`. */
 export const aliasKey = (id: string): string => `alias of ${id}`;
 
-/** Returns the result of a read with the object's canonical id and alias among its `realNames`. */
+/** Adds the object's canonical ID and its alias, such as a file system UUID, to the `realNames` of a read result. */
 export function withHostIds<F>(
   identifier: Identifier | undefined,
   object: PlainObject,

@@ -1,8 +1,8 @@
 /**
- * @module Reads facts with one query for each kind and host, regardless of the number of objects.
+ * @module Batches reads, so that a host receives one query per resource type regardless of the number of resources.
  *
- * Reads from the same turn of the event loop are sent together, and duplicate subjects are queried once. Kinds that
- * share a query are combined into a single request.
+ * Reads from the same event loop tick are deduplicated and sent together. Resource types that share a query are
+ * combined into a single request.
  */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
@@ -42,24 +42,24 @@ export interface FactReader {
   ): Promise<ReadResult<F>>;
 }
 
-/** The members of a kind that are needed to read its facts. */
+/** The subset of `StepKind` that is needed to read an object from a host. */
 export type ReadableKind<F, S extends Plain> = Pick<StepKind<F, S>, "type" | "facts" | "followUp"> &
   Partial<Pick<StepKind<F, S>, "id">>;
 
 type AnyQuery = Query<unknown, Plain>;
 
-/** A pending query that collects the subjects for one kind, or for one shared query, on one host. */
+/** A query that has not been sent yet. It accumulates the paths, package names or other items to read from one host. */
 interface QueryBatch {
   /** The resource types that use this query, for logging. */
   readonly types: Set<string>;
-  /** The subjects to query, keyed by their JSON text to remove duplicates. */
+  /** The paths, names or other items to read, deduplicated by their JSON encoding. */
   readonly subjects: Map<string, Plain>;
   readonly results: Promise<ReadonlyMap<string, ReadResult<unknown>>>;
 }
 
 /**
- * Waits for the next turn of the event loop. The session also batches by turn, so the queries of several kinds share a
- * round trip.
+ * Waits for the next event loop tick. The SSH session also batches requests per tick, so queries for different resource
+ * types share a round trip.
  */
 const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
 
@@ -91,8 +91,8 @@ export function createFactReader(names: CanonicalNames = createCanonicalNames())
 }
 
 /**
- * Creates a function that adds a subject to the batch with a given key. Each batch is sent in the next turn of the
- * event loop.
+ * Creates a function that queues an item to read, such as a path or package name. Items with the same batch key are
+ * sent as one query in the next event loop tick.
  */
 function createQueryBatcher() {
   const open = new Map<Session, Map<unknown, QueryBatch>>();
@@ -142,8 +142,8 @@ async function runSplitQuery<F>(
 type Subjects = readonly (readonly [key: string, subject: Plain])[];
 
 /**
- * Queries all subjects at once. If the response cannot be parsed, it queries each subject separately, so that one bad
- * object does not fail the others. A `HostError` is not retried.
+ * Reads all items of a batch, such as paths or package names, in one query. If the response cannot be parsed, each item
+ * is retried separately so that one bad item does not fail the rest. A `HostError` is not retried.
  */
 async function queryWithFallback(
   session: Session,
@@ -172,7 +172,10 @@ async function queryWithFallback(
 const asUnreadable = (error: ResponseError, scriptCause?: FailureCause): ReadResult<never> =>
   unreadable(trimFinalPunctuation(error.message), scriptCause ?? error.failureCause);
 
-/** Converts a timeout into an error of the objects that were queried. Any other error is returned unchanged. */
+/**
+ * Converts a timeout into a `ResponseError`, so that only the queried resources fail rather than the whole host. Other
+ * errors are returned unchanged.
+ */
 const timeoutAsResponseError = (error: unknown): unknown =>
   error instanceof HostError && error.code === "timeout"
     ? new ResponseError(`could not be read in time: ${trimFinalPunctuation(error.message)}`, {
@@ -259,7 +262,7 @@ async function runFollowUpQuery<F, S extends Plain>(
   } catch (thrown) {
     const error = timeoutAsResponseError(thrown);
     if (!isResponseError(error)) throw error;
-    // The cause belongs to the message on standard error, which the kinds quote.
+    // Only attach the failure cause if the script wrote to standard error, because the cause classifies that message.
     return withRealNames(
       asUnreadable(error, answer?.stderr.length ? answer.cause : undefined),
       found.realNames,

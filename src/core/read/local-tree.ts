@@ -1,6 +1,6 @@
 /**
- * @module Lists the directories on the controller that settings refer to. The same directory is often planned for many
- * hosts, so concurrent plans share one traversal, and a file is hashed again only after it changes.
+ * @module Scans source directories on the controller. The same directory is often deployed to many hosts, so concurrent
+ * scans are deduplicated and file hashes are cached.
  */
 import { lstat, readdir, readlink } from "node:fs/promises";
 import { join } from "node:path";

@@ -23,7 +23,8 @@ export interface MachineRegistry {
    */
   getId(session: Session): Promise<string | undefined>;
   /**
-   * Checks that the host is reachable by running the identity query. A command without guards sends no other query.
+   * Checks that the host is reachable by reading its machine ID. This is needed for steps that read nothing else, such
+   * as a command without `unless` or `only_if`.
    * @throws HostError if the host is down
    */
   checkReachable(session: Session): Promise<void>;

@@ -26,7 +26,8 @@ export async function readData(
       );
     const session = getSession(context, getSshBlock(config));
     const settings = plainObject(config);
-    // Reads are batched by type, and the kind with the same name uses a different query, so the type needs a prefix.
+    // Reads are batched by type name. The prefix keeps a data source separate from the resource type of the same name,
+    // which uses a different query.
     const readable = { type: `data.${source.type}`, facts: source.facts };
     const found = await context.facts.read(session, readable, settings, "refresh");
     if (found.state !== "present") {

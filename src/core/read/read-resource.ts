@@ -45,7 +45,8 @@ export async function readResource(
   if (kind.role === "action" || skipsRefresh(request.current)) return unchangedResponse(request);
   try {
     const data = decodePrivate(kind.schema, request.private);
-    // Search for the object that was last applied, not for the drifted version that an earlier refresh found.
+    // Look the object up by its last applied settings, because the stored settings may include drift from an earlier
+    // refresh.
     const applied = lastApplied(request.current, data);
     const session = getSession(context, request.login ?? getSshBlock(request.current));
     if (why === "refresh") context.writes.startOver(getHostIdentity(session));
@@ -147,8 +148,8 @@ const unreadResponse = (request: ReadRequest, why: Diagnostic): ReadResponse => 
 });
 
 /**
- * Checks whether an interrupted create produced only the object's container, such as a live mount without its fstab
- * entry.
+ * Checks whether an interrupted create left the object half finished, such as a file system that is mounted but has no
+ * fstab entry.
  */
 const isPartlyCreated = (
   kind: AnyStepKind,
@@ -194,8 +195,8 @@ async function buildReadResponse(
     if (isPartlyCreated(kind, data, planned, found)) return unchangedResponse(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }
-  // Equivalent values keep the spelling that was last applied, so that drift which has been undone leaves no trace in
-  // the state.
+  // If the host's value is equivalent to the last applied one, keep the applied form. The state then returns to its
+  // original value once drift is undone.
   const seen = await withIntactFlags(hashes, kind, kind.observe(found.facts, object), found.facts, data);
   const state = withPlain(kind.schema, applied, seen);
   return {
@@ -212,8 +213,8 @@ async function buildReadResponse(
 }
 
 /**
- * Describes drift during the refresh, because the facts are not stored. With `-untrusted`, no text from the host is
- * reported.
+ * Builds readable descriptions of the drift. This must happen during the refresh, because the facts are not saved in
+ * the state. With `-untrusted`, the descriptions quote no text from the host.
  */
 function describeDrift(
   { differences: hooks }: AnyStepKind,

@@ -16,7 +16,7 @@ export const belongsToInstance = (
   isCreatedByConn3x = false,
 ): boolean => kind.exists?.(facts, object, isCreatedByConn3x) ?? true;
 
-/** Returns the host's exact names for the settings whose observed values are spelled differently. */
+/** Returns the exact values that settings resolve to on the host, such as the full version of a package. */
 export const exactNames = (
   kind: AnyStepKind,
   facts: unknown,

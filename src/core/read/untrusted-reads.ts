@@ -13,8 +13,8 @@ import { Failure } from "../context.ts";
 import type { FactReader, ReadableKind } from "./fact-reader.ts";
 
 /**
- * Kinds whose follow-up query passes settings to a program that acts on them: `git ls-remote` connects with the host's
- * credentials, and `sshd`, `ssh` and `visudo` follow includes and quote them in errors. The query only detects errors early.
+ * The resource types whose plan-time validation is unsafe for an untrusted configuration. `git ls-remote` would use the
+ * host's credentials, and `sshd`, `ssh` and `visudo` could leak included files in their error messages.
  */
 const interpretingKinds = ["conn3x_git", "conn3x_sshd", "conn3x_ssh_config_option", "conn3x_sudoers"];
 
@@ -28,7 +28,10 @@ export const untrustedFailure = (reason: string): Failure =>
     ),
   );
 
-/** Wraps a reader. A forbidden read is reported as unreadable in a refresh, and otherwise throws a `Failure`. */
+/**
+ * Wraps a fact reader to enforce `-untrusted`. During a refresh, a forbidden read reports the object as unreadable. At
+ * any other time, it throws a `Failure`.
+ */
 export const restrictReads = (reader: FactReader): FactReader => ({
   async read(session, kind, object, look) {
     if (look === "refresh")

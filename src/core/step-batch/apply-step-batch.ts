@@ -16,7 +16,8 @@ import { applyAsPipeline, type MemberOutcome } from "./pipeline.ts";
 import { applyAsTransaction } from "./transaction.ts";
 
 /**
- * Applies as many requests from the start of the list as can be batched, and reports their responses to the listener.
+ * Applies the leading requests of the list as one batch, up to the first request that cannot be batched. Each response
+ * is reported to the listener.
  */
 export async function applyStepBatch(
   context: Context,

@@ -14,7 +14,10 @@ export interface BatchMember extends PreparedBatchStep {
   readonly work: StepApply;
 }
 
-/** Returns the steps from the start of the list that are eligible for one batch, judged without reading the host. */
+/**
+ * Returns the leading steps of the list that may be batched together. This is a preliminary selection that does not
+ * read the host.
+ */
 export function selectCandidates(context: Context, requests: readonly ApplyRequest[]): readonly StepApply[] {
   const steps: StepApply[] = [];
   for (const request of requests) {
@@ -29,9 +32,11 @@ function toCandidate(context: Context, request: ApplyRequest): StepApply | undef
   const kind = context.kinds.get(request.type)!;
   if (kind.role !== "step" || wasSkipped(getFields(request.planned)) || hasMoved(kind, request))
     return undefined;
-  // A query on a separate channel could run before the operations that it verifies.
+  // A query on a dedicated SSH channel cannot be pipelined, because it could overtake the operations that it must
+  // verify.
   if (kind.facts.ownChannel !== undefined) return undefined;
-  // The messages of a merged transaction name the objects of all its steps, so they could reveal a sensitive value.
+  // Do not merge a sensitive step into a shared transaction, because the other steps' error messages could leak its
+  // values.
   if (request.sensitive === true && kind.batch!.merge !== undefined) return undefined;
   try {
     return createStepApply(context, kind, request);

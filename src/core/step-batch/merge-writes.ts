@@ -32,8 +32,8 @@ const getSinglePut = ({ operations: [first, ...more] }: BatchMember): PutOperati
   first?.do === "put" && more.length === 0 ? first : undefined;
 
 /**
- * Checks whether a later write changes only the content of the same file. A write with a backup does not qualify,
- * because it would back up intermediate content that is never written.
+ * Checks whether two writes can be merged, because they target the same file and differ only in content. A write with a
+ * backup cannot be merged, because the intermediate version to back up would never exist.
  */
 const changesOnlyContent = (first: PutOperation | undefined, later: PutOperation | undefined): boolean =>
   first !== undefined &&

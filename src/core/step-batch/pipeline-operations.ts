@@ -8,8 +8,8 @@ import type { Operation, PutOperation } from "../../resources/framework/operatio
 import { loadSmallLocalContent } from "../apply/local-content.ts";
 
 /**
- * Returns the operations with their local files loaded, or undefined if any operation cannot run in the host's fact
- * shell.
+ * Loads the local files that the operations upload, so that the operations can be pipelined. Returns undefined if any
+ * of them cannot run in the host's persistent shell.
  * @throws Failure if a local file cannot be read or has changed since the plan
  */
 export async function prepareForPipeline(
@@ -34,7 +34,7 @@ export const inlineSmallFiles = (operations: readonly Operation[]): Promise<read
     ),
   );
 
-/** Checks whether an operation writes a file that can be sent inline through the fact shell. */
+/** Checks whether an operation is a file upload that can be sent inline through the host's persistent shell. */
 export const isInlinePut = (one: Operation): one is PutOperation & { readonly content: Buffer } =>
   one.do === "put" &&
   one.validate === undefined &&

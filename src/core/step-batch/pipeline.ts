@@ -48,8 +48,7 @@ async function sendWrites(
       for (const other of others)
         results.set(other, settle(verify(other, awaitSharedWrite(other, performed))));
     }
-    // The reads of this turn are queued as one query in the next turn, which must happen before the next group's
-    // writes.
+    // Yield to the event loop so that the batched verification reads are queued before the next group of writes.
     await nextTurn();
   }
   return results;
@@ -65,8 +64,8 @@ async function verify(
 }
 
 /**
- * Waits for an earlier step's write that includes this step's edit. If the host refuses the write, only the earlier
- * step fails and this step counts as not started.
+ * Waits for the merged file write that contains this step's edit. If that write fails, the error is attributed to the
+ * first step in the merge, and this step is reported as not started.
  */
 async function awaitSharedWrite({ work }: BatchMember, performed: Promise<readonly CommandResponse[]>) {
   const responses = await performed.catch((error: unknown) => {

@@ -1,6 +1,6 @@
 /**
- * @module Applies several steps with one merged set of operations. A failure cannot be attributed to a single step, so
- * the steps that are not in the desired state afterwards are applied one by one until the first of them fails.
+ * @module Applies several steps as one transaction, such as a single package installation. If the transaction fails,
+ * the remaining steps are retried one at a time to find the step that caused the failure.
  */
 
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -29,8 +29,8 @@ export async function* applyAsTransaction(members: readonly BatchMember[]): Asyn
   // The connection was lost or the run was interrupted, so the result of every step is unknown.
   if (merged.status === "rejected") return yield* members.map(() => merged);
   const read = await settle(Promise.all(members.map(({ work, desired }) => readAfterApply(work, desired))));
-  // Fail every step here too. If a step counted as not started, its change would not be recorded and would notify no
-  // handler.
+  // If verification fails, report all steps as failed. Reporting them as not started would lose their changes and skip
+  // their handlers.
   if (read.status === "rejected") return yield* members.map(() => read);
   const done = await Promise.all(
     members.map((member, i) => resultIfConverged(member, read.value[i]!).catch(() => undefined)),

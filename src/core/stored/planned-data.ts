@@ -17,15 +17,15 @@ import {
   privateToJson,
 } from "./private-data.ts";
 
-/** The decisions of a plan that its apply needs, and that the planned object does not show. */
+/** Private data that the plan passes to the apply, for decisions that are not visible in the planned values. */
 export interface PlannedData {
   /** The `id` of the object that is being created. */
   readonly creating?: string;
   /** Whether an interrupted run had started this create, and so may have created the object that exists now. */
   readonly begun?: boolean;
   /**
-   * The encoded private data of the object that a create replaces. OpenTofu plans a replacement twice, keeps the response to the
-   * second plan, and passes it to the delete of the old object as well.
+   * The encoded private state of the old object in a replacement. It is carried here because OpenTofu passes the
+   * create's planned private data to the destroy as well.
    */
   readonly replaced?: Uint8Array;
   /** The names of the other objects that the plan showed as removed by side effect. */
@@ -44,7 +44,7 @@ export function encodePlanned(schema: ResourceSchema, data: PrivateData, planned
   });
 }
 
-/** Decodes the per-run part of the private data. Invalid members are ignored. */
+/** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
 export function decodePlanned(bytes: Uint8Array): PlannedData {
   const { creating, begun, replaced, shown } = decodePrivateField(bytes) ?? {};
   return {
@@ -72,7 +72,7 @@ export function privateDataForCreate(
   const replaced = creating !== undefined || prior.length === 0 ? {} : { replaced: prior };
   if (id === undefined) return encodePlanned(schema, noPrivateData, replaced);
   const before = decodePrivate(schema, prior);
-  // The interrupted run found no such object, so Conn3x owns it even if it exists now.
+  // The object did not exist before the interrupted create, so if it exists now, Conn3x created it.
   const begun = creating === id && before.existedBefore === false;
   const origin = begun ? { existedBefore: false, holderMade: before.holderMade === true } : { existedBefore };
   return encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id, begun, ...replaced });

@@ -13,15 +13,18 @@ import { memoizeByString } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 
-/** The origin of an object, and the record of its last apply. */
+/**
+ * The provider's private state for one instance. It records whether Conn3x created the object, and which values were
+ * last applied.
+ */
 export interface PrivateData {
   /** The last applied values of the attributes that have drifted, keyed by attribute name. */
   readonly applied: ReadonlyMap<string, Value>;
   /** Whether the object was on the host before the instance was created; undefined when that is not known. */
   readonly existedBefore: boolean | undefined;
   /**
-   * The list members that Conn3x added (see `StepKind.members`). If this is absent, {@link existedBefore} applies to
-   * all members.
+   * The list items, such as packages, that Conn3x added (see `StepKind.members`). If unset, {@link existedBefore}
+   * applies to the whole list.
    */
   readonly added?: readonly string[];
   /** Whether Conn3x also created the object's container, such as the file that holds a line. */
@@ -34,7 +37,10 @@ export interface PrivateData {
   readonly readAt?: string;
   /** The slow hashes of the last applied write-only values, keyed by setting name. */
   readonly secrets: ReadonlyMap<string, string>;
-  /** The host's exact names for the settings whose values are spelled differently, keyed by setting name. */
+  /**
+   * The exact values that settings resolved to on the host, such as the full version of a package, keyed by setting
+   * name.
+   */
   readonly exact?: ReadonlyMap<string, string>;
   /**
    * Whether an update failed after it may have changed the host. The next apply then changes the revision even if the
@@ -60,7 +66,7 @@ export const noPrivateData: PrivateData = {
 export const encodePrivate = (schema: ResourceSchema, data: PrivateData): Uint8Array =>
   encodePrivateField(privateToJson(schema, data));
 
-/** Returns the JSON members that represent the data. Members that have their default value are omitted. */
+/** Converts private data to a JSON object. Fields with default values are omitted. */
 export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonObject {
   const json: Record<string, Json> = {};
   if (data.existedBefore !== undefined) json.existed_before = data.existedBefore;
@@ -81,13 +87,13 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   return json;
 }
 
-/** Encodes the protocol's `private` field: a JSON object with sorted keys, or no bytes if it has no members. */
+/** Encodes the plugin protocol's `private` field as JSON with sorted keys. An empty object is encoded as zero bytes. */
 export const encodePrivateField = (json: JsonObject): Uint8Array =>
   toSharedBytes(Object.keys(json).length === 0 ? "" : jsonText(json));
 
 /**
- * Encodes a string as bytes that instances with the same private data share. The bytes are copied because a small
- * Buffer would retain its whole 8 KB pool.
+ * Encodes a string as UTF-8. The result is memoized so that instances with equal private data share one array. The
+ * bytes are copied because a small Buffer would keep Node's whole 8 KB pool alive.
  */
 const toSharedBytes = memoizeByString(1000, (text) => new Uint8Array(Buffer.from(text)));
 
@@ -143,7 +149,10 @@ export function lastApplied(stored: Value, data: PrivateData): Value {
   return objectValue(new Map([...getFields(stored)!, ...data.applied]));
 }
 
-/** Returns the private data with the last applied value of each attribute that differs in the `observed` object. */
+/**
+ * Saves the last applied value of each drifted attribute in the private data, so that a later plan can distinguish
+ * drift from configuration changes.
+ */
 export function rememberApplied(
   { attributes }: ResourceSchema,
   applied: Value,

@@ -29,8 +29,8 @@ const computeFingerprint = (value: Plain): string =>
     .digest("hex");
 
 /**
- * Returns the key of the second hash that is stored if the host holds only a derived value, such as a password
- * verifier.
+ * Returns the key for storing a hash of the host's form of a secret. It is used if the host keeps only a derived value,
+ * such as a password hash.
  */
 const hostHashKey = (name: string): string => `${name} on host`;
 
@@ -84,8 +84,8 @@ export async function writeOnlyEdits(
 }
 
 /**
- * Returns the write-only settings whose content has only moved to or from their non-secret counterpart, such as
- * `content` and `secret_content`.
+ * Returns the write-only settings whose value was only moved between a plain setting and its secret variant, such as
+ * from `content` to `secret_content`.
  * @param prior the refreshed object
  * @param planned the planned object
  */
@@ -168,8 +168,8 @@ export async function hashImportedSecrets(
 }
 
 /**
- * Returns the object with its `intact` flags set to whether each write-only value on the host still matches the last
- * applied value.
+ * Detects drift in write-only settings. Each setting's `intact` flag is set to true if the value on the host still
+ * matches the hash from the last apply.
  */
 export async function withIntactFlags(
   hashes: SlowHasher,
