@@ -78,8 +78,7 @@ import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
 
 /**
- * Returns the kind with its `id` marked as revealing the settings that it is built from, so that it inherits their
- * sensitivity.
+ * Records in the schema which settings the `id` is built from, so that the `id` becomes sensitive if any of them is.
  */
 function withIdSensitivity<K extends Kind>(kind: K): K {
   const { schema } = kind;
@@ -209,7 +208,8 @@ export function removeKind(type: string): void {
   generation++;
 }
 
-// The core, the compiler and the analyzers treat these kinds specially.
+// Exported individually because the provider, the compiler and the analyzers have special handling for these resource
+// types.
 export { findEffectiveRule, type Rule, ruleFromSettings } from "./access/firewall_rule/rule.ts";
 export { factsData, templateStep };
 

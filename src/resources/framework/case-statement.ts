@@ -2,11 +2,11 @@
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
 
 /**
- * Returns a shell `case` statement with one branch for each variant.
+ * Builds a shell `case` statement that branches on a property of the host, such as its package manager.
  *
- * @param word shell code that expands to the host's variant. It is placed inside double quotes.
- * @param bodies the script for each variant
- * @param otherwise the script for all other variants. By default, nothing runs for them.
+ * @param word the shell expression to branch on. It is placed inside double quotes.
+ * @param bodies the script for each value
+ * @param otherwise the script for the default branch. If omitted, other values are ignored.
  */
 export function buildCaseStatement(
   word: Script,

@@ -1,5 +1,5 @@
 /**
- * @module Compares typed settings with a host's values, using the defaults and equivalent spellings of their declarations.
+ * @module Compares configured settings with the values on a host, taking defaults and equivalent forms into account.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "../../values/plain.ts";
@@ -59,8 +59,8 @@ export function findUnmetSettings<S extends SettingDeclarations>(
 }
 
 /**
- * Builds the result of `read.values` for a kind that does not manage unset settings. The result contains the host's
- * value for each managed setting that differs, and for each computed or required setting that is still null.
+ * Builds the refreshed values for a resource type that ignores unset settings. The host's value is reported for each
+ * configured setting that has drifted, and for each computed or required setting that has no value yet.
  */
 export function observedValues<S extends SettingDeclarations>(
   declarations: S,

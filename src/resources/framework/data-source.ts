@@ -1,6 +1,6 @@
 /**
- * @module Defines data sources. Like a kind, a data source performs no I/O. `src/core/read/read-data.ts` runs its
- * queries on the host.
+ * @module Provides `defineDataSource`. A definition only describes its queries, and `src/core/read/read-data.ts` runs
+ * them on the host.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -14,8 +14,8 @@ import type { CommonDefinition, IsSetAccessor, ReturnedValues } from "./step-def
 import type { SettingDeclarations, Settings } from "./typed-settings.ts";
 
 /**
- * The untyped interface through which the core calls a data source. `F` is the type of its facts and `S` the type of
- * its query subject.
+ * The untyped interface through which the provider calls a data source. `F` is the type of the data that is read from
+ * the host, and `S` is the type of the lookup key, such as a path.
  */
 export interface DataSource<F = unknown, S extends Plain = Plain> {
   /** The first label of the `data` block, such as `conn3x_file`. */
@@ -26,7 +26,10 @@ export interface DataSource<F = unknown, S extends Plain = Plain> {
   /** Validates rules that the schema cannot express. It must accept unknown values. */
   readonly check?: (config: PlainObject) => readonly Diagnostic[];
   readonly facts: FactQuery<F, S>;
-  /** Returns the operations to run after the query, such as the user's command or a refusal. */
+  /**
+   * Returns the operations to run after the host has been read, such as running the user's command or failing with an
+   * error.
+   */
   readonly run?: (config: PlainObject, facts: F) => readonly Operation[];
   /**
    * Returns the computed attributes. Omitted attributes are null.
@@ -48,7 +51,10 @@ export interface DataRequest<S, F> extends IsSetAccessor<S> {
 export interface DataSourceDefinition<S, F, Q extends Plain, N extends string> extends CommonDefinition<S> {
   readonly example: string;
   readonly query: FactQuery<F, Q, Settings<NoInfer<S>>>;
-  /** Returns the operations to run after the query, such as the user's command or a refusal. */
+  /**
+   * Returns the operations to run after the host has been read, such as running the user's command or failing with an
+   * error.
+   */
   readonly run?: (request: DataRequest<NoInfer<S>, NoInfer<F>>) => readonly Operation[];
   /**
    * Returns the computed attributes. Omitted attributes are null. `responses` holds one response per operation from
@@ -80,6 +86,7 @@ export function defineDataSource<S extends SettingDeclarations, F, Q extends Pla
     result: (config, facts, responses) =>
       withoutUndefined<S>(result({ ...request(config, facts), responses })),
   });
-  // The type of the facts can be erased because the core only passes them from one hook to the next.
+  // Erasing the facts type is safe, because the provider only passes the facts from one hook to the next without
+  // inspecting them.
   return source as unknown as DataSource;
 }

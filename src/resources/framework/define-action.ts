@@ -1,6 +1,4 @@
-/**
- * @module Defines the kinds that handlers run.
- */
+/** @module Provides `defineAction`, which defines the resource types for handlers, such as a service restart. */
 
 import type { PlainObject } from "../../values/plain.ts";
 import { commonMembers, definedMembers, RequestBuilder } from "./definition-members.ts";
@@ -21,8 +19,8 @@ import type { SettingDeclarations, SettingName, Settings } from "./typed-setting
 export interface RunRequest<S> extends IsSetAccessor<S> {
   readonly settings: Settings<S>;
   /**
-   * Set if this run has already started the service that the action would restart, and has not changed the host since
-   * then.
+   * Set if a step has just started the service and nothing on the host has changed since, so that a restart may be
+   * skipped.
    */
   readonly started: ServiceStart | undefined;
 }
@@ -45,7 +43,10 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
      * operations again.
      */
     readonly decide?: NonNullable<PlanHooks<NoInfer<S>, never, never>["decide"]>;
-    /** Returns a host check for a planned run of the action, or undefined if there is nothing to check yet. */
+    /**
+     * Returns a plan-time check for the handler, such as verifying that its service exists. Returns undefined if there
+     * is nothing to check yet.
+     */
     readonly check?: (request: ValidateRequest<NoInfer<S>>) => HostCheck | undefined;
   };
   /** Returns the operations of the action. */

@@ -1,5 +1,6 @@
 /**
- * @module Builds the untyped kind that the core calls from a typed definition.
+ * @module Provides `defineStep`, which converts the typed definition of a resource type into the untyped interface that
+ * the provider calls.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -66,7 +67,8 @@ export function defineStep<
     explicitOnly: requests.settings.flagged("explicitOnly"),
     permissionOnly: requests.settings.flagged("permissionOnly"),
   });
-  // The type of the facts can be erased because the core only passes them from one hook to the next.
+  // Erasing the facts type is safe, because the provider only passes the facts from one hook to the next without
+  // inspecting them.
   return kind as unknown as StepKind<unknown, Plain>;
 }
 
@@ -213,8 +215,8 @@ function planMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
 }
 
 /**
- * Builds `planCheck`, `operate` and `remove`, which report an error instead of calling the kind's hook if the read has
- * failed.
+ * Wraps the definition's hooks as `planCheck`, `operate` and `remove`. If the host could not be read, each wrapper
+ * reports an error without calling its hook.
  */
 function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
   definition: StepDefinition<S, F, Q, A>,
@@ -266,7 +268,7 @@ function changeMembers<S extends SettingDeclarations, F, Q extends Plain, A>(
     });
 
   return {
-    // Omitting the check lets the plan of an update skip reading the host.
+    // Leaving `planCheck` undefined saves a read of the host when an update is planned.
     planCheck:
       plan?.checksHost === false ? undefined : (preconditions ?? plan?.check ?? read.onFailure) && planCheck,
     operate: (object, found, stored, changing, removals) =>
@@ -373,7 +375,7 @@ function batchMember<S extends SettingDeclarations, F>(
       predict({
         step: typed(step),
         earlier,
-        // A batch can have hundreds of steps, and most kinds never read this list.
+        // Computed lazily, because a batch can have hundreds of steps and most resource types never use this list.
         get earlierOfKind() {
           return earlier.filter(isOfKind).map(typed);
         },

@@ -1,6 +1,6 @@
 /**
- * @module Code shared by `defineStep`, `defineAction` and `defineDataSource`. It builds the requests that hooks receive
- * and the members that every kind has.
+ * @module Code shared by `defineStep`, `defineAction` and `defineDataSource`. It builds the request arguments for
+ * hooks, and the properties that all resource types have.
  */
 
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -47,7 +47,7 @@ function checkDeclarations(kindName: string, settings: SettingDeclarations): voi
   }
 }
 
-/** Converts the core's untyped objects into the typed requests that hooks receive. */
+/** Converts the provider's untyped values into the typed request arguments that hooks receive. */
 export class RequestBuilder<S extends SettingDeclarations> {
   readonly settings: SettingsConverter<S>;
 
@@ -82,8 +82,8 @@ export class RequestBuilder<S extends SettingDeclarations> {
 }
 
 /**
- * Returns a copy of an object without its undefined members. The core checks whether a hook exists before preparing its
- * input.
+ * Returns a copy of an object without its undefined properties. This lets the provider skip preparing the input for
+ * hooks that are not defined.
  */
 export function definedMembers<T>(members: { readonly [K in keyof T]?: T[K] | undefined }): T {
   // This runs for every kind at startup, before V8 has optimised it. A loop is several times faster than
@@ -103,7 +103,7 @@ type CommonMembers = Pick<
 >;
 
 /**
- * Returns the members that steps and actions share.
+ * Builds the properties that step and handler resource types have in common.
  *
  * @throws KindDefinitionError if a setting has a reserved name, or is neither required, optional nor computed
  */

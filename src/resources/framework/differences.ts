@@ -1,7 +1,6 @@
 /**
- * @module Describes drift in readable sentences for attributes that only summarise it, such as `in_sync`, a digest, or
- * `exclusive` being read as false. Plans, drift reports and post-apply verification print these sentences instead of
- * the attribute's value.
+ * @module Produces readable descriptions of drift for attributes whose values explain little, such as a digest or an
+ * `in_sync` flag. Plans, drift reports and verification errors show these descriptions instead of the raw values.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import type { PlainObject } from "../../values/plain.ts";
@@ -20,7 +19,7 @@ export interface Difference {
   readonly sideEffect?: string;
 }
 
-/** Lists of differences, keyed by the name of the attribute that summarises them. */
+/** Drift descriptions, keyed by the attribute that they explain, such as `in_sync`. */
 export type Differences = Readonly<Record<string, readonly Difference[]>>;
 
 /** The untyped form of the hooks in `read.differences`. */
@@ -72,10 +71,10 @@ export function describeDifferences(
 }
 
 /**
- * Describes each name in a computed list.
+ * Builds one drift description for each name in a computed list, such as a list of changed files.
  *
  * @param names the list, or a placeholder string if it is sensitive
- * @param summary the sentence for a sensitive list
+ * @param summary the single description to use if the list is sensitive
  */
 export function describeEach(
   names: readonly string[] | string | null | undefined,

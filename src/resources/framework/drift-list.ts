@@ -14,8 +14,8 @@ export const driftList = <N extends string>(follows: readonly N[], description: 
   stringList({ computed: true, observed: true, follows, description });
 
 /**
- * Returns the plan lines for a {@link driftList} that the apply will empty. A string argument is the placeholder for a
- * hidden list.
+ * Returns one plan line for each {@link driftList} entry that the apply will revert. If a list is sensitive, its
+ * argument is a placeholder string.
  */
 export const listRevertedDrift = (before: DisplayedList, after: DisplayedList): readonly PlanDetail[] =>
   knownStrings(after).length > 0 ? [] : knownStrings(before).map((text) => ["~", text]);

@@ -1,7 +1,4 @@
-/**
- * @module Defines the queries with which a kind reads all of its objects on a host at once, and the results of those
- * queries.
- */
+/** @module Defines fact queries, which read all objects of one resource type from a host with a single script. */
 
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Script } from "../../host/shell/script.ts";
@@ -49,11 +46,11 @@ export const withRealNames = <F>(found: ReadResult<F>, realNames: RealNames | un
  * @template O the settings that the subject is derived from, usually `Planned<…>`
  */
 export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
-  /** Returns the subject that identifies an object in the query. */
+  /** Returns the lookup key for an object, such as its path or name. */
   readonly subject: (settings: O) => S;
   /**
-   * Returns one script that reads all subjects, or an empty script if there is nothing to read. The number of processes
-   * that it starts must not grow with the number of subjects.
+   * Builds one script that reads all requested objects, such as a list of paths. The script may be empty. For
+   * performance, it must not start a separate process for each object.
    *
    * @param isApplying whether the objects are about to be changed. Only then may the script clean up after a killed
    *   run, because refreshing and planning must not change the host.
@@ -67,35 +64,40 @@ export interface FactQuery<F, S extends Plain = string, O = PlainObject> {
    */
   readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly ReadResult<F>[];
   /**
-   * Derives the same facts from queries that are shared with other kinds, so that one process can read all files on a
-   * host, for example. It is used instead of `buildScript` and `parse`, except immediately before a change.
+   * Expresses the read in terms of queries that other resource types also use, so that a single process can read the
+   * files of all of them, for example. Reads immediately before a change still use `buildScript` and `parse`.
    */
   readonly split?: (subject: S) => SplitQuery<F>;
   /**
-   * Returns the maximum response size in bytes for a number of subjects. Set it if file contents can exceed the default
-   * limit.
+   * Returns the maximum response size in bytes for the given number of objects. Set it if file contents can exceed the
+   * default limit.
    */
   readonly maxResponseBytes?: (subjects: number) => number;
   /** Whether the response contains file contents and must therefore not be logged. Defaults to false. */
   readonly hidesResponse?: true;
   /**
-   * Runs the script on a dedicated channel with the host's environment, and keeps the script and its output out of
-   * logs. Define it if the script runs user-supplied code. If the script exceeds `timeout` seconds, each subject is
-   * queried separately.
+   * Define this if the script runs user-supplied code. The script then runs on a dedicated SSH channel with the host's
+   * environment, and neither it nor its output is logged. After `timeout` seconds, the objects are retried one at a
+   * time.
    */
   readonly ownChannel?: (subjects: readonly S[]) => { readonly timeout: number };
 }
 
-/** A query that several kinds can share. All subjects that use the same query object are read with one script. */
+/**
+ * A query that several resource types can share, such as the query for file metadata. All of their lookups are combined
+ * into one script.
+ */
 export type Query<F, S extends Plain> = Omit<FactQuery<F, S>, "subject" | "split">;
 
-/** One subject to read with a shared query. */
+/** A request to read one item, such as a path, through a shared query. */
 export interface Lookup<F> {
   readonly query: Query<F, Plain>;
   readonly subject: Plain;
 }
 
-/** The lookups in shared queries that are needed for one object, and the function that combines their results. */
+/**
+ * Describes how to read one object through shared queries. It lists the lookups to perform and combines their results.
+ */
 export interface SplitQuery<F> {
   readonly lookups: readonly Lookup<unknown>[];
   /** Combines the results into the object's facts. The callback returns the result for one of the {@link lookups}. */
@@ -119,8 +121,8 @@ export const isPlanRead = (purpose: ReadPurpose): boolean =>
   purpose === "plan_check" || purpose === "plan_create";
 
 /**
- * A second query about one existing object, which is only sent if the first query's facts are not sufficient. Its cost
- * may grow with the object's size, and it may run user-supplied code.
+ * An optional second query for one object, such as fetching a file's content after its hash has been read. Unlike the
+ * first query, it may be expensive or run user-supplied code.
  */
 export interface FollowUpQuery<F> {
   /** Returns the request to send, or undefined if the facts are sufficient. */
@@ -168,7 +170,7 @@ export const emptyQuery: FactQuery<null, null, unknown> = {
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: null })),
 };
 
-/** Pairs a shared query with a subject, for use in {@link SplitQuery.lookups}. */
+/** Creates a request to read one item, such as a path, through a shared query. See {@link SplitQuery.lookups}. */
 export const lookup = <F, S extends Plain>(query: Query<F, S>, subject: S): Lookup<F> =>
   ({ query, subject }) as unknown as Lookup<F>;
 

@@ -1,7 +1,7 @@
 /**
- * @module The API for writing kinds, which the package exports as `conn3x/kind`. It is the only module that built-in
- * kinds import from outside their family. This file exports the parts that every kind needs, and `toolkit.ts` exports
- * the optional helpers.
+ * @module The API for writing kinds (resource types), which the package exports as `conn3x/kind`. Built-in kinds must
+ * import all shared code through this module. The essential API is exported here, and the optional helpers come from
+ * `toolkit.ts`.
  */
 
 // Definitions, and the requests that their hooks receive.

@@ -1,8 +1,9 @@
 /**
- * @module The untyped interface through which the core calls a kind. Kinds do not implement it directly: `defineStep` and
- * `defineAction` build it from a typed definition, and `src/plugins` builds it for a plug-in program.
+ * @module The untyped interface through which the provider calls a kind (resource type). It is not implemented by hand:
+ * `defineStep` and `defineAction` build it from a typed definition, and `src/plugins` builds it for a plug-in program.
  *
- * Each object has every attribute of the schema. An unset attribute is null, and no defaults are applied.
+ * The objects that are passed in contain every schema attribute. Unset attributes are null, and no defaults are
+ * applied.
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -26,24 +27,26 @@ export interface Identifier {
   readonly from: readonly string[];
   readonly of: (object: PlainObject) => string;
   /**
-   * Returns an id that is equal for all spellings of one object on a host, and different for all other objects.
+   * Returns a canonical ID that is the same however the configuration names the object, such as a path with its
+   * symlinks resolved. Different objects must have different canonical IDs.
    *
-   * @param facts the kind's facts about the object
+   * @param facts the data that was read from the host
    */
   readonly canonical?: (object: PlainObject, facts: unknown) => string;
   /**
-   * Returns the id that the same object would have if it were declared with other settings, or undefined if there is no
-   * such id or it is unknown. A match with another instance prevents a deletion, but is not reported as a conflict.
+   * Returns an alternative ID under which another step could manage the same object, or undefined if there is none or
+   * it is unknown. If another step has that ID, removing this step keeps the object. No conflict is reported.
    */
   readonly equivalent?: (object: PlainObject) => string | undefined;
   /**
-   * Returns an identifier that copies of the object share, such as a file system UUID, or undefined if the object has
-   * none. A match with another instance prevents a deletion, but is not reported as a conflict.
+   * Returns a secondary identifier, such as a file system UUID, or undefined if there is none. If another step's object
+   * has the same one, removing this step keeps the object. No conflict is reported, because clones share the
+   * identifier.
    */
   readonly alias?: (facts: unknown, object: PlainObject) => string | undefined;
   /**
-   * Approximates {@link canonical} for an object that has not been read. A match with another instance prevents the
-   * deletion of data.
+   * Guesses the {@link canonical} ID when the host has not been read. If the guess matches another step, removing this
+   * step does not delete the data.
    */
   readonly presumed?: (object: PlainObject) => string;
 }
@@ -78,7 +81,8 @@ export interface AccountRequirement {
   /** The name of the setting that refers to the user or group. */
   readonly attribute: string;
   /**
-   * Whether the apply can succeed without the user or group. If so, the plan only warns, and only about a likely typo.
+   * Whether the apply can succeed even if the user or group is missing. The plan then reports no error, and only warns
+   * if the name looks like a typo.
    */
   readonly optional?: boolean;
 }
@@ -102,7 +106,7 @@ export interface OperationOutcome {
   readonly changed: boolean;
 }
 
-/** The members that step kinds and action kinds have in common. */
+/** The properties that step and handler resource types have in common. */
 interface KindBase {
   /** The name of the kind's block in a step or handler, such as `file`. */
   readonly name: string;
@@ -135,26 +139,29 @@ interface KindBase {
 }
 
 /**
- * A kind whose objects exist on a host and can be read. `F` is the type of one object's facts, and `S` the type of the
- * query subject.
+ * A resource type whose objects can be read back from a host, such as a file or a package. `F` is the type of the data
+ * that is read, and `S` is the type of the lookup key, such as a path.
  */
 export interface StepKind<F, S extends Plain = string> extends KindBase {
   readonly role: "step";
   /**
-   * The plug-in program that implements the kind, if any. Its reports are not trusted, so the core reads the host again
-   * to verify both a removal and a claim that no change was needed.
+   * The external program that implements this resource type, if it is a plug-in. The provider does not trust such a
+   * program, so it reads the host again after a removal and after a report that nothing needed changing.
    */
   readonly program?: string;
   readonly facts: FactQuery<F, S>;
   readonly followUp?: FollowUpQuery<F>;
   /**
-   * Returns the object as it exists on the host. Values that are equivalent to those in `object` keep the spelling from
-   * `object`.
+   * Converts the facts into refreshed setting values. If a value on the host is equivalent to the one in `object`, the
+   * latter is kept to avoid a spurious diff.
    */
   readonly observe: (facts: F, object: PlainObject) => PlainObject;
-  /** Describes drift in readable sentences for attributes that only summarise it, such as a digest. */
+  /** Produces readable descriptions of drift for attributes whose values explain little, such as a digest. */
   readonly differences?: DifferenceHooks<F>;
-  /** Returns the exact values on the host that the observed settings resolve to. See `AttributeOptions.fits`. */
+  /**
+   * Returns the exact values that the settings resolve to on the host, such as a package's full version. See
+   * `AttributeOptions.fits`.
+   */
   readonly exact?: (facts: F, observed: PlainObject) => Readonly<Record<string, string | null>>;
   /**
    * Returns the lower-case hexadecimal SHA-256 of a write-only setting's value on the host, or undefined if it cannot
@@ -210,40 +217,40 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
   /** Set for kinds whose objects contain data, such as a database or a volume. */
   readonly dataLoss?: DataLoss<F>;
   /**
-   * Returns changed content that is not stored in any setting, for the plan to show. Returns undefined if there is none
-   * or it cannot be shown.
+   * Returns a content change for the plan to show as a diff, if the content is not stored in a setting. Returns
+   * undefined if there is no change or it cannot be shown.
    */
   readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => ContentChange | undefined;
   /**
-   * Tracks the members of a list individually, for lists whose members can be adopted or can move to another instance.
+   * Enables per-item tracking for a list resource, such as a list of packages. Each item can then be adopted or moved
+   * to another step individually.
    */
   readonly members?: Members<F>;
   /**
-   * Returns the names of the objects that this instance removes explicitly. Other instances may then remove them as a
-   * side effect.
+   * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
+   * steps are then allowed to remove those objects as a side effect.
    */
   readonly removedNames?: (object: PlainObject) => readonly string[];
   /**
-   * Returns the names that the object adds to the host. The plan checks of later steps assume that these names will
-   * exist.
+   * Returns the names that the step creates on the host, such as a user name, so that plan-time checks of later steps
+   * do not report them as missing.
    */
   readonly provides?: (object: PlainObject) => readonly string[];
   /**
-   * Returns the desired object that represents a removal, for use with {@link planCheck}. If unset, removals are not
-   * checked.
+   * Returns settings that are equivalent to removing the object, such as `state = "absent"`, so that {@link planCheck}
+   * can also check a destroy. If unset, destroys are not checked.
    */
   readonly removalSettings?: (prior: PlainObject) => PlainObject;
   /** Returns a check for anything that a removal would leave behind, such as a running unit whose file is deleted. */
   readonly leftover?: (prior: PlainObject) => HostCheck | undefined;
   /**
-   * The computed settings for which a configured value must be distinguished from an observed one. They are null in the
-   * prior object that {@link planCheck}, {@link operate} and {@link remove} receive if their value was only read from
-   * the host.
+   * The optional computed settings that only count as managed if the user configured them. If a value was merely read
+   * from the host, {@link planCheck}, {@link operate} and {@link remove} receive null for it in the prior object.
    */
   readonly explicitOnly?: readonly string[];
   /**
-   * The settings that only grant a permission. The kind always receives their configured value, even if editing it
-   * caused no change.
+   * The settings that only allow an operation and are not part of the desired state. Editing one may not cause an
+   * update, so hooks always receive the value from the configuration.
    */
   readonly permissionOnly?: readonly string[];
   /** Returns the names of other objects that are deleted when this object is created. The plan must show them. */
@@ -253,9 +260,8 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
   /** Returns the computed attributes of a new object that can already be determined from the facts. */
   readonly predict?: (found: ReadResult<F>, object: PlainObject) => PlainObject;
   /**
-   * The settings for which `operate` receives the observed value when they are externally managed, because null is
-   * either invalid or selects a default. All other externally managed settings are passed as null, which leaves the
-   * host's value unchanged.
+   * The settings that `operate` receives with the host's current value when their drift is ignored. Ignored settings
+   * are normally passed as null, so list a setting here if null would be invalid or would select a default.
    */
   readonly inheritsHostValue?: readonly string[];
   /**
@@ -374,7 +380,10 @@ export interface ServiceStart extends Pick<ServiceRestart, "serviceKey"> {
   readonly isComplete: boolean;
 }
 
-/** A kind that runs operations when an instance is created, and has no object to read on the host (rules C9, C10). */
+/**
+ * The resource type of a handler, such as a service restart. Creating an instance runs its operations, and there is
+ * nothing to refresh (rules C9, C10).
+ */
 export interface ActionKind extends KindBase {
   readonly role: "action";
   /**
@@ -383,8 +392,8 @@ export interface ActionKind extends KindBase {
    */
   readonly renewal?: (desired: PlainObject) => ServiceRestart;
   /**
-   * Returns the host check for a planned run, or undefined if there is nothing to check or the settings are not known
-   * yet.
+   * Returns a plan-time check for the handler, such as verifying that its service exists. Returns undefined if there is
+   * nothing to check or the settings are still unknown.
    */
   readonly planCheck?: (desired: PlainObject) => HostCheck | undefined;
   /**
@@ -406,7 +415,10 @@ export interface ActionKind extends KindBase {
 /** A step kind or an action kind, with the type of its facts erased. */
 export type Kind = StepKind<unknown, Plain> | ActionKind;
 
-/** The data for the reference page of a kind, or of a step type that compiles to another kind. */
+/**
+ * The input for generating a resource type's reference page. It also covers step types such as `template`, which
+ * compile to another resource type.
+ */
 export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "schema" | "example"> {
   /** Describes how the compiled resource differs from the step, for a step type that compiles to another kind. */
   readonly compiledAs?: string;

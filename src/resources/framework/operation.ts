@@ -26,7 +26,7 @@ export interface CommandResponse {
   readonly cause?: FailureCause;
 }
 
-/** The exact output with which a removal script reports that it kept the object. */
+/** The output that a removal script prints to report that it left the object on the host. */
 export const keptResponse = "kept";
 
 /** A removal script that changes nothing and reports that the object was kept. */
@@ -79,8 +79,8 @@ export interface ScriptOperation {
   /** The timeout in seconds for a script on a dedicated channel. Defaults to the login's `command_timeout`. */
   readonly timeout?: number;
   /**
-   * A key for the script's target that stays the same across runs (see `RunRequest.work`). Defaults to the script's
-   * text.
+   * A stable key for detecting whether an earlier run left this script running on the host (see `RunRequest.work`).
+   * Defaults to the script's text.
    */
   readonly work?: string;
   /** Whether the script may drop the connection to the host, as a reboot does. Defaults to false. */
@@ -97,24 +97,24 @@ export interface CommandOperation {
   /** A verb phrase that describes the command in error messages, such as `run the command`. */
   readonly purpose: string;
   /**
-   * The name of the command in errors, as a noun phrase: `the create script`. Set it if running the command is the whole purpose,
-   * so that a failure is not reported as "could not run".
+   * A noun phrase for the command in error messages, such as `the create script`. Without it, a non-zero exit status is
+   * reported as "could not" followed by {@link purpose}, which can wrongly suggest that the command never started.
    */
   readonly subject?: string;
   /**
-   * A key for the command's target that stays the same across runs (see `RunRequest.work`). Defaults to the script's
-   * text.
+   * A stable key for detecting whether an earlier run left this command running on the host (see `RunRequest.work`).
+   * Defaults to the script's text.
    */
   readonly work?: string;
   /** The exit statuses that count as success. */
   readonly accept: readonly number[];
-  /** Returns the form of the command's output that error messages may show. */
+  /** Redacts the command's output for use in error messages. */
   readonly shown: (output: string) => string;
   /** The form of the script that is safe to write to logs. */
   readonly written: string;
 }
 
-/** Repeats a request from the controller until it returns the status 0. */
+/** Polls a script, command or URL until it succeeds. The polling loop runs on the controller. */
 export interface WaitOperation {
   readonly do: "wait";
   readonly probe: Probe;
@@ -154,8 +154,8 @@ export interface UnconfirmedChangeOperation {
 }
 
 /**
- * Makes the run's sessions to the host log in again. A session that cannot log in keeps its connection and reports a
- * warning.
+ * Reconnects the SSH sessions to the host, so that a change such as a new group membership takes effect. If the new
+ * login fails, the old connection is kept and a warning is reported.
  */
 export interface RenewLoginsOperation {
   readonly do: "renew_logins";
@@ -176,7 +176,10 @@ export interface Refusal {
   readonly failureCause?: FailureCause;
 }
 
-/** An HTTP request from the controller. The response has the status 0 if the HTTP status meets the condition. */
+/**
+ * An HTTP check that is sent from the controller. Like a command, it returns exit status 0 on success, meaning that the
+ * HTTP status code meets the condition.
+ */
 export interface UrlProbe {
   readonly type: "url";
   readonly url: string;

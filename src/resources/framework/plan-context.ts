@@ -1,6 +1,5 @@
 /**
- * @module Types for the information about the run that a kind receives during planning, and for the side effects that
- * it reports.
+ * @module Types for the context that resource types receive during planning, and for the side effects that they report.
  */
 import type { PlainObject } from "../../values/plain.ts";
 
@@ -54,7 +53,8 @@ export interface PlanContext {
    */
   readonly hasOtherChanges: boolean;
   /**
-   * Returns the names that previously planned instances of a resource type add to the host. See `StepKind.provides`.
+   * Returns the names, such as user names, that already planned steps of the given resource type will create on the
+   * host. See `StepKind.provides`.
    */
   readonly provided?: (type: string) => ReadonlySet<string>;
   /** The SSH login that the run uses for the host, or undefined if it does not use SSH. */

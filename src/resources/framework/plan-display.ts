@@ -31,8 +31,8 @@ export interface PlanDisplay {
    */
   readonly condition?: (object: PlainObject) => string;
   /**
-   * Returns a phrase for drift that no change on the host caused, such as `its branch has moved`, or undefined for
-   * ordinary drift.
+   * Returns an explanation for drift that originates outside the host, such as `its branch has moved` for a Git
+   * checkout. Returns undefined for ordinary drift.
    */
   readonly drift?: (found: PlainObject) => string | undefined;
   /**

@@ -1,4 +1,4 @@
-/** @module Decides when to rerun a step whose result cannot be compared with the host (rule C13). */
+/** @module Decides when to rerun a step that has no state to read back from the host, such as a command (rule C13). */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "../../values/plain.ts";
@@ -6,7 +6,7 @@ import { isConfigurable } from "../../values/schema/schema.ts";
 import type { ModifyRequest } from "./step-definition.ts";
 import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from "./typed-settings.ts";
 
-/** Decides when a step without an observable result runs. */
+/** Decides when to run a step, such as a command, whose effect cannot be read back from the host. */
 export interface RunCondition<S> {
   /** Returns whether the step is new, or a setting that affects the host differs from the stored one. */
   readonly hasToRun: (request: {
@@ -21,9 +21,9 @@ export interface RunCondition<S> {
 }
 
 /**
- * Returns the condition under which a step runs whenever a setting that affects the host changes, including its triggers.
+ * Creates a run condition that reruns a step whenever its triggers, or any other settings that affect the host, change.
  *
- * @param results the computed attributes that a run sets
+ * @param results the computed attributes that are set by running the step
  */
 export function runsWhenChanged<S extends SettingDeclarations>(
   settings: S,

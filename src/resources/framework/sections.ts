@@ -18,7 +18,10 @@ import { ResponseError } from "./fact-query.ts";
 import { programCheckFunctions } from "./programs.ts";
 import sectionsLibrary from "./sections.sh";
 
-/** The sections of one record in a response. Several sections may have the same name. Strings are decoded as UTF-8. */
+/**
+ * The parsed output of a query script for one object, split into named sections. Section names can repeat. Strings are
+ * decoded as UTF-8.
+ */
 export interface Sections {
   readonly names: readonly string[];
   has(name: string): boolean;
@@ -35,8 +38,8 @@ export interface Sections {
 }
 
 /**
- * Returns a random boundary. Its first character does not recur, so the end of a section's content cannot overlap with
- * it.
+ * Generates a random delimiter for the sections of a response. Its first character appears only once, so trailing
+ * content can never be mistaken for the start of the delimiter.
  */
 const newBoundary = (): string => `@${randomBytes(12).toString("hex")}:`;
 const boundaryLength = 26;

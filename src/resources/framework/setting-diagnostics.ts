@@ -1,6 +1,6 @@
 /**
- * @module Builds the diagnostics that explain why an object cannot be applied. The same diagnostic serves as an error
- * in a plan and as a refusal in an apply.
+ * @module Builds the diagnostics that explain why a step cannot be applied. The same diagnostic is used at plan time
+ * and at apply time.
  */
 import {
   type Diagnostic,
@@ -44,14 +44,14 @@ export const asRefusal = ({
 type PersistentDiagnostic = Diagnostic & { readonly persistent?: true };
 
 /**
- * Marks an error as persistent, which means that an earlier step is unlikely to resolve it. See
- * {@link downgradePersistentErrors}.
+ * Marks a plan-time error as one that an earlier step is unlikely to fix. It is then shown as a warning in cases where
+ * other errors are suppressed. See {@link downgradePersistentErrors}.
  */
 export const markPersistent = (error: Diagnostic): PersistentDiagnostic => ({ ...error, persistent: true });
 
 /**
- * Marks an error about an unknown name as persistent if a similar name exists. In that case the name is more likely to
- * be a typo than to refer to an object that an earlier step creates.
+ * Marks a "name not found" error as persistent if a similar name exists. The name is then probably a typo, so the plan
+ * should report it even though an earlier step could still create it.
  */
 export const markPersistentIfMisspelled = (hasSimilarName: boolean, error: Diagnostic): Diagnostic =>
   hasSimilarName ? markPersistent(error) : error;
@@ -91,8 +91,8 @@ export const persistentErrorAt = (
 ): Diagnostic => markPersistent(errorAt(setting, code, summary, detail));
 
 /**
- * Downgrades persistent errors to warnings if the run makes other changes to the host. In that case a plan drops the
- * errors of a check because an earlier step may resolve them, but still shows its warnings.
+ * Converts persistent errors into warnings if other steps also change the host. The plan suppresses errors in that
+ * case, because an earlier step may fix them, so this keeps the problem visible.
  */
 export const downgradePersistentErrors = (
   found: readonly PersistentDiagnostic[],
@@ -122,9 +122,9 @@ export function ensureUnsafePathReported(
 }
 
 /**
- * Returns the refusal for an object that could not be read or does not exist.
+ * Returns an operation that fails the apply because the object is missing or could not be read.
  *
- * @param subject the name of the object, which starts the message
+ * @param noun the name of the object, which starts the message
  */
 export const readFailureRefusal = (noun: string, found: ReadResult<unknown>): Refusal => ({
   do: "refuse",

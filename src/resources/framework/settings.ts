@@ -71,7 +71,10 @@ export function buildHostResourceSchema(
   };
 }
 
-/** The names that no kind may declare: the members that {@link buildHostResourceSchema} adds, and OpenTofu's meta-arguments. */
+/**
+ * The setting names that a resource type must not declare, because {@link buildHostResourceSchema} adds them or they
+ * are OpenTofu meta-arguments.
+ */
 export const reservedSettingNames: ReadonlySet<string> = new Set([
   ...Object.keys(buildHostResourceSchema("", {}).attributes),
   ...["drift", "ssh"],

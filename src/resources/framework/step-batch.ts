@@ -10,8 +10,8 @@ import type { Operation } from "./operation.ts";
 /** The untyped hooks that let a kind's steps take part in a step batch. */
 export interface StepBatching<F> {
   /**
-   * Returns the name that the steps of a batch share, such as `files` or `packages`, or undefined to apply the object
-   * separately.
+   * Returns the step's batch group, such as `files` or `packages`. Adjacent steps in the same group are applied
+   * together. Returns undefined if the step cannot be batched.
    *
    * @param object the planned object, whose computed attributes may be unknown
    */

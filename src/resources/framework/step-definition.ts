@@ -36,7 +36,7 @@ import type {
   WithValidReferences,
 } from "./typed-settings.ts";
 
-/** The members that the definitions of steps, actions and data sources share. */
+/** The properties that the definitions of steps, handler actions and data sources have in common. */
 export interface CommonDefinition<S> {
   /** The name of the block, in lower case with underscores. The resource type is `conn3x_NAME`. */
   readonly name: string;
@@ -89,7 +89,10 @@ export type ReturnedValues<S, N extends string> = PartialValues<S> & {
   readonly [K in N]?: K extends keyof S ? unknown : NotASetting<K>;
 };
 
-/** A marker type that no value has. It makes the compiler's error name the key that is not a setting. */
+/**
+ * A marker type that cannot be satisfied. It exists so that the TypeScript error shows the name of the misspelled
+ * setting.
+ */
 interface NotASetting<Name> {
   readonly "~name": Name;
 }
@@ -130,25 +133,28 @@ export interface IdHooks<S, F> {
    */
   readonly from: readonly SettingName<S>[];
   /**
-   * Returns the id. It may use only the settings in {@link from}. Without {@link DisplayHooks.title}, a plan also calls it with a
-   * {@link Displayed} object, so a kind whose id has a list or a map must accept placeholders here or define a title.
+   * Builds the ID from the settings in {@link from}. Unless {@link DisplayHooks.title} is defined, it is also called to
+   * display the plan. A list or map may then be replaced by a placeholder string (see {@link Displayed}).
    */
   readonly format: (request: { readonly settings: Stored<S> } & IsSetAccessor<S>) => string;
-  /** Returns an id that is equal for all spellings of one object on a host, and different for all other objects. */
+  /**
+   * Returns a canonical ID that is the same however the configuration names the object, such as a path with its
+   * symlinks resolved. Different objects must have different canonical IDs.
+   */
   readonly canonical?: (request: IdRequest<S> & { readonly facts: F }) => string;
   /**
-   * Returns the id that the same object would have if it were declared with other settings, or undefined if there is
-   * none. A match with another step prevents a deletion, but is not reported as a conflict.
+   * Returns an alternative ID under which another step could manage the same object, or undefined if there is none. If
+   * another step has that ID, removing this step keeps the object. No conflict is reported.
    */
   readonly equivalent?: (request: ObjectRequest<S>) => string | undefined;
   /**
-   * Returns an identifier that copies of the object share, such as a UUID. A match with another step prevents a
-   * deletion.
+   * Returns a secondary identifier, such as a file system UUID. If another step's object has the same one, removing
+   * this step keeps the object.
    */
   readonly alias?: (request: ObjectRequest<S> & { readonly facts: F }) => string | undefined;
   /**
-   * Approximates {@link canonical} for an object that has not been read. A match with another step prevents the
-   * deletion of data.
+   * Guesses the {@link canonical} ID when the host has not been read. If the guess matches another step, removing this
+   * step does not delete the data.
    */
   readonly presumed?: (request: IdRequest<S>) => string;
 }
@@ -162,20 +168,26 @@ export interface IdRequest<S> extends IsSetAccessor<S> {
 export interface OccupancyHooks<S, F> {
   readonly id: IdHooks<S, F>;
   /**
-   * The managed paths that are not the literal value of a setting. A purge keeps them, and a plan reports steps that
-   * conflict with them.
+   * The managed paths that are derived from settings rather than configured directly. Declaring them protects them from
+   * a directory `purge` and enables conflict detection.
    */
   readonly paths?: readonly DerivedPath<ReferableName<S>>[];
   /** Returns a key, such as the path of the edited file. Applies with equal keys on one host run one after another. */
   readonly lock?: (request: ObjectRequest<S>) => string;
   /**
-   * Tracks the members of a list individually. Define it if members can exist before the first apply or can move to
-   * another step.
+   * Enables per-item tracking for a list resource, such as a list of packages. Define it if items can already exist on
+   * the host or can move to another step.
    */
   readonly members?: MemberHooks<S, F>;
-  /** Returns the names that the object adds to its host. The plan checks of later steps rely on them. */
+  /**
+   * Returns the names that the step creates on the host, such as a user name, so that plan-time checks of later steps
+   * do not report them as missing.
+   */
   readonly provides?: (request: ObjectRequest<S>) => readonly string[];
-  /** Returns the names of the objects that the step removes on purpose. Other steps may then remove them as a side effect. */
+  /**
+   * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
+   * steps are then allowed to remove those objects as a side effect.
+   */
   readonly removes?: (request: ObjectRequest<S>) => readonly string[];
   /** Returns the names of the existing objects that creating this one deletes. An apply fails if they differ from the plan's. */
   readonly displaces?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
@@ -193,32 +205,34 @@ export interface OccupancyHooks<S, F> {
 }
 
 /**
- * The hooks that let Conn3x track each member of a list. The prior object that `apply` and `delete` receive then
- * excludes the members that another step declares. For `delete`, it also excludes members that existed before the first
- * apply, unless `on_remove` is `delete`.
+ * The hooks for tracking the individual items (members) of a list resource, such as packages. Items that another step
+ * declares are omitted from the prior object that `apply` and `delete` receive, so they are not deleted. `delete` also
+ * does not see pre-existing items, unless `on_remove` is `delete`.
  *
- * Member names are stored in the state. Each name must be unique for the kind on a host, and must be derived from the
- * settings of the id.
+ * Item names are stored in the state. They must be unique per resource type and host, and derived from the ID's
+ * settings.
  */
 export interface MemberHooks<S, F> {
-  /** Returns the names of the members that the object declares. */
+  /** Returns the list items, such as package names, that the step declares. */
   readonly declared: (request: ObjectRequest<S>) => readonly string[];
-  /** Returns the names of the members on the host. It may include members of other objects. */
+  /**
+   * Returns the list items, such as package names, that exist on the host. The result may include items of other steps.
+   */
   readonly existing: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
-  /** Returns the changed settings after removing all members for which `keeps` returns false. */
+  /** Filters the step's list to the items for which `keeps` returns true, and returns the affected settings. */
   readonly filter: (request: {
     readonly prior: Stored<S>;
     readonly keeps: (member: string) => boolean;
   }) => PartialValues<S>;
   /**
-   * Adjusts the facts for `apply` and `delete`. Define it if the kind also deletes members in locations that are only
-   * known from the facts.
+   * Adjusts the facts that `apply` and `delete` receive, to protect list items that other steps declare. Define it if
+   * the items to delete are found through the facts as well as through the prior state.
    */
   readonly withDeclared?: (request: {
     readonly facts: F;
-    /** Returns whether another step declares a member. */
+    /** Checks whether another step declares the given list item. */
     readonly isDeclared: (member: string) => boolean;
-    /** The stored object, including the members that other steps declare. */
+    /** The unfiltered prior state, which includes the list items that other steps also declare. */
     readonly prior: Stored<S>;
   }) => F;
 }
@@ -251,7 +265,7 @@ export interface ExistsRequest<S, F> extends ObjectRequest<S> {
 
 /** The input of {@link ReadHooks.onFailure}. */
 export interface ReadFailureRequest<S> extends ObjectRequest<S> {
-  /** The result of the query. During a plan it is `notKnownYet` if the subject depends on unknown values. */
+  /** The failed read. During planning, it is `notKnownYet` if the object's path or name is only known after apply. */
   readonly failure: Exclude<ReadResult<never>, { readonly state: "present" }>;
   readonly phase: "plan" | "apply" | "delete";
   /** The object from the state during an apply. It is undefined in the other phases, and if the object is being created. */
@@ -282,21 +296,22 @@ export interface ReadHooks<S, F, Q extends Plain, A, N extends string = never> {
   /** One script for all objects of the kind on a host, and the parser of its output. */
   readonly query: FactQuery<F, Q, Planned<S>>;
   /**
-   * The facts that later hooks receive if the query reports the state `absent`, usually null. Leave it out if the query always
-   * returns facts. An absent object is then a failed read.
+   * The value that hooks receive as `facts` if the object does not exist, usually null. If this is omitted, a missing
+   * object is treated as a read failure.
    */
   readonly absent?: A;
   readonly followUp?: FollowUpHooks<S, NoInfer<F>>;
   /**
-   * Returns whether the facts describe this object, rather than only its container or a different object in its place.
-   * An object that is meant to be absent counts as existing. Default: true.
+   * Returns whether the managed object exists. Return false if only its container exists, such as a file without the
+   * managed line, or if a different object is in its place. A step with `state = "absent"` counts as existing. Default:
+   * true.
    */
   readonly exists?: (request: ExistsRequest<S, NoInfer<F>>) => boolean;
   /** Returns whether any part of the object is on the host, which decides whether a plan reports an adoption. Default: true. */
   readonly isPresent?: (request: { readonly facts: NoInfer<F> }) => boolean;
   /**
-   * Returns the values on the host. If a value is equivalent to the setting, return the setting's spelling, or every
-   * refresh will report drift.
+   * Converts the facts into refreshed setting values. If the host's value is equivalent to the configured one, return
+   * the configured form. Otherwise every refresh reports spurious drift.
    */
   readonly values: (request: ReadRequest<S, NoInfer<F>>) => ReturnedValues<S, N>;
   /**
@@ -395,7 +410,7 @@ export interface DecideRequest<S> extends ChangeContext {
   readonly lastApplied: Stored<S>;
   /** The planned object. Each unknown value is replaced by the last applied value. */
   readonly planned: Stored<S>;
-  /** The action that Conn3x would plan without the hook. It is the only member that reflects drift. */
+  /** The action that Conn3x would plan without this hook. Unlike the other fields, it takes drift into account. */
   readonly proposed: ChangeAction;
 }
 
@@ -425,7 +440,10 @@ export interface PlanHooks<S, F, A, N extends string = never> {
   readonly needs?: (
     request: PlanRequest<S> & { readonly localFiles: LocalFiles },
   ) => readonly Requirement<F>[];
-  /** Returns the effects on objects that the step does not name. An empty `text` without `removes` means that there are none. */
+  /**
+   * Returns the side effects to show in the plan, such as other packages that an installation removes. Return empty
+   * lists if there are none.
+   */
   readonly sideEffects?: (
     request: PlanRequest<S> & { readonly facts: F; readonly removals: PlannedRemovals },
   ) => (Omit<SideEffects, "removes"> & Partial<SideEffects>) | undefined;
@@ -529,11 +547,17 @@ export interface DisplayHooks<S> {
    * list instead.
    */
   readonly names?: { readonly [K in keyof S]?: SettingName<S> };
-  /** Settings that may contain JSON. A change is then shown with one line for each member. */
+  /**
+   * The settings that may contain JSON. The plan shows their changes as a structured diff, with one line per JSON
+   * field.
+   */
   readonly json?: readonly SettingName<S>[];
   /** Returns the condition under which the step runs, such as `unless test -e /srv/done`, or an empty string. */
   readonly condition?: (request: { readonly settings: Displayed<S> }) => string;
-  /** Returns a phrase for drift without a change on the host, such as `its branch has moved`. */
+  /**
+   * Returns an explanation for drift that originates outside the host, such as `its branch has moved` for a Git
+   * checkout.
+   */
   readonly drift?: (request: { readonly settings: Displayed<S> }) => string | undefined;
   /** Returns a phrase for a removal that may not delete the object, such as `is removed if it is empty`. */
   readonly removal?: (request: { readonly settings: Displayed<S> }) => string | undefined;
@@ -550,7 +574,10 @@ export interface BatchPredictRequest<S, F> {
 
 /** Lets consecutive steps share round trips under the embedded engine. The host is read once, before any of them is applied. */
 export interface BatchHooks<S, F> {
-  /** Returns the name that steps of one batch share, such as `files`, or undefined to apply the object by itself. */
+  /**
+   * Returns the step's batch group, such as `files`. Adjacent steps in the same group are applied together. Returns
+   * undefined if the step cannot be batched.
+   */
   readonly group: (request: ValidateRequest<S>) => string | undefined;
   /** Predicts the read result after the earlier steps have run, or returns undefined if the host must be read again. */
   readonly predict: (request: BatchPredictRequest<S, F>) => ReadResult<F> | undefined;

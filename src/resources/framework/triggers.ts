@@ -23,9 +23,9 @@ export const stepTriggers = stringMap({
 });
 
 /**
- * The `plan.modify` hook for actions. An action runs when it is created, so a change of its triggers forces replacement
- * (rule C9). If its last notifying step was removed, a replacement would be skipped, so the existing instance runs one final
- * time in an update instead.
+ * The `plan.modify` hook for handlers. A handler runs when its resource is created, so changed triggers force
+ * replacement (rule C9). The exception is the removal of its last notifying step. The replacement would then be
+ * skipped, so an in-place update runs the handler one final time.
  */
 export function runAgainOnTriggers<S extends { readonly triggers: typeof actionTriggers }>(
   request: ModifyRequest<S>,
@@ -98,8 +98,8 @@ const withoutHosts = (map: PlainObject): ReadonlyMap<string, Plain> =>
   );
 
 /**
- * Returns the `for_each` key from a stored `HOST/KEY` string, or the host if there is no key. The string must be parsed
- * because the state stores nothing else.
+ * Extracts the `for_each` key from a trigger key of the form `HOST/KEY`. Returns the host name if there is no
+ * `for_each` key.
  */
 function parseInstanceKey(key: string): string {
   const { host, own } = splitHostKey(key);

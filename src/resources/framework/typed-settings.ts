@@ -104,7 +104,7 @@ export function definiteValue<T extends Plain | Ignored | undefined>(value: T): 
   return value as WhollyKnown<T> | undefined;
 }
 
-/** Converts the untyped objects of the core into the objects that a kind receives, and back. */
+/** Converts between the provider's untyped values and the typed settings that hooks receive. */
 export class SettingsConverter<S> {
   readonly #attributes: Readonly<Record<string, AttributeSchema>>;
   readonly #defaults = new Map<string, Plain>();
@@ -117,15 +117,17 @@ export class SettingsConverter<S> {
     }
   }
 
-  /** Returns the names of the settings that have a flag, or undefined if there are none. */
+  /**
+   * Returns the names of the settings whose schema has the given boolean option set, or undefined if there are none.
+   */
   flagged(flag: keyof AttributeSchema): readonly string[] | undefined {
     const names = Object.keys(this.#attributes).filter((name) => this.#attributes[name]![flag] === true);
     return names.length === 0 ? undefined : names;
   }
 
   /**
-   * Returns the object with defaults applied. The caller chooses the result type for its phase, which is safe because
-   * the core has validated the object against the schema.
+   * Applies defaults to an object and casts it to the requested settings type. The cast is safe because the provider
+   * has already validated the object against the schema.
    */
   typed<T extends Config<S> | Settings<S> | Stored<S> | Planned<S> | Displayed<S>>(object: PlainObject): T {
     return this.#withDefaults(object) as T;
@@ -179,7 +181,7 @@ export class SettingsConverter<S> {
   }
 }
 
-/** Returns the settings that the core has set to null because they are externally managed. */
+/** Returns the settings in `drift.ignore` that the provider has set to null. An apply must not change them on the host. */
 export const ignoredSettings = (object: PlainObject): readonly string[] =>
   isPlainObject(object.drift)
     ? knownStrings(object.drift.ignore).filter((name) => object[name] === null)

@@ -1,6 +1,6 @@
 /**
- * @module Queries the SSH connection from the host's side, and detects unconfirmed changes to SSH access. Behind NAT or
- * a jump host, the host sees a different address and port than the controller does.
+ * @module Reads the SSH connection's address and port as the host sees them, which can differ from the controller's
+ * view behind NAT or a jump host. Also detects SSH access changes that are awaiting confirmation or rollback.
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -43,7 +43,10 @@ export const buildUnconfirmedChangeScript = (isApplying = false): Script =>
 /** Returns whether {@link buildUnconfirmedChangeScript} found an unconfirmed change. */
 export const hasUnconfirmedChange = (sections: Sections): boolean => sections.has("trial");
 
-/** Returns the lock key that serialises unconfirmed changes, because a host can only have one at a time. */
+/**
+ * Returns the lock key for changes with automatic rollback, such as sshd changes. They must run one at a time because a
+ * host stores only one pending rollback.
+ */
 export const unconfirmedChangeLock = (): string => rollbackDirectory;
 
 /** Returns a warning that a setting would lock the current login out of the host. */

@@ -6,7 +6,7 @@ import { Unknown } from "../../../values/value.ts";
 import type { AccountRequirement } from "../kind.ts";
 import { knownStrings } from "../plain-settings.ts";
 
-/** The settings of a kind that has `state`. */
+/** The settings of a resource type that supports `state = "present"` and `state = "absent"`. */
 interface Presence {
   readonly state?: MaybeUnknown<string> | null;
 }
@@ -24,7 +24,8 @@ export const asAbsent = <T extends Presence>(
 ): Omit<T, "state"> & { readonly state: "absent" } => ({ ...settings, state: "absent" });
 
 /**
- * Returns an `occupies` function which declares that the path must be a file, unless the step's `state` is `absent`.
+ * Returns an `occupies` hook for conflict detection. It declares that the step needs a regular file at its path, unless
+ * `state` is `absent`.
  */
 export const fileUnlessAbsent =
   (content: Pick<Occupant, "whole"> = {}): Occupies<"state"> =>
@@ -49,8 +50,8 @@ export const checkAccountId = (id: number): string | undefined =>
     : "must be a whole number from 0 to 4294967294";
 
 /**
- * Returns a requirement for each user or group that a setting names. The setting may be a single name or a list. A step
- * whose `state` is `absent` has no requirements.
+ * Declares that the users or groups in a setting must exist on the host, so that the plan can check them. The setting
+ * may hold one name or a list. Returns an empty list if `state` is `absent`.
  */
 export const requireAccounts = <K extends string>(
   settings: NoInfer<Presence & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>>,

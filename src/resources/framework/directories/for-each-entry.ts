@@ -27,8 +27,9 @@ export const forEachEntry = (action: Script): Script =>
   buildVisitScript([walkFunctions, action, raw(visitLibrary), visitByName]);
 
 /**
- * Like {@link forEachEntry}, but also prevents other users from swapping an entry while the action runs. If other users can
- * modify the parent, the action for a directory runs inside that directory with the argument `.`.
+ * Like {@link forEachEntry}, but also prevents a race condition in which another user swaps an entry while the action
+ * runs. If a subdirectory's parent is writable by other users, the script enters the subdirectory and applies the
+ * action to `.`.
  *
  * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`
  */

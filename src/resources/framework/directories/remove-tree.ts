@@ -10,13 +10,16 @@ import refuseMovable from "./refuse-movable.sh";
 /** Defines `c3x_print_mounts DIR`, which prints the mount points at or below a directory. */
 export const printMountsFunction: Script = raw(mountsLibrary);
 
-/** Defines `c3x_not_moved`, which fails if another user may have moved the working directory to its path. It must follow `walk`. */
+/**
+ * Defines the shell function `c3x_not_moved`, which fails if another user could have moved the working directory into
+ * place. Include it after `walkFunctions`.
+ */
 export const notMovedFunction: Script = raw(notMovedLibrary);
 
 /**
- * A script that exits with an error if another user could have moved a non-empty directory of root or the effective
- * user into the tree. Run it inside the tree, with `$@` set to find(1) tests that select the entries to check. The
- * search is skipped if the tree has no directory that other users can modify.
+ * A script that fails if another user could have moved a non-empty directory into the tree to trick Conn3x into
+ * deleting it. Only directories owned by root or the effective user are considered. Run it inside the tree, with `$@`
+ * set to find(1) tests that select the entries to check.
  */
 export const refuseMovedSubdirectories: Script = script`if [ -n "$(find . -xdev -type d \( ! -user 0 ! -user "$c3x_euid" -o -perm -020 -o -perm -002 \) -print | head -n 1)" ]; then
   find . -mindepth 1 -xdev "$@" -type d \( -user 0 -o -user "$c3x_euid" \) ! -empty -print0 | ${forEachEntry(raw(refuseMovable))} || exit

@@ -7,9 +7,9 @@ import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts"
 import { enterEntryFunction, enterParentDirectory } from "../directories/enter.ts";
 
 /**
- * Returns a script that applies an action to a path without letting another user swap the object. It calls `c3x_act`
- * with `.` inside a directory, or with the descriptor of an open file. Symbolic links owned by root are followed. An
- * object that another user may have moved or linked to the path is refused.
+ * Returns a script that modifies a path without being vulnerable to symlink races. It first enters the directory or
+ * opens the file, and then calls `c3x_act` with `.` or the file descriptor. Symlinks owned by root are followed. The
+ * script fails if another user could have moved or linked the object into place.
  *
  * @param action the script that defines `c3x_act`
  * @param operation the effect of the action, as an OPERATION argument of `c3x_is_safe_to`

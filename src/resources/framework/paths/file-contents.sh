@@ -21,7 +21,7 @@ c3x_print_small() {
 # Prints the readable regular files among the arguments, which have the format that c3x_needs_walk expects. Files that need the safe
 # walk come first. All others follow in order, with one stat(1) and one cat(1) call. Returns the exit status of cat.
 c3x_print_contents() {
-  # Each loop takes the paths from the front of the arguments and appends those that remain.
+  # POSIX sh has no arrays, so each loop filters "$@" in place: it shifts every path off and appends those to keep.
   for p do
     shift
     if c3x_needs_walk "$p"; then c3x_print_content "$p"

@@ -11,8 +11,8 @@ import { trustChecks } from "./trusted-tree.ts";
 const functions = lines([trustChecks, raw(ownedInputsLibrary)]);
 
 /**
- * Returns a check that accepts a user's socket or key in that user's directory, but rejects a path that arbitrary users
- * can create or redirect.
+ * Returns a shell check for a path that may belong to any one user, such as a socket or key in that user's directory.
+ * The check fails if other users could create or redirect the path.
  */
 export const checkOwnedPath = (path: string): Script => script`(${functions}
 c3x_require_owned any ${path})`;
@@ -25,8 +25,8 @@ export const checkServerSocket = (path: string): Script => script`(${functions}
 c3x_require_owned server ${path})`;
 
 /**
- * Returns a check that rejects a path if a user's symbolic link redirects it to an object of a different owner. Other
- * owners and modes are not checked.
+ * Returns a shell check against symlink attacks. It fails if a path goes through a user's symlink but ends at an object
+ * that the user does not own. Permissions are not checked.
  */
 export const checkUserLinks = (paths: readonly string[]): Script => script`(${trustChecks}
 set -f
@@ -56,8 +56,9 @@ for file in ${paths}; do
 done)`;
 
 /**
- * Returns a check that the source files for a destination file can only be modified by root, the effective user, or a
- * user who already controls the destination by owning the file or its directory.
+ * Returns a shell check that untrusted users cannot modify the source files from which a destination file is built.
+ * Root and the effective user are trusted. So is the owner of the destination or its directory, who can already change
+ * it.
  *
  * @param directory the directory of the destination file
  * @param owner the name or UID of the destination's owner, or undefined for a new file that belongs to the effective

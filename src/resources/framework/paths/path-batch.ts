@@ -10,8 +10,8 @@ import type { OptionalSetting } from "./subject.ts";
 /** The settings that exclude a step from a batch. A kind need not have any of them. */
 export interface BatchSettings {
   /**
-   * Unused. It is declared because TypeScript rejects an argument that has no property in common with an all-optional
-   * type.
+   * Never read. It only satisfies TypeScript's weak type check, which rejects an argument that shares no property with
+   * an all-optional type.
    */
   readonly on_remove?: unknown;
   readonly validate?: OptionalSetting<string>;
@@ -22,8 +22,8 @@ export interface BatchSettings {
 }
 
 /**
- * Returns the batch name for a step, or undefined if the step runs a user's command or may change files other than its
- * own path.
+ * Returns the batch group `files` if the step can be batched. Returns undefined if it runs a user's command or may
+ * change files outside its own path.
  */
 function selectBatch({ validate, unsafe_write, recurse, purge, kind }: BatchSettings): string | undefined {
   return validate || unsafe_write || recurse || purge || kind === "hard" ? undefined : "files";
@@ -50,13 +50,14 @@ export function affectsLaterStep(earlier: PreparedBatchStep, later: BatchStep<un
   if (later.type === "conn3x_link" && earlier.found.realNames !== undefined) return true;
   // A newly created directory is empty, so paths below it are still missing.
   if (earlier.type === "conn3x_directory" && earlier.found.state === "absent") return false;
-  // Only the final target of a chain of links is known, so any link or directory could be part of the chain.
+  // The intermediate hops of a symlink chain are unknown, so assume that any change to a link or directory affects the
+  // later path.
   return second.startsWith(`${first}/`) || (later.found.realNames !== undefined && mayRedirect(earlier));
 }
 
 /**
- * Checks whether a step could change how paths resolve, because it does more than write regular files or replaces a
- * link with a file.
+ * Checks whether a step could change how other paths resolve. This is assumed for every operation except writing a
+ * regular file, and for a write that replaces a symlink.
  */
 const mayRedirect = ({ operations, found }: PreparedBatchStep): boolean =>
   operations.some((operation) => operation.do !== "put") ||

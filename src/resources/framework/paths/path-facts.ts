@@ -50,15 +50,15 @@ export interface PathFacts {
   /** Whether the content must not leave the host, because a user may have moved another user's file to this path. */
   readonly hidden?: true;
   /**
-   * Whether an untrusted user owns the object in a directory such as `/tmp`, and therefore may have created it in
-   * advance.
+   * Whether the object is in a world-writable directory such as `/tmp` and belongs to an untrusted user, who may have
+   * pre-created it as an attack.
    */
   readonly squatted?: true;
   /** The untrusted user who owns an ancestor of the path in a directory such as `/tmp`, if any. */
   readonly parentSquatter?: { readonly uid: number; readonly owner: string };
 }
 
-/** The reason to report when the content of a {@link PathFacts.hidden} file was not read. */
+/** The error text for a file whose content was withheld for security reasons. See {@link PathFacts.hidden}. */
 export const hiddenContentReason =
   "was not read for security reasons: it is not world-readable, and a user other than its owner can write to its directory";
 
@@ -218,8 +218,8 @@ function parseKind(
 }
 
 /**
- * Returns a mapping from a path to its resolved path, or undefined if the two are only different spellings of the same
- * path.
+ * Returns `{ [path]: real }` if the path resolves to a different location. Returns undefined if the two differ only in
+ * redundant slashes.
  */
 export const toRealNames = (path: string, real: string): RealNames | undefined =>
   removeExtraSlashes(real) === removeExtraSlashes(path) ? undefined : { [path]: removeExtraSlashes(real) };

@@ -16,15 +16,15 @@ import surveyLibrary from "./path-survey.sh";
 import type { PathSubject } from "./subject.ts";
 
 /**
- * Encodes a subject as one shell argument: `y` or `n` for whether to follow a link, and then the path. This lets both
- * variants share a process.
+ * Encodes a path and its follow-symlinks flag as one shell argument, such as `y/etc/motd` or `n/etc/motd`. One command
+ * can then handle paths with either flag.
  */
 export const encodeSubject = ([path, follow]: PathSubject): string =>
   `${follow ? "y" : "n"}${removeExtraSlashes(path)}`;
 
 /**
- * Returns a script that checks the ancestors of the paths and defines `c3x_needs_walk WORD`. That function splits a
- * {@link encodeSubject} into `c3x_follow` and `p`.
+ * Returns a script that checks who can modify the parent directories of the paths. It also defines the shell function
+ * `c3x_needs_walk`, which tests whether a path must be resolved one component at a time to prevent symlink attacks.
  */
 export const buildSurveyScript = (paths: readonly string[]): Script =>
   lines([raw(surveyLibrary), ...chunkPaths(listAncestors(paths)).map((some) => script`c3x_survey ${some}`)]);
@@ -39,7 +39,10 @@ function listAncestors(paths: readonly string[]): readonly string[] {
   return [...all];
 }
 
-/** Defines `c3x_inspect_path PATH`, whose output `inspect-path.sh` describes. It must follow `walk` and `held`. */
+/**
+ * Defines the shell function `c3x_inspect_path PATH`, which is documented in `inspect-path.sh`. Include it after
+ * `walkFunctions` and `safetyCheckFunctions`.
+ */
 export const inspectPathFunction: Script = registerFragment(
   lines([squattingCheckFunctions, raw(inspectPathLibrary)]),
 );

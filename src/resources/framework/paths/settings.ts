@@ -15,9 +15,9 @@ import type { PathFacts } from "./path-facts.ts";
 import type { OptionalSetting } from "./subject.ts";
 
 /**
- * Declares the path that identifies an object.
+ * Declares the `path` setting of a resource type that is identified by an absolute path.
  *
- * @template N the settings that `occupies` reads: `absolutePath<"follow">((setting) => …)`
+ * @template N the names of the other settings that the `occupies` callback reads, such as `"follow"`
  */
 export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
   string({
@@ -60,13 +60,16 @@ export interface ResolvedDirectory {
   readonly realPath?: string | undefined;
 }
 
-/** Like {@link pathId}, and also recognises a directory that is declared under another path. */
+/** Like {@link pathId}, but also resolves symlinks, so that two paths to the same directory count as one object. */
 export const realPathId = {
   ...pathId,
   alias: ({ facts }: { readonly facts: ResolvedDirectory }) => facts.realPath,
 };
 
-/** Returns the validation message for a mode that may be a converted number, or undefined for any other string. */
+/**
+ * Returns a validation error if a mode looks like an unquoted number that was converted to a string. Returns undefined
+ * otherwise.
+ */
 export function ambiguousModeProblem(mode: string, show: Show): string | undefined {
   if (!isAmbiguousMode(mode)) return undefined;
   const readings = `: "0${mode}" for these digits, or "${formatMode(Number(mode))}" if ${mode} is the decimal value of an octal number`;
@@ -143,8 +146,8 @@ export type MetadataSettings = {
 };
 
 /**
- * Returns the mode, owner and group on the host. Values that are equivalent to those in `prior` keep the spelling from
- * `prior`.
+ * Returns the mode, owner and group on the host. If a value is equivalent to the one in `prior`, such as `0` and
+ * `root`, the prior value is kept to avoid a spurious diff.
  */
 export function observeMetadata(
   facts: PathFacts,
@@ -246,8 +249,8 @@ export function planMetadataChange(
       : undefined;
   const nextMode = newMode ?? (changesOwnership ? mode : undefined) ?? modeToRestore;
   if (!changesOwnership && nextMode === undefined) return undefined;
-  // BusyBox takes an omitted owner or group from a link, such as /proc/self/fd/N, and sets it on the link's target.
-  // A directory is changed as ".", which is never a link.
+  // If the owner or group is omitted, BusyBox chown copies it from the symlink, here /proc/self/fd/N, to the target.
+  // Both are therefore passed explicitly for files. Directories are addressed as ".", so they are not affected.
   const [uid, gid] = facts.kind === "directory" ? [] : [String(facts.uid), String(facts.gid)];
   const at = (path: string | Script) => {
     const steps = [

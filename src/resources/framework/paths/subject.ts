@@ -1,15 +1,21 @@
-/** @module Defines the subject of a path query and derives it from a step's settings. */
+/**
+ * @module Defines the input of a path query, which is a path plus a follow-symlinks flag, and derives it from a step's
+ * settings.
+ */
 
 import type { MaybeUnknown } from "../../../values/plain.ts";
 import type { Ignored } from "../typed-settings.ts";
 
-/** The value of a setting in any phase, or undefined if the kind does not have the setting. */
+/**
+ * A setting's value, which may also be unknown, ignored or null. It is undefined if the resource type has no such
+ * setting.
+ */
 export type OptionalSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
 
 /** A path to query, and whether to follow a symbolic link at that path. */
 export type PathSubject = readonly [path: string, follow: boolean];
 
-/** The settings that locate an object. */
+/** The `path` and `follow` settings of a step. */
 export type PathSettings = { readonly path: string; readonly follow?: OptionalSetting<boolean> };
 
 export const pathSubject = (settings: PathSettings): PathSubject => [

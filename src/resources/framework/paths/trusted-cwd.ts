@@ -1,5 +1,6 @@
 /**
- * @module Refuses a working directory that another user may have created in advance, for commands and timers.
+ * @module Prevents commands and timers from running in a working directory that another user may have pre-created, such
+ * as one under `/tmp`.
  */
 import { posix } from "node:path";
 import { quote } from "../../../host/shell/script.ts";

@@ -14,7 +14,7 @@ const runCheckInSubshell = (path: string, check: Script): Script => script`(
 
 /**
  * Returns a script that exits with an error if the path is missing, or if another user can replace it or write to it.
- * It must follow `walk`. The mask 0x12 selects the write bits of the group and others.
+ * Include it after `walkFunctions`. The mask 0x12 (octal 022) selects the group and other write bits.
  */
 export const requireTrustedContent = (path: string, reason: string): Script =>
   runCheckInSubshell(
@@ -28,8 +28,8 @@ export const requireTrustedContent = (path: string, reason: string): Script =>
   );
 
 /**
- * Returns a script that exits with an error if another user can replace the path. If its parent is missing, the nearest
- * existing ancestor is checked. It must follow `walk`.
+ * Returns a script that exits with an error if another user can replace the path. If the parent directory is missing,
+ * the nearest existing ancestor is checked. Include it after `walkFunctions`.
  */
 export const requireTrustedLocation = (path: string, reason: string): Script =>
   runCheckInSubshell(

@@ -19,8 +19,8 @@ import { type MetadataSettings, matchesPrincipal } from "./settings.ts";
 export type EntryOwnership = Pick<PathFacts, "squatted" | "parentSquatter" | "owner" | "uid">;
 
 /**
- * A script fragment that prints a section with the untrusted owner of the working directory or one of its ancestors, if
- * there is one. It must follow `walk` in a query with sections.
+ * A query script fragment that detects a working directory that an untrusted user may have pre-created, for example
+ * under `/tmp`. It prints that user in the `squatter` section. Include it after `walkFunctions`.
  */
 export const printUntrustedOwner: Script = script`${squattingCheckFunctions}
 if c3x_is_squatted .. .; then c3x_section squatter "$(c3x_stat "%u:$c3x_f_names" .)"
@@ -74,8 +74,8 @@ export function refuseUntrustedEntry(
 }
 
 /**
- * Like {@link refuseUntrustedEntry}, for a step that writes a file. With `owner`, the step replaces another user's file with a new one,
- * so only the parent directories matter. An owner that is not known yet is accepted.
+ * Like {@link refuseUntrustedEntry}, but for a step that writes a file. If `owner` is set, only the parent directories
+ * are checked, because another user's file would be replaced rather than reused. An unknown `owner` passes the check.
  */
 export function refuseUntrustedFile(
   path: string,

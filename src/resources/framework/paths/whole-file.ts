@@ -108,11 +108,11 @@ export const wholeFileRead = (refuse: RefusePath) => ({
 });
 
 /**
- * Returns a `read.onFailure` hook for a kind with a `path` and `absent: null`. A plan reports nothing, because an earlier step may
- * make the path readable.
+ * Returns a `read.onFailure` hook that fails an apply or destroy if the path cannot be read. It reports nothing during
+ * planning, because an earlier step may make the path readable.
  *
- * @param refuseApply returns the error of an apply, given the path followed by the reason
- * @param refuseDelete returns the error of a deletion in the same way
+ * @param refuseApply builds the apply error from the path followed by the reason
+ * @param refuseDelete builds the destroy error in the same way
  */
 export const refuseUnreadablePath =
   (refuseApply: RefusePath, refuseDelete = refuseApply) =>

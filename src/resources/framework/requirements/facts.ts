@@ -21,7 +21,7 @@ const kinds = ["user", "group", "space"] as const;
 
 /** The query that checks requirements. It takes a {@link RequirementSubject} instead of a step's settings. */
 export const requirementsQuery: FactQuery<RequirementFacts, RequirementSubject> = {
-  // The fact reader passes its argument through untyped.
+  // The cast is safe because callers pass a requirement here instead of a step's settings.
   subject: (need) => need as RequirementSubject,
   buildScript: buildRequirementsScript,
   parse: parseRequirements,

@@ -12,12 +12,16 @@ export interface SystemQuery<F, S extends Plain, O = unknown> {
   readonly subject: (settings: O) => S;
   /** Returns the paths of the files that the kind writes. Symbolic links owned by root are followed. */
   readonly files: (subject: S) => readonly string[];
-  /** Returns a script that prints sections about the running system for all subjects. See {@link buildSectionsScript}. */
+  /**
+   * Builds a script that prints the live state of all requested objects as named sections. See
+   * {@link buildSectionsScript}.
+   */
   readonly buildScript: (subjects: readonly S[]) => Script;
   /** Whether the script can be marked with {@link tidy}. Defaults to false. */
   readonly isTidy?: true;
   /**
-   * Builds the facts for one subject. The files are passed in the order in which {@link files} returned their paths.
+   * Builds the facts for one object from the script's output and the file contents. The files are in the order that
+   * {@link files} returned.
    */
   readonly facts: (files: readonly TextFile[], sections: Sections, subject: S) => F;
 }
@@ -45,7 +49,7 @@ export const defineSystemQuery = <F, S extends Plain, O = unknown>(
     }),
   });
 
-/** Wraps a parser so that it runs only once for a response that several objects share. */
+/** Memoizes a parser, so that a response that covers several objects is only parsed once. */
 export function memoizeParser<K extends object, T>(parse: (response: K) => T): (response: K) => T {
   const results = new WeakMap<K, T>();
   return (response) => {

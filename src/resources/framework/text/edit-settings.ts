@@ -64,15 +64,18 @@ export const anchorSettings = (noun: "line" | "block") => ({
   ),
 });
 
-/** Validates a name that must be recognisable when a line of the file is parsed again. */
+/**
+ * Validates the name of an entry in a file. An empty name, surrounding white space or a line break would prevent the
+ * entry from being found again.
+ */
 export const checkEntryName = (name: string): string | undefined =>
   name === "" || name !== name.trim() || hasLineBreak(name)
     ? "must be a single non-empty line without leading or trailing white space"
     : undefined;
 
 /**
- * Programs that read lines into a fixed buffer, and treat the rest of a longer line as another line. They split after 4094 and
- * 1023 bytes. The limits leave room for the spacing that an edit keeps.
+ * Programs with a fixed line buffer, which misread the rest of an overlong line as a new line. Their limits are 4094
+ * and 1023 bytes. `maxBytes` is slightly lower to allow for existing white space on the line.
  */
 const readers = [
   { name: "MySQL and MariaDB", files: /\/(?:mysql|my\.cnf\.d)\/.*\.cnf$|[/.]my\.cnf$/, maxBytes: 4000 },
@@ -80,7 +83,7 @@ const readers = [
   { name: "PAM sessions", files: /\/etc\/security\/limits\.(?:conf$|d\/)/, maxBytes: 900 },
 ];
 
-/** Returns an error at `attribute` if the program that reads the step's file could split `line`. */
+/** Returns an error if `line` is too long for the program that reads the file, such as MySQL. */
 export function checkLineLength(
   { path, state }: { readonly path: MaybeUnknown<string>; readonly state: MaybeUnknown<string> },
   attribute: string,

@@ -1,6 +1,6 @@
 /**
- * @module Kinds whose object is a part of a file that they do not own, such as a block, a key or an entry. A kind defines how its
- * part is found, set and removed. Reading, `state`, `create`, plan checks and deletion are the same for all of them.
+ * @module Shared implementation for resource types that manage one part of a file, such as a block or a key. Each type
+ * only defines how to find, set and remove its part. Reading, planning and deletion are handled here.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -45,15 +45,24 @@ import {
 export interface FilePart<L, V> {
   readonly locatedBy: readonly (keyof L & string)[];
   readonly holds: readonly (keyof V & string)[];
-  /** Returns the values in the file, spelled as in the settings where they mean the same, or undefined if the part is missing. */
+  /**
+   * Returns the part's current values from the file, or undefined if the part is missing. Values that are equivalent to
+   * the settings are returned in their configured form, to avoid a spurious diff.
+   */
   readonly find: (content: Buffer, settings: L & V) => Partial<V> | undefined;
   readonly set: (content: Buffer, desired: L & V & Anchors) => Buffer;
   readonly unset: (content: Buffer, settings: L & V) => Buffer;
-  /** Returns whether only empty structure is left, so that a file which was created for the part can be deleted. */
+  /**
+   * Checks whether the file has no meaningful content left. If so, and Conn3x created the file, it is deleted together
+   * with its last entry.
+   */
   readonly isEmpty?: (content: Buffer) => boolean;
-  /** The part's name in the warning about an anchor without a match. Set it if the kind has the settings of {@link Anchors}. */
+  /**
+   * The noun to use in the warning that `insert_before` or `insert_after` matches no line. Set it if the resource type
+   * has those settings.
+   */
   readonly anchoredAs?: "block";
-  /** The system file that always contains the part. Default: the setting `path`. */
+  /** A fixed path, for resource types that always edit the same system file. Defaults to the step's `path` setting. */
   readonly file?: string;
 }
 
@@ -141,8 +150,8 @@ function isKnown<L, V>(
 }
 
 /**
- * Checks whether the part may exist in the file. A malformed file counts as containing it, because dropping the object
- * from the state would lose the record of whether Conn3x created it.
+ * Checks whether the managed entry may exist in the file. Returns true if the file cannot be parsed, because dropping
+ * the resource from the state would lose track of whether Conn3x created the entry.
  */
 function mayExist<L, V>(
   part: FilePart<L, V>,
@@ -289,7 +298,7 @@ export const occupiesSystemFilePart =
     const names = [...part.locatedBy, ...part.holds, "state" as const];
     const settings = names.map((name) => [name, known(name)] as const);
     if (settings.some(([, value]) => value === undefined)) return file;
-    // The core reads these settings from the same step, but without their types and defaults.
+    // These are the step's own settings, but conflict detection supplies them untyped and without defaults.
     const desired = Object.fromEntries(settings) as KnownPart<L, V>;
     const edits = (content: Uint8Array) =>
       tryEdit(() => isUpToDate(part, Buffer.from(content), desired)) !== true;

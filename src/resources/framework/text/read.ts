@@ -57,8 +57,8 @@ const filesQuery: Query<TextFile, PathSubject> = {
 };
 
 /**
- * The definition that is passed to {@link defineTextQuery}. `F` is the type of one object's facts, `S` its subject, and `A`
- * its result from the extra query.
+ * The argument of {@link defineTextQuery}. `F` is the type of one object's facts, `S` is its lookup key, such as a
+ * name, and `A` is its result from `extraQuery`.
  */
 export interface TextQuery<F, S extends Plain, A, O> {
   readonly subject: (settings: O) => S;
@@ -70,7 +70,7 @@ export interface TextQuery<F, S extends Plain, A, O> {
    */
   readonly extraQuery?: {
     readonly buildScript: (subjects: readonly S[], isApplying?: boolean) => Script;
-    /** Returns one result per subject, or throws a `ResponseError` if the output is malformed. */
+    /** Returns one result for each requested object, or throws a `ResponseError` if the output is malformed. */
     readonly parse: (stdout: Buffer, subjects: readonly S[]) => readonly A[];
   };
   /** Returns advice for the error about an unreadable file, as a sentence without the final full stop. */

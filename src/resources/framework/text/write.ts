@@ -153,7 +153,10 @@ export function writeRemainder(
 export const createsFile = ({ facts }: { readonly facts: TextFile | undefined }): boolean =>
   facts !== undefined && facts.content === undefined;
 
-/** Returns the result of `read.onFailure` for a file. An apply or a deletion fails, and a plan reports nothing. */
+/**
+ * Implements `read.onFailure` for a file. An unreadable file fails an apply or destroy, but is not reported during
+ * planning.
+ */
 export const refuseUnreadableFile = (
   name: string,
   { failure, phase }: Pick<ReadFailureRequest<unknown>, "failure" | "phase">,
