@@ -1,5 +1,5 @@
 /**
- * @module Reports an exception from a plug-in's hook as an error of that plug-in, instead of a defect in Conn3x.
+ * @module Attributes exceptions in a plug-in's hooks to that plug-in, so that they are not reported as bugs in Conn3x.
  */
 
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -9,9 +9,9 @@ import { isResponseError } from "../resources/framework/fact-query.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 
 /**
- * Returns a copy of the kind whose hooks throw an `ExternalCodeError` that names the plug-in. The error includes the
- * location of the exception but not its message, which may contain a secret. Functions that a hook returns, such as the
- * parts of a split query, are not wrapped.
+ * Wraps the hooks of a plug-in's kind (resource type), so that their exceptions become an `ExternalCodeError` that
+ * names the plug-in. The error shows where the exception was thrown, but omits its message, which may contain a secret.
+ * Functions that a hook returns are not wrapped.
  *
  * @param plugin the plug-in's name in `conn3x.json`
  */
@@ -30,7 +30,8 @@ export function attributeHookErrors(plugin: string, kind: Kind): Kind {
         try {
           return member.apply(this, args);
         } catch (error) {
-          // Parsers throw a ResponseError to report an unreadable object, so it is not a plug-in failure.
+          // A parser throws ResponseError when it cannot read the host's output. That is not a bug in the plug-in, so
+          // it is rethrown unchanged.
           throw isResponseError(error) ? error : fault(error);
         }
       };

@@ -1,6 +1,6 @@
 /**
- * @module Loads the plug-ins listed in `conn3x.json`, which are JavaScript modules or executables that provide
- * additional kinds.
+ * @module Loads the plug-ins listed in `conn3x.json`. A plug-in is a JavaScript module or an executable that provides
+ * additional kinds (resource types).
  */
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
@@ -18,15 +18,15 @@ export interface LoadedPlugins {
   /** The diagnostics from loading the plug-ins. The list is empty if `conn3x.json` does not exist. */
   readonly problems: readonly Diagnostic[];
   /**
-   * Unregisters the kinds and stops the plug-in processes, unless another run still uses them. If this method is never
-   * called, the plug-ins stop when this process exits.
+   * Unregisters the plug-ins' resource types and stops their processes, unless another run still uses them. If this
+   * method is never called, the plug-ins stop when Conn3x exits.
    */
   close(): Promise<void>;
 }
 
 /**
- * The plug-ins of one configuration directory. Concurrent runs share them because the kind registry is global to the
- * process.
+ * The plug-ins of one configuration directory. Concurrent runs share them, because a process has only one registry of
+ * resource types.
  */
 interface SharedPlugins {
   readonly set: PluginSet;
@@ -37,10 +37,10 @@ interface SharedPlugins {
 const pluginsByDirectory = new Map<string, SharedPlugins>();
 
 /**
- * Loads the plug-ins listed in a directory's `conn3x.json` and registers their kinds. Call this function before the run
- * looks up any kind.
+ * Loads the plug-ins listed in a directory's `conn3x.json` and registers their kinds (resource types). Call this
+ * function before looking up any resource type.
  *
- * @param refused the reason why plug-ins must not run, even if the environment allows them
+ * @param refused if set, plug-ins are disabled for this reason, such as `-no-exec is set`
  */
 export async function loadPlugins(
   directory: string,

@@ -1,14 +1,15 @@
-/** @module Validates the kinds that a JavaScript plug-in exports. */
+/** @module Validates the kinds (resource type definitions) that a JavaScript plug-in exports. */
 import type { Kind } from "../resources/framework/kind.ts";
 
 /**
- * Checks whether a string is a valid kind name, which must be usable as a block type and as part of a resource type.
+ * Checks that a kind name is in snake case, such as `systemd_unit`. The name is used as an HCL block type and in the
+ * resource type `conn3x_NAME`.
  */
 export const isKindName = (name: string): boolean => /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/.test(name);
 
-/** The properties that every kind must have, with their JavaScript types. */
+/** The properties that every resource type definition must have, mapped to their expected `typeof` results. */
 const commonProperties = { name: "string", type: "string", schema: "object", id: "object" } as const;
-/** The additional properties that step and action kinds must have, with their JavaScript types. */
+/** The additional required properties, which depend on whether the definition is for a step or an action. */
 const propertiesByRole = {
   step: { facts: "object", observe: "function", operate: "function", remove: "function" },
   action: { run: "function" },

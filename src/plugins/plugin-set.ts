@@ -1,4 +1,7 @@
-/** @module Tracks the kinds and processes of one configuration's plug-ins, so that they can be cleaned up together. */
+/**
+ * @module Tracks the resource types and processes of a configuration's plug-ins, so that they can be cleaned up
+ * together.
+ */
 
 import type { Kind } from "../resources/framework/kind.ts";
 import { addKind, removeKind } from "../resources/index.ts";
@@ -18,8 +21,8 @@ export class PluginSet {
   }
 
   /**
-   * Unregisters the kinds and stops the processes. The kinds are removed synchronously, so the next run can register
-   * its kinds while the processes are still exiting.
+   * Unregisters the plug-ins' resource types and stops their processes. Unregistering is synchronous, so the next run
+   * can register the same types while the old processes are still exiting.
    */
   async close(): Promise<void> {
     for (const type of this.#types) removeKind(type);

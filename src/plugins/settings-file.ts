@@ -1,8 +1,9 @@
 /**
  * @module Reads `conn3x.json`, the plug-in settings file in a configuration directory.
  *
- * The settings are in a separate file so that both the CLI and the provider can read them. An engine starts providers
- * in the configuration directory, but requests their schemas before it sends them any configuration.
+ * These settings cannot be part of the provider block, because OpenTofu and Terraform request a provider's schema
+ * before they configure it. They start the provider in the configuration directory, so it can read this file just as
+ * the CLI does.
  */
 import { resolve } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
@@ -24,13 +25,15 @@ export interface PluginSettings {
 }
 
 export interface ProgramSettings {
-  /** The names of the environment variables that the plug-in may receive, provided that it also declares them. */
+  /**
+   * The allowlist of environment variables for the plug-in. A variable is passed only if the plug-in also declares it.
+   */
   readonly environment?: readonly string[];
   /** The timeout for startup and for each call, in seconds. */
   readonly timeout?: number;
 }
 
-/** The prefix that precedes the kind's name in the name of a resource plug-in. */
+/** The prefix of a resource plug-in's executable name, as in `conn3x-resource-motd`. */
 export const resourcePrefix = "conn3x-resource-";
 
 export const isProgramName = (name: string): boolean =>

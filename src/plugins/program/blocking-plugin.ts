@@ -1,6 +1,6 @@
 /**
- * @module Makes synchronous calls to an executable plug-in, because the functions of a kind must be synchronous. A
- * worker thread manages the process, its connection, its output and its timeouts, while the calling thread blocks.
+ * @module Makes synchronous calls to an executable plug-in, because resource hooks cannot be asynchronous. The calling
+ * thread blocks while a worker thread communicates with the plug-in process and enforces timeouts.
  */
 
 import { once } from "node:events";
@@ -43,8 +43,8 @@ export interface BlockingPlugin {
   readonly pid: number;
   readonly send: Send;
   /**
-   * Stops the plug-in. If this method is never called, the plug-in stops when this process exits, and does not delay
-   * the exit.
+   * Stops the plug-in. Calling this method is optional: a running plug-in does not keep Conn3x alive, and is stopped
+   * when Conn3x exits.
    */
   close(): Promise<void>;
 }
@@ -121,7 +121,7 @@ function unwrap<T>(reply: Reply<T>): T {
  */
 function waitForChange(counter: Int32Array, before: number, seconds: number): void {
   const wait = (milliseconds: number): boolean => {
-    // The notification for the previous call may arrive late.
+    // Loop on the counter, because a late notification from the previous call can cause a spurious wakeup.
     while (Atomics.load(counter, 0) === before)
       if (Atomics.wait(counter, 0, before, milliseconds) === "timed-out") return false;
     return true;

@@ -1,6 +1,6 @@
 /**
- * @module Connects to a plug-in in a way that excludes other local users. A Unix socket is protected by its private
- * directory, and a TCP port by mutual TLS.
+ * @module Connects to a plug-in over a channel that other local users cannot access. This is either a Unix socket in a
+ * private directory, or a TCP port with mutual TLS.
  */
 import type { ClientHttp2Session } from "node:http2";
 import { connect } from "node:net";

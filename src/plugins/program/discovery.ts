@@ -70,8 +70,8 @@ function isFile(path: string): boolean {
 }
 
 /**
- * Describes the first unsafe owner or mode of a file or its parent directories, or returns undefined if all are safe. A
- * user with write access could replace the executable after its checksum is verified.
+ * Checks that no untrusted user can write to a file or its parent directories. Such a user could swap the executable
+ * after its checksum is verified. Returns a description of the first problem, or undefined.
  */
 function findUnsafePermissions(path: string, owners: readonly (number | undefined)[]): string | undefined {
   const status = statSync(path);

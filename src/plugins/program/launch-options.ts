@@ -11,7 +11,10 @@ export interface LaunchOptions {
   readonly environment: Environment;
   /** The timeout for startup and for each call, in seconds. */
   readonly timeout: number;
-  /** Whether errors include the plug-in's output even after it has received values that may be secret. */
+  /**
+   * Whether error messages always include the plug-in's output. By default, the output is hidden once the plug-in has
+   * received values that may be secret.
+   */
   readonly showsOutput: boolean;
   /** The version that the plug-in must report. If it is unset, any version is accepted. */
   readonly version?: string;

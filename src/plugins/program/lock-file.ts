@@ -24,8 +24,8 @@ export interface Pin {
 export type Pins = Readonly<Record<string, Pin>>;
 
 /**
- * Checks whether a checksum matches a lock file entry. If the entry has no checksum for this platform, that of any
- * other platform is accepted, because a script is identical everywhere.
+ * Checks whether a checksum matches a lock file entry. If the entry has no checksum for this platform, the checksums of
+ * the other platforms are tried, because a plug-in written as a script is the same file on all of them.
  */
 export const matchesPin = ({ checksums }: Pin, checksum: string): boolean =>
   platform in checksums ? checksums[platform] === checksum : Object.values(checksums).includes(checksum);

@@ -48,10 +48,10 @@ export const startPlugin = async (launch: LaunchOptions): Promise<PluginProcess>
   startPluginWithCertificate(launch, selfSignedCertificate());
 
 /**
- * Starts a plug-in with a certificate that was created for it. The worker thread uses this function, so that its bundle does not
- * contain the X.509 library.
+ * Starts a plug-in with a TLS certificate that the caller has generated. This keeps the X.509 library out of the worker
+ * thread's bundle.
  *
- * @throws PluginError
+ * @throws PluginError if startup fails
  */
 export async function startPluginWithCertificate(
   launch: LaunchOptions,
@@ -105,8 +105,8 @@ export async function readManifest(launch: LaunchOptions): Promise<Manifest> {
 }
 
 /**
- * Waits so that the supervisor can report a more specific error first, such as unexpected output or the crash that
- * broke the connection.
+ * Delays reporting a failed call. This gives the process supervisor time to report the root cause instead, such as a
+ * crash that broke the connection.
  */
 const waitForSupervisor = (result: CallResult, child: PluginChildProcess): Promise<unknown> =>
   result.is === "broken" ? Promise.race([child.ended, sleep(5000, undefined, { ref: false })]) : nextTurn();

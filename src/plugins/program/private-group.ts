@@ -1,6 +1,6 @@
 /**
- * @module Detects user private groups. Systems that give each user a group typically use umask 002, and group write
- * permission then grants no other user access.
+ * @module Detects user private groups. Systems that create a group for each user typically use umask 002. Files are
+ * then group-writable, which is safe because the group has no other members.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

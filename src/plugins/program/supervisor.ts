@@ -20,8 +20,8 @@ export class Supervisor {
     this.#launch = launch;
     this.#child = child;
     void child.ended.then((how) => {
-      // execvp(3) passes a binary for another architecture to sh, which prints a misleading syntax error, so add a
-      // hint.
+      // Add a hint for startup failures. If the binary is for another CPU architecture, execvp(3) runs it as a shell
+      // script, which fails with a misleading syntax error.
       const advice = this.#hasStarted
         ? ""
         : ` Check that it is built for ${process.platform} on ${process.arch} and that its dependencies are installed.`;

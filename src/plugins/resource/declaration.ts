@@ -1,6 +1,6 @@
 /**
- * @module Validates a plug-in's GetSchema response. Validation is strict because a single invalid schema would make the
- * engine reject the whole provider.
+ * @module Validates a plug-in's GetSchema response. Validation is strict, because one invalid resource schema would
+ * make OpenTofu or Terraform reject the whole provider.
  */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -36,7 +36,7 @@ export interface KindDeclaration {
 const occupiesAnyFileType: Occupies = () => ({ fileType: "anything", followsLinks: false });
 
 /**
- * Converts a GetSchema response to the schema and metadata of a kind.
+ * Converts a plug-in's GetSchema response to the schema and metadata of its resource type.
  *
  * @throws InvalidResponseError if the schema is invalid
  */

@@ -1,15 +1,17 @@
-/** @module Derives the name of a kind from the name of its plug-in. */
+/**
+ * @module Derives the kind name from a plug-in's name. For example, `conn3x-resource-motd` provides the kind `motd`.
+ */
 import { quoted } from "../../diagnostics/quoted.ts";
 import { documentedKinds } from "../../resources/index.ts";
 import { isKindName } from "../plugin-kinds.ts";
 import { pluginError } from "../program/plugin-error.ts";
 import { resourcePrefix } from "../settings-file.ts";
 
-/** The block types inside a `step` block that are reserved and cannot be used as kind names. */
+/** The reserved nested blocks of a `step` block. A plug-in cannot use these names for its resource type. */
 const stepBlocks = ["allow", "drift", "dynamic", "lifecycle", "retries", "ssh"];
 
 /**
- * Returns the name of the kind that a plug-in provides.
+ * Returns the kind (resource type) that a plug-in provides, such as `motd` for `conn3x-resource-motd`.
  *
  * @param program the name of the plug-in, which must begin with `prefix`
  * @throws PluginError if the name is invalid or already in use

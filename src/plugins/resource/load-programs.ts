@@ -10,8 +10,8 @@ import { resolvePinnedProgram } from "../program/pinning.ts";
 import { createProgramKind } from "./program-kind.ts";
 
 /**
- * Starts the named resource plug-ins concurrently and registers their kinds. Returns an error diagnostic if loading
- * fails.
+ * Starts the named resource plug-ins concurrently and registers their resource types. Returns an error diagnostic if
+ * loading fails.
  */
 export async function loadPrograms(
   names: readonly string[],
@@ -40,8 +40,8 @@ const maxCacheBytes = 16 * 2 ** 20;
 const entryBytes = 300;
 
 /**
- * Wraps `send` with a response cache. Caching is safe because plug-in methods are pure, and useful because many
- * requests are repeated across hosts and phases.
+ * Memoizes `send`. This is safe because plug-in methods are pure functions, and it saves time because the same request
+ * often recurs for other hosts and during the apply.
  */
 export function withResponseCache(send: Send): Send {
   const responses = new Map<string, Uint8Array>();

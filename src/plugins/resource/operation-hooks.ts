@@ -37,8 +37,8 @@ export function createOperationHooks(
         return call(service.operate, request, decodeOperations);
       } catch (error) {
         if (!(error instanceof ReportedError)) throw error;
-        // Return the error as an operation so that it does not fail the plan. Planning also calls Operate for objects
-        // that a replacement or an earlier step will remove.
+        // Defer the error to the apply instead of failing the plan. The plan also calls Operate, but the cause of the
+        // error may be gone by the apply, for example because an earlier step removes a conflicting resource.
         const { code, summary, detail } = error.diagnostic;
         return [
           { do: "refuse", code, summary, detail: `${detail}\n\nThis step made no changes to the host.` },

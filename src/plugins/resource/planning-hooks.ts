@@ -1,6 +1,6 @@
 /**
- * @module Implements the planning hooks of a kind by calling a resource plug-in's Check, Plan, Changed and PlanCheck
- * methods.
+ * @module Implements the plan-time hooks of a plug-in's resource type by calling its gRPC methods Check, Plan, Changed
+ * and PlanCheck.
  */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quoted.ts";
@@ -83,7 +83,7 @@ function amendPlan(ownAttributes: DeclaredAttributes, diff: ResourceDiff, respon
   const computed = parseAttributes(response.computedJson, ownAttributes, "computed");
   for (const name of [...Object.keys(computed), ...response.unknown]) {
     const { optional } = requireAttribute(ownAttributes, name, "computed");
-    // An ignored attribute keeps the host's value, so the plug-in cannot override it.
+    // If drift in an attribute is ignored, the value on the host is kept. The plug-in cannot plan a different one.
     if (diff.isIgnored(name)) continue;
     if (optional && diff.config(name) !== null)
       throw new InvalidResponseError(`sets ${quoted(name)}, which is already set in the configuration`);

@@ -1,5 +1,6 @@
 /**
- * @module Adapts a `conn3x-resource-NAME` executable to the `Kind` interface. Each hook of the kind makes a gRPC call.
+ * @module Adapts a `conn3x-resource-NAME` executable to the `Kind` interface, which defines a resource type. Each hook
+ * makes a gRPC call to the plug-in.
  */
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { Send } from "../program/method.ts";
@@ -12,10 +13,9 @@ import { createReadHooks, type ProgramKind } from "./read-hooks.ts";
 import { service } from "./service.ts";
 
 /**
- * Fetches a resource plug-in's schema and creates a kind that delegates to the plug-in.
+ * Fetches a plug-in's schema and creates a resource type whose hooks call the plug-in.
  *
- * @throws PluginError if the plug-in's name or schema is invalid. The kind's hooks also throw this error if a call
- *   fails.
+ * @throws PluginError if the plug-in's name or schema is invalid. The hooks also throw this error if a call fails.
  */
 export function createProgramKind(program: string, send: Send): Kind {
   const name = getPluginKindName(program);

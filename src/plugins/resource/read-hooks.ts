@@ -1,6 +1,6 @@
 /**
- * @module Implements the read hooks of a kind by calling a resource plug-in's Query, Parse, Observe and Import methods.
- * The facts are a JSON string whose structure the plug-in defines.
+ * @module Implements reading and importing for a plug-in's resource type by calling its Query, Parse, Observe and
+ * Import methods. The facts gathered from the host are an opaque JSON string that only the plug-in interprets.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -21,8 +21,8 @@ import { findMissingSecrets, fingerprint } from "./write-only.ts";
 export type ProgramKind = StepKind<string, WireValue>;
 
 /**
- * The marker that is printed after a successful query. It prevents a failed query from being mistaken for absent
- * objects.
+ * The marker that is printed after a query script succeeds. Without it, the empty output of a failed script could be
+ * misread as "the resource does not exist".
  */
 const completionMarker = "conn3x-query-complete";
 
@@ -60,8 +60,8 @@ const createFactQuery = (
 ): FactQuery<string, WireValue> => ({
   subject: (object) =>
     encodeObject(schema, Object.fromEntries(queried.map((name) => [name, object[name] ?? null]))),
-  // Use a separate channel, because a script that hangs or exits in the shared shell would break the queries of other
-  // kinds.
+  // Run the plug-in's query in a separate SSH channel. Other resource types share one shell, and a script that hangs or
+  // exits there would break their queries too.
   ownChannel: () => ({ timeout: 60 }),
   buildScript: (subjects, acts = false) =>
     call(
@@ -104,7 +104,8 @@ function mergeObservedValues(
     const value = observedValues[name];
     if (value === undefined)
       throw new InvalidResponseError(`is missing the observed attribute ${quoted(name)}`);
-    // An unset setting stays null, unless it has a default and the host's value differs from that default.
+    // Keep an unset optional attribute null, to avoid a spurious diff. The exception is an attribute whose value on the
+    // host differs from its default, which is real drift.
     const isUnset = optional && !computed && (object[name] ?? null) === null;
     if (!isUnset || (defaultValue !== undefined && !isDeepStrictEqual(value, defaultValue)))
       result[name] = value;

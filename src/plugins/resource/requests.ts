@@ -1,6 +1,4 @@
-/**
- * @module Converts the arguments of a kind's hooks to plug-in request messages. Login secrets are never included (rule X12).
- */
+/** @module Builds the gRPC request messages for resource plug-ins. SSH credentials are never included (rule X12). */
 import { secretSettings } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext } from "../../resources/framework/kind.ts";
@@ -48,10 +46,7 @@ function encodeValue(plain: Plain): WireValue {
   return { json: write(plain, ""), unknown };
 }
 
-/**
- * Encodes an object for a plug-in request. Unset attributes are replaced with their defaults, and login secrets are
- * removed.
- */
+/** Encodes a resource's attributes for a plug-in request. It fills in default values and removes SSH credentials. */
 export function encodeObject({ attributes }: BlockSchema, object: PlainObject): WireValue {
   const settings = Object.entries(object).map(([name, value]) => [
     name,
@@ -81,8 +76,8 @@ function encodeChange({ path, before, after, sensitive }: ChangeContext["changes
 }
 
 /**
- * Encodes the plan context for a PlanCheck request. It omits `removals`, which contains only data that the kind itself
- * reports through `removedNames` and `sideEffects`.
+ * Encodes the plan context for a PlanCheck request. The `removals` field is omitted, because it is filled by the
+ * `removedNames` and `sideEffects` hooks, which executable plug-ins do not have.
  */
 export function encodePlanContext(
   schema: BlockSchema,

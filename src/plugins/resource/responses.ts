@@ -12,7 +12,7 @@ import type { Type } from "../../values/type.ts";
 import { friendlyTypeName } from "../../values/type-text.ts";
 import { InvalidResponseError } from "./client.ts";
 
-/** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every kind. */
+/** The attributes that a plug-in declares, excluding the common attributes that Conn3x adds to every resource type. */
 export type DeclaredAttributes = ReadonlyMap<string, AttributeSchema>;
 
 type Flag = "computed" | "observed" | "identity";
@@ -46,8 +46,8 @@ export function decodeAttributeValue(name: string, json: Json | undefined, type:
 }
 
 /**
- * Parses a JSON object of attribute values, and checks that each attribute has the given flag. An empty string is
- * treated as an empty object.
+ * Parses a JSON object of attribute values from a plug-in. Every attribute must be declared with `flag` in the
+ * plug-in's schema. An empty string is treated as `{}`.
  */
 export function parseAttributes(text: string, ownAttributes: DeclaredAttributes, flag: Flag): PlainObject {
   const json = tryParseJson(text || "{}");

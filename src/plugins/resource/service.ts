@@ -5,7 +5,7 @@
 import { createMethod } from "../../platform/grpc/protobuf.ts";
 import { Resource } from "./resource.generated.ts";
 
-/** The JSON form of a value, with JSON Pointers to its unknown parts. */
+/** A value encoded as JSON. JSON Pointers mark the parts that are unknown until apply. */
 export type WireValue = {
   readonly json: string;
   readonly unknown: string[];
@@ -18,8 +18,8 @@ export const optionalMethods = ["Check", "Plan", "Changed", "PlanCheck", "Import
 export type OptionalMethod = (typeof optionalMethods)[number];
 
 /**
- * The gRPC methods of a resource plug-in. Unknown response fields are rejected, because ignoring part of an instruction
- * could change a host incorrectly.
+ * The gRPC methods of a resource plug-in. Responses with unknown fields are rejected, because silently ignoring a field
+ * could apply the wrong change to a host.
  */
 export const service = {
   getSchema: createMethod(Resource.method.getSchema, "refuse"),

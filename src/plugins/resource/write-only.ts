@@ -1,6 +1,6 @@
 /**
- * @module Supports write-only attributes in resource plug-ins. A plug-in reports the fingerprint of each such attribute
- * in its facts, under the attribute's name.
+ * @module Supports write-only attributes, such as passwords, in resource plug-ins. Their values are not stored in the
+ * state, so the plug-in reports a fingerprint of the value on the host to detect drift.
  */
 import { createHash } from "node:crypto";
 import { tryParseJson } from "../../values/json/json-text.ts";
@@ -33,8 +33,8 @@ export function fingerprint(factsJson: string, name: string): string | undefined
 }
 
 /**
- * Returns `NAME_intact: false` for each desired write-only value that is missing or different on the host, according to
- * the facts.
+ * Detects drift in write-only attributes. Returns `NAME_intact: false` for each one whose value on the host is missing
+ * or differs from the configuration.
  */
 export function findMissingSecrets(schema: BlockSchema, factsJson: string, want: PlainObject): PlainObject {
   const missing = writeOnlySettings(schema).filter(({ name, intact }) => {

@@ -1,6 +1,6 @@
 /**
- * @module Checks the host paths of a container or a volume. The engine follows symbolic links as root at every start, also
- * after a reboot, so a user who can replace such a path can redirect it.
+ * @module Protects the host paths of containers and volumes against symlink attacks. Docker and Podman resolve these
+ * paths as root every time a container starts, so a user who can replace one with a link could mount any directory.
  */
 
 import { posix } from "node:path";
@@ -20,8 +20,8 @@ import { engineOperation } from "./engine.ts";
 import type { ContainerSettings } from "./schema.ts";
 
 /**
- * Matches the options of docker-create(1) and podman-create(1) whose value starts with the path of a file that the
- * engine reads or writes.
+ * Matches the Docker and Podman options that refer to a file on the host, such as `--env-file=PATH`, and captures the
+ * path.
  */
 const fileOptionPattern =
   /^--(?:(?:env|label|hosts)-file|(?:cid|pid|conmon-pid|auth)file|device|init-path)=([^:]*)/;
@@ -64,9 +64,11 @@ export function listVolumeHostPaths(
 }
 
 /**
- * Returns an operation that fails if another user could replace one of the host paths. With `allow_replaceable_paths`,
- * it fails only if a path already leads through a user's symbolic link to another owner's files. The check runs only as
- * root, because another user may lack access to directories that the engine's daemon can read.
+ * Returns an operation that fails if another user could replace one of the host paths with a symbolic link.
+ *
+ * `allow_replaceable_paths` relaxes the check. It then fails only if a user's link already points to files of a
+ * different owner. The check is skipped when not running as root, because the daemon may be able to read directories
+ * that the SSH user cannot.
  *
  * @param sources the mount sources; values that are not absolute paths, such as volume names, are ignored
  */
@@ -74,7 +76,8 @@ export function checkBindSources(
   settings: { readonly name: string; readonly allow_replaceable_paths?: boolean | null },
   sources: readonly string[],
 ): readonly Operation[] {
-  // The engines remove `..` from a bind source lexically, but the kernel resolves it in the device of a volume.
+  // Check both interpretations of `..`. Docker and Podman collapse it lexically in a bind mount's source, whereas the
+  // kernel follows symbolic links first in a volume's `device` option.
   const spellings = sources.flatMap((path) =>
     path.startsWith("/") ? [normalizeSlashes(path), posix.resolve(path)] : [],
   );

@@ -32,8 +32,8 @@ const recordedSettings = [
 export type CreationRecord = Readonly<Record<(typeof recordedSettings)[number], readonly string[]>>;
 
 /**
- * Distinguishes `user = ""` from an unset `user`. The two produce different labels, and a changed label would restart a
- * quadlet.
+ * Distinguishes `user = ""` from an unset `user`. The two are recorded differently in the container's label, and
+ * changing the label would needlessly restart a quadlet container.
  */
 export type UserSetFlag = { readonly isUserSet: boolean };
 
@@ -41,8 +41,8 @@ export type UserSetFlag = { readonly isUserSet: boolean };
 export type ContainerSpec = Desired<ContainerSettings> & UserSetFlag;
 
 /**
- * Formats the creation record as `KEY=VALUE` for `--label`. The value is encoded because Podman 4 splits values at
- * commas and quotes.
+ * Formats the `--label` argument that records the settings a container was created with. The value is encoded, because
+ * Podman 4 splits label values at commas and quotes.
  */
 export function formatRecordLabel(
   spec: Pick<ContainerSpec, (typeof recordedSettings)[number] | "isUserSet">,
@@ -57,7 +57,10 @@ export function formatRecordLabel(
   return `${recordLabelKey}=${Buffer.from(JSON.stringify(Object.fromEntries(record))).toString("base64url")}`;
 }
 
-/** Parses the creation record in a container's label. Returns undefined if the container was created outside Conn3x. */
+/**
+ * Reads the settings that a container was created with from its label. Returns undefined if the container was not
+ * created by Conn3x.
+ */
 export function parseCreationRecord({ Config }: Container): CreationRecord | undefined {
   try {
     const record = JSON.parse(

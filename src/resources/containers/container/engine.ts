@@ -1,6 +1,6 @@
 /**
- * @module Selects a container engine and inspects many objects with a single command. Podman and Docker share this
- * code, because the commands that it uses are the same in both.
+ * @module Selects Podman or Docker, and inspects containers, networks and volumes in batches. The commands are
+ * identical for both engines.
  */
 
 import {
@@ -53,7 +53,7 @@ export const engineSettings = {
   }),
 };
 
-/** The `occupies.id` hooks that containers, networks and volumes share. */
+/** Builds the resource ID of a container, network or volume from its name. */
 export const engineObjectId = {
   from: ["name"],
   format: ({ settings }: { readonly settings: { readonly name: string } }) => settings.name,
@@ -68,7 +68,9 @@ export const engineObjectImport = {
   },
 };
 
-/** Identifies the object to inspect. An empty `engine` selects the engine that is installed on the host. */
+/**
+ * Identifies a container, network or volume to inspect. If `engine` is empty, Podman or Docker is detected on the host.
+ */
 export type EngineSubject = { readonly name: string; readonly engine: string };
 
 export const toEngineSubject = ({ name, engine }: Planned<typeof engineSettings>): EngineSubject => ({
@@ -105,17 +107,17 @@ export const engineOperation = (purpose: string, text: Script, advice?: string):
 export interface Inspection {
   readonly engine: string;
   /**
-   * The objects from the first `c3x_inspect` call, keyed by name. Engines also match ID prefixes, so a lookup by name
-   * discards accidental matches.
+   * The inspected containers, networks or volumes, keyed by name. `inspect` also matches ID prefixes, so looking
+   * results up by name filters out accidental matches.
    */
   readonly byName: ReadonlyMap<string, object>;
-  /** The objects from all later `c3x_inspect` calls, such as the images of the containers. */
+  /** The results of any additional `inspect` calls, such as the images of the containers. */
   readonly relatedObjects: readonly object[];
 }
 
 /**
- * Returns a `read.onFailure` hook. If both engines are installed, a plan reports only a warning, because it cannot
- * distinguish an unset `engine` from an unknown one.
+ * Returns a hook that reports a failed read. If both Podman and Docker are installed, the plan only warns, because
+ * `engine` may be set to a value that is unknown until apply.
  */
 export const reportEngineFailure =
   (noun: string) => (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase">) =>
@@ -134,7 +136,8 @@ export const reportEngineFailure =
 const stderrSeparator = "\x1e";
 
 /**
- * Defines a query that inspects all subjects, grouped by container engine.
+ * Defines a batched query that inspects containers, networks or volumes. The inspect script runs once per engine
+ * (Podman or Docker).
  *
  * @param inspect returns a script that calls `c3x_inspect TYPE NAME…` at least once; each call stores the engine's
  *   output in `$c3x_inspected`
@@ -148,7 +151,7 @@ export function defineInspectQuery<S extends EngineSubject>(inspect: (subjects: 
         raw(engineLibrary),
       ),
     /**
-     * Returns the engine's output for each subject.
+     * Returns the `inspect` result for each requested container, network or volume.
      *
      * @throws ResponseError if an engine failed or printed invalid JSON
      */
@@ -175,14 +178,14 @@ const harmlessErrorPattern =
   /no such (?:container|image|network|volume|object)|network (?:\S+ )?not found|image not known|level=warn|^WARN|^Emulate Docker|^$/i;
 
 /**
- * Matches the error for a name such as `db` that belongs to no object but is a prefix of several IDs. After this error,
- * Podman also omits all other objects from its output.
+ * Matches the "ambiguous ID" error. It occurs if a name such as `db` does not exist but is a prefix of several
+ * hexadecimal IDs. Podman then returns no results for the other names either.
  */
 const ambiguousIdPattern = /more than one result|multiple IDs found|is ambiguous/i;
 
 /**
- * Parses the output of `c3x_inspect`. Both engines exit with the same status for a missing object and for a stopped
- * daemon, so the error message is used to distinguish the two cases.
+ * Parses the output of `c3x_inspect`. Podman and Docker use the same exit status for "not found" and "daemon not
+ * running", so the error message is used to distinguish them.
  */
 function parseInspectOutput(
   inspected: string,
@@ -203,7 +206,7 @@ function parseInspectOutput(
 }
 
 /**
- * Returns the non-empty output lines of a command that lists objects.
+ * Returns the non-empty output lines of a Podman or Docker list command.
  *
  * @throws ResponseError if the command failed
  */

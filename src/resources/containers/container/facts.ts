@@ -1,6 +1,6 @@
 /**
- * @module Reads the managed containers of a host, their images and their quadlet files. It runs the engine once for the
- * containers and once for the images.
+ * @module Reads the managed containers of a host, their images and their quadlet files. One `inspect` invocation covers
+ * all containers, and a second covers all images.
  */
 
 import {
@@ -70,8 +70,8 @@ export interface ContainerFacts {
   readonly engine: string;
   readonly container: Container | undefined;
   /**
-   * The container that an interrupted replacement left under {@link previousName}. It is set only if `container` is
-   * undefined.
+   * The old container, if an interrupted replacement left it under its temporary name ({@link previousName}). It is set
+   * only if no container has the configured name.
    */
   readonly previous?: Container | undefined;
   /** The configured images, and the images that the existing containers use. */
@@ -97,8 +97,8 @@ export const quadletPaths = (name: string) => ({
 });
 
 /**
- * Returns a script that inspects the containers, extracts their image IDs from the JSON, and inspects those images. The
- * image `scratch` never exists, so it serves as a placeholder in an empty argument list.
+ * Returns a script that inspects the containers and then their images. `inspect` needs at least one argument, so the
+ * nonexistent image `scratch` is used as a placeholder.
  */
 const inspectContainers = (
   subjects: readonly ContainerSubject[],

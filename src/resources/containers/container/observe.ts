@@ -17,12 +17,12 @@ import { type ContainerSettings, containerSettings, isNetworkMode } from "./sche
 import { expandPorts, normalizeImage } from "./syntax.ts";
 
 /**
- * The placeholder for the value of a variable that the step does not declare. The real value is hidden because it may
- * be a secret.
+ * Shown in plans instead of the value of an environment variable that is not in the configuration, because that value
+ * may be a secret.
  */
 export const hiddenValuePlaceholder = "(not shown)";
 
-/** Returns the host's values for the settings in which the container differs from the configuration. */
+/** Returns the actual values of the container settings that have drifted from the configuration. */
 export function readContainer({
   settings,
   facts,
@@ -39,8 +39,8 @@ export function readContainer({
 }
 
 /**
- * Checks whether the container counts as running. A paused or restarting container is neither running nor stopped, so
- * it is always reported as the opposite of the desired state.
+ * Checks whether the container counts as running. A paused or restarting container matches neither `running = true` nor
+ * `running = false`, so it is always reported as drift.
  */
 export function isRunning({ container }: ContainerFacts, { running }: Planned<ContainerSettings>): boolean {
   const status = container?.State.Status;
@@ -84,7 +84,7 @@ export function readDefinition(
     ),
     user: user[0] ?? "",
     options,
-    // A quadlet is restarted by systemd.
+    // Skip the restart policy for a quadlet, because systemd handles its restarts.
     ...(!quadlet && { restart: container.HostConfig.RestartPolicy?.Name || "no" }),
   };
 }
@@ -101,8 +101,8 @@ export function readSecretEnvironment(container: Container): Readonly<Record<str
 const stripHashPrefix = (id: string): string => id.replace(/^sha256:/, "");
 
 /**
- * Returns the local images that match an image name. Podman qualifies a short name with `localhost/` or a registry that
- * it selects, so any registry matches in that case.
+ * Returns the local images that match an image name. With Podman, a short name such as `nginx` matches any registry,
+ * because Podman adds a registry prefix or `localhost/` itself.
  */
 export function findImagesByName({ images, engine }: ContainerFacts, name: string): readonly Image[] {
   const wanted = normalizeImage(name);
@@ -118,9 +118,10 @@ export function findImagesByName({ images, engine }: ContainerFacts, name: strin
 }
 
 /**
- * Returns the observed value of `image`. This is the configured name if the container uses that image, and otherwise
- * the name that the container was created with. If the tag now refers to a different image, the result is the ID of the
- * container's image.
+ * Returns the value of `image` to report for an existing container:
+ * - the configured name, if the container runs that image;
+ * - the container's image ID, if the tag has since moved to another image;
+ * - otherwise, the image name that the container was created with.
  */
 function readImage(
   facts: ContainerFacts,
@@ -156,8 +157,8 @@ export const isAnonymousVolume = ({ Name = "" }: Mount): boolean => /^[0-9a-f]{6
 const engineVariablePattern = /^(?:PATH|HOME|HOSTNAME|TERM|container|(?:https?|ftp|no)_proxy)=/i;
 
 /**
- * Infers the creation record of a container that was created outside Conn3x by comparing the container with its image.
- * `options` stays empty, because options cannot be distinguished from the engine's defaults.
+ * Infers the settings of a container that was not created by Conn3x, by subtracting the defaults of its image.
+ * `options` stays empty, because extra options cannot be distinguished from the engine's defaults.
  */
 function inferCreationRecord(
   { Config, HostConfig, Mounts }: Container,

@@ -132,8 +132,8 @@ const pullImage = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Op
     : [engineOperation("pull the image", script`${facts.engine} pull -q ${image}`)];
 
 /**
- * Returns the operation that creates or replaces the container. If `environment` is externally managed, the values that
- * plans hide are copied from the old container.
+ * Returns the operation that creates or replaces the container. If drift in `environment` is ignored, the plan contains
+ * placeholders for undeclared variables, so their real values are copied from the old container.
  */
 function createContainer(spec: ContainerSpec, facts: ContainerFacts): Operation {
   const present = facts.container && readEnvironment(facts.container);
@@ -157,8 +157,8 @@ function applyQuadlet(
   const files = facts.quadlet!;
   const isEdited =
     changing?.changes.some(({ path }) => creationSettings.some((name) => name === getRootName(path))) ?? true;
-  // `rendered` is null if the drift block ignores the unit file. The host's version is then kept until the step is
-  // edited.
+  // `rendered` is null if the `drift` block ignores changes to the unit file. In that case, the file on the host is
+  // kept until the step's configuration changes.
   const text =
     spec.rendered ??
     (isEdited || files.unit.content === undefined ? renderQuadlet(spec) : getFileText(files.unit));

@@ -64,7 +64,7 @@ export function renderQuadlet(
   ].join("\n");
 }
 
-/** Plans the attribute `rendered`. */
+/** Sets the planned value of the `rendered` attribute, which holds the text of the quadlet's unit file. */
 export function planQuadlet({ diff }: ModifyRequest<ContainerSettings>): void {
   if (!diff.isKnown("quadlet")) diff.setNewComputed("rendered");
   else if (diff.get("quadlet") === true)
@@ -97,8 +97,8 @@ export function writeQuadlet(
 }
 
 /**
- * Returns a script that restarts the quadlet's service. It fails with the last journal entries unless the same process
- * is still running one second later.
+ * Returns a script that restarts the quadlet's service and checks one second later that it has not crashed. On failure,
+ * it prints the last journal entries.
  */
 export const restartQuadlet = (name: string): Script => script`c3x_unit=${name}.service
 c3x_pid() { systemctl show --value -p MainPID $c3x_unit; }

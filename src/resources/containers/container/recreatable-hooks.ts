@@ -1,6 +1,6 @@
 /**
- * @module Implements the hooks that networks and volumes share. No engine can update these objects in place, so a
- * change removes and recreates the object, provided that it is unused and contains no data.
+ * @module Implements the lifecycle that container networks and volumes share. Podman and Docker cannot update either in
+ * place, so any change deletes and recreates it. This is refused if the network or volume is in use or contains data.
  */
 
 import {
@@ -63,20 +63,23 @@ export const driverSettings = (example: string) => ({
 
 type CommonSettings = typeof engineSettings & ReturnType<typeof driverSettings>;
 
-/** The observed settings of a network or volume with the declarations `S`. */
+/** The settings of a network or volume as read from the host. `S` is the resource's schema. */
 export type InspectedValues<S> = PartialValues<S> & Pick<PartialValues<CommonSettings>, "options" | "labels">;
 
 export interface RecreatableFacts<S> {
   readonly engine: string;
-  /** The observed settings, or undefined if the object does not exist. */
+  /** The settings as read from the host, or undefined if the network or volume does not exist. */
   readonly settings: InspectedValues<S> | undefined;
-  /** The reasons why the object cannot be removed. They are queried only if a change requires its removal. */
+  /**
+   * The reasons why the network or volume cannot be deleted, such as a container that uses it. They are queried only if
+   * a change requires deletion.
+   */
   readonly removalBlockers?: readonly string[];
 }
 
 /**
- * The parts of a kind definition that differ between networks and volumes. `I` is the output of `inspect` for one
- * object.
+ * The behaviour that differs between the network and volume resources. `I` is the parsed `inspect` output for one
+ * network or volume.
  */
 interface RecreatableKind<S, I> {
   readonly noun: "network" | "volume";
@@ -87,13 +90,13 @@ interface RecreatableKind<S, I> {
     request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
   ) => readonly string[];
   /**
-   * Returns a script that prints one line for each reason why the object cannot be removed. Containers that use the
-   * object are checked separately.
+   * Returns a script that prints one line for each reason why deletion is unsafe, such as a volume that contains data.
+   * It does not need to check for attached containers, which the shared code does.
    */
   readonly listRemovalBlockers?: (engine: string, name: string) => Script;
 }
 
-/** Returns the members of a kind definition that networks and volumes share. */
+/** Returns the lifecycle hooks that the network and volume resources share. */
 export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: RecreatableKind<S, I>) {
   type Facts = RecreatableFacts<S>;
   type AnyPhase = (Planned<S> | Desired<S>) & Planned<CommonSettings>;
@@ -178,7 +181,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(kind: R
   };
 }
 
-/** Returns the observed settings without the options and labels that the step does not name. */
+/** Returns the settings read from the host, without any options and labels that are not in the configuration. */
 function selectComparedValues<S>(
   settings: Planned<CommonSettings>,
   { settings: found }: RecreatableFacts<S>,
@@ -226,8 +229,9 @@ ${command} "$@" ${flags} ${name}`,
 }
 
 /**
- * Appends `OPTION=VALUE` to the positional parameters for each value. Some versions of Podman parse these values as CSV, so that
- * a comma would start another entry. Their help shows the option's type as `strings` (spf13/pflag, `StringSlice`).
+ * Returns a script that appends `OPTION=VALUE` to `"$@"` for each value. Commas need special handling, because some
+ * Podman versions parse the value as CSV. These versions show the option's type as `strings` in their help
+ * (spf13/pflag, `StringSlice`).
  */
 function appendOptions(command: Script, option: string, values: readonly string[]): Script {
   const append = (all: readonly string[]) => script`set -- "$@" ${all.map((value) => `${option}=${value}`)}`;

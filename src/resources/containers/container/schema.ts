@@ -37,7 +37,10 @@ const engineVariables = [
   /^(?:https?|ftp|all|no)_proxy$/i,
 ];
 
-/** Checks that each multi-line secret has a name that is safe to export to the engine. */
+/**
+ * Checks the names of multi-line secrets. These secrets are passed through the environment of the podman or docker
+ * command, so a name such as `PATH` would affect the command itself.
+ */
 function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
   const names = knownEntries(secrets).flatMap(([name, value]) => (containsNewline(value) ? [name] : []));
   if (!names.every((name) => /^[A-Za-z_]\w*$/.test(name)))
@@ -209,7 +212,7 @@ export const containerSettings = {
   on_remove: onRemove,
 };
 
-/** Checks the rules that involve several settings, and the values that a quadlet cannot express. */
+/** Validates combinations of container settings, and rejects values that cannot be written to a quadlet unit file. */
 export function validateContainer({ config }: ValidateRequest<ContainerSettings>): Problems {
   const { quadlet, command, engine, environment, secret_environment, networks, volumes } = config;
   const secrets = new Map(knownEntries(secret_environment));

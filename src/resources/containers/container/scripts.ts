@@ -106,8 +106,8 @@ ${lines(otherNetworks.map((other) => script`${engine} network connect ${other} $
 }
 
 /**
- * Returns the old container's anonymous volumes, except at paths that the new settings mount explicitly. They must be
- * carried over because databases often keep their data in one.
+ * Returns the anonymous volumes to carry over from the old container, because databases often keep their data in one. A
+ * volume is skipped if the new configuration mounts something else at its path.
  */
 function listInheritedVolumes(
   { volumes, options }: ContainerSpec,

@@ -127,7 +127,8 @@ function writeJob({
     const content = withEntry(table, matchesJob(name), formatCrontabLine(desired));
     return [installCrontab(crontab, content, enabled && literalHash.test(command))];
   }
-  // The file is replaced even if only its mode is wrong, because cron rereads files when their directory changes.
+  // Rewrite the file even if only its mode is wrong. Cron reloads files when the directory's modification time changes,
+  // so it would not notice a chmod.
   const file = { ...systemFile(cronFile(name)), mode: "0644", owner: "0" };
   return [
     ...requireUser(isSet("user") ? desired.user : undefined),

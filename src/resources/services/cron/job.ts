@@ -53,8 +53,8 @@ export const matchesJob = (name: string) => (line: string) =>
 export const formatCrontabLine = (job: Job): string => formatLine(job, jobMarker(job.name));
 
 /**
- * Returns the named job from a crontab, or undefined if it is missing. Duplicate lines are appended to the command, so
- * that they appear as drift.
+ * Returns the named job from a crontab, or undefined if it is missing. If the job occurs more than once, the extra
+ * lines are included in `command`, so that the plan shows them as drift.
  */
 export function parseCrontab(text: string, name: string): FoundJob | undefined {
   const [first, ...copies] = text.split("\n").filter(matchesJob(name));
@@ -66,8 +66,8 @@ export function parseCrontab(text: string, name: string): FoundJob | undefined {
 const needsQuotes = (value: string): boolean => /^$|^[\s"']|\s$/.test(value);
 
 /**
- * Checks whether a variable's value can be written to a cron file, in which a quoted value ends at the next matching
- * quote.
+ * Checks whether an environment variable's value can be written to a cron file. Cron has no escape sequences, so a
+ * value that needs quoting cannot contain both `"` and `'`.
  */
 export const canQuote = (value: string): boolean =>
   !(needsQuotes(value) && value.includes('"') && value.includes("'"));

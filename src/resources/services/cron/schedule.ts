@@ -39,7 +39,8 @@ export function checkSchedule(schedule: string, show: Show): string | undefined 
 function isRange(text: string, { min, max, names = [] }: Field): boolean {
   const [whole, from, to, step] = /^(?:\*|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(text.toLowerCase()) ?? [];
   if (whole === undefined) return false;
-  // `*/90` would not run every 90 minutes, and Debian's cron rejects a step after a single value.
+  // Reject intervals that exceed the field's range, because `*/90` would not run every 90 minutes. Also reject forms
+  // such as `5/10`, which Debian's cron does not accept.
   if (step !== undefined && (Number(step) < 1 || Number(step) > max + 1 || (from && !to))) return false;
   if (from === undefined) return true;
   const toNumber = (word: string) => (/^\d+$/.test(word) ? Number(word) : min + names.indexOf(word));

@@ -46,8 +46,8 @@ const checkLengths: Check<Readonly<Record<string, string>>> = (variables) =>
 export type CronSettings = typeof cronSettings;
 
 /**
- * The settings of a cron job. A job is always written as a whole, so every externally managed setting inherits the
- * host's value.
+ * The settings of a cron job. An update rewrites the whole job, so any setting whose drift is ignored is written back
+ * with its current value from the host.
  */
 export const cronSettings = {
   name: string({

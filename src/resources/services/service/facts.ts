@@ -38,10 +38,11 @@ const findRealName = (unit: string, { id }: ServiceFacts): RealNames | undefined
   id === undefined || runningServiceKey(id) === runningServiceKey(unit) ? undefined : { [unit]: id };
 
 /**
- * Returns the observed `running`, `enabled` and `masked` values of a service.
+ * Returns the `running`, `enabled` and `masked` values to report for a service. A service that does not exist is
+ * neither running nor enabled.
  *
- * A service that does not exist is neither running nor enabled. An idle oneshot unit counts as running if the settings
- * require that, because the step already started it and systemd may have no record of the run.
+ * A oneshot unit exits after it has run, and systemd may forget that it ran. To avoid a permanent diff, an inactive
+ * oneshot unit that has not failed satisfies `running = true`.
  */
 export const observeService = (
   { running, idle, enabled, masked }: ServiceFacts,

@@ -16,7 +16,7 @@ export interface ServiceFacts {
   readonly running: boolean;
   /** Whether the service is an inactive oneshot unit that has not failed. Such a unit may or may not have run. */
   readonly idle?: true;
-  /** Whether the service is still starting. It already counts as running, but is not ready yet. */
+  /** Whether the service is still starting up. `running` is also true in this state. */
   readonly starting?: true;
   readonly enabled: boolean;
   readonly masked: boolean;
@@ -27,7 +27,8 @@ export interface ServiceFacts {
   /** Whether the service supports reloading its configuration, or undefined if the init system does not report that. */
   readonly canReload?: boolean;
   /**
-   * Whether the service is known to have no socket unit, which could still be running with an outdated configuration.
+   * True if the service is known to have no socket unit. In that case, no socket needs to be restarted after a
+   * configuration change.
    */
   readonly hasNoSocket?: true;
   /** The units listed in `Also=`, if the `[Install]` section contains no other setting. */
@@ -35,7 +36,8 @@ export interface ServiceFacts {
   /** The `UnitFileState` property of the unit, such as `static` or `generated`. See systemctl(1). */
   readonly fileState?: string;
   /**
-   * The output of {@link InitSystem.queryLastRun}. It is read only if a service is not running after it was started.
+   * The exit status and last log lines of the service, from {@link InitSystem.queryLastRun}. They are read only to
+   * explain why a service stopped right after it was started.
    */
   readonly lastRun?: string;
 }
@@ -68,20 +70,22 @@ export interface InitSystem {
    */
   readonly reload: (unit: string) => Script;
   /**
-   * Returns a script that replaces a restart or reload of a service that this run has just started.
+   * Returns the script that a handler runs instead of a restart or reload if the same apply has just started the
+   * service.
    *
-   * The script restarts the service only if a restart would still make a difference, and fails if the service does not
-   * stay up. It is undefined for init systems that cannot guarantee that the service was stopped before it was started.
+   * The service already has the new configuration, so the script normally only verifies that it is still up. It
+   * restarts the service only if necessary, for example to update its socket. Init systems that cannot detect a fresh
+   * start reliably omit this method.
    */
   readonly settle?: (unit: string) => Script;
   /**
-   * Returns a script that fails if the service has died. It replaces {@link settle} if {@link ServiceFacts.hasNoSocket}
-   * is set.
+   * Returns a script that fails if the service has died. It is a cheaper alternative to {@link settle} for a service
+   * without a socket unit.
    */
   readonly checkRunning?: (unit: string) => Script;
   /**
-   * Variants of {@link restart} and {@link settle} that do not verify that the service stays up, and a separate `watch`
-   * script that does.
+   * The {@link restart} and {@link settle} scripts without their health check, so that it can run separately. The
+   * `watch` script is that check, and fails if the service does not stay up.
    */
   readonly phases?: Readonly<Record<"restart" | "settle" | "watch", (unit: string) => Script>>;
   readonly enable: (unit: string) => Script;

@@ -12,7 +12,10 @@ const exitedNormally = 1;
 export const isDown = ({ running, idle }: ServiceFacts, settings: { readonly running: unknown }): boolean =>
   settings.running === true && !running && idle !== true;
 
-/** Explains in complete sentences why a service stopped. The last log lines are appended if `show` permits them. */
+/**
+ * Builds the error detail that explains why a service stopped. It ends with the last log lines, unless they must be
+ * hidden because a setting is sensitive.
+ */
 export function explainStoppedService(name: string, { lastRun = "" }: ServiceFacts, show: Show): string {
   const [properties = "", ...rest] = lastRun.split("\n\n");
   const log = splitNonEmptyLines(rest.join("\n")).map((line) => `\n  ${line}`);

@@ -8,7 +8,10 @@ import type { ServiceState } from "./operations.ts";
 
 const sshServer = /^(?:sshd?|dropbear)(?:\.service|\.socket)?$/;
 
-/** Returns a warning if the run uses SSH, and the step stops, disables or masks a running or enabled SSH server. */
+/**
+ * Warns about a possible lockout if a step stops, disables or masks the SSH server. There is no warning if Conn3x does
+ * not connect over SSH, or if the server is already stopped and disabled.
+ */
 export function findSshLockout(
   planned: ServiceState,
   facts: ServiceFacts,

@@ -130,7 +130,8 @@ export function changeService(
     if (desired.enabled === true) add("enable", system.enable);
     else add("disable", system.disable);
   }
-  // A service that is still starting is started again, because the start command waits until it is ready.
+  // Run the start command even if the service is already starting, because the command blocks until the service is
+  // ready.
   if (
     desired.running === true &&
     ((differs("running") && !isCompletedOneshot(facts, prior)) || facts.starting === true)
@@ -146,7 +147,7 @@ const isCompletedOneshot = (facts: ServiceFacts, prior: PriorState): boolean =>
   facts.idle === true && prior?.running === true;
 
 /**
- * Returns a record of the start if the apply started a stopped service, so that a handler can skip a redundant restart.
+ * Detects whether this apply started a stopped service, so that a handler can skip a redundant restart.
  *
  * A service that was already starting does not count, because it may have read its configuration before the change.
  */

@@ -28,8 +28,8 @@ import { changeService, checkService, detectServiceStart, stoppedState } from ".
 import { type ServiceSettings, serviceSettings } from "./schema.ts";
 
 /**
- * The follow-up query that reads details for an error message. It reads the last run of a service that is down after an
- * apply, or the `Also=` units of a unit that cannot be enabled.
+ * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status
+ * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting.
  */
 const errorDetails: FollowUpHooks<ServiceSettings, ServiceFacts> = {
   buildProbe({ facts, settings, purpose }) {

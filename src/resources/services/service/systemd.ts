@@ -16,8 +16,8 @@ import { oldFilesFunction, reloadUnitsIfChanged } from "./unit-files.ts";
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 
 /**
- * Returns a script that prints `unit PATH` for every unit file on the host if any of the given units has no file. It
- * uses only shell builtins.
+ * Returns a script that lists the host's unit files as `unit PATH` lines, for "did you mean" suggestions. It prints
+ * nothing if all the given units exist.
  */
 const printUnitFiles = (units: readonly string[]): Script => script`[ ! -d /run/systemd/system ] ||
 for name in ${units.filter((unit) => !unit.includes("@"))}; do
@@ -52,8 +52,8 @@ const properties = [
 ];
 
 /**
- * Returns a script builder that runs `systemctl VERB` with a unit's canonical name, because systemctl does not change
- * links for an alias.
+ * Returns a function that builds a `systemctl VERB` script for a unit. The script resolves an alias to the unit's real
+ * name first, because systemctl cannot enable or disable a unit through its alias.
  */
 const withCanonicalName = (verb: string) => (unit: string) =>
   script`${reloadUnitsIfChanged(unit)}
@@ -100,8 +100,8 @@ const hasSockets = raw("[ $# != 1 ]");
 const stopAndStart = script`systemctl stop -- ${selectedUnits} && systemctl start -- ${selectedUnits}`;
 
 /**
- * Returns a script that restarts a newly started service only if one of its sockets still runs with outdated unit
- * files.
+ * Returns the script that replaces a restart for a service that has just been started. It restarts the service and its
+ * sockets only if a socket still uses an outdated unit file.
  */
 const settle = (unit: string): Script =>
   lines([
@@ -112,7 +112,10 @@ const settle = (unit: string): Script =>
 fi`,
   ]);
 
-/** Returns a script that sets the positional parameters to a socket and the running services that it triggers. */
+/**
+ * Returns a script that sets `"$@"` to the units to restart: the socket, followed by the running services that it
+ * activates.
+ */
 const selectSocketAndServices = (socket: string): Script => script`set -- ${socket}
 triggers=$(systemctl show -p Triggers -- ${socket})
 for s in \${triggers#*=}; do
@@ -120,8 +123,8 @@ for s in \${triggers#*=}; do
 done`;
 
 /**
- * Returns a script that sets the positional parameters to the service's sockets that run with outdated unit files,
- * followed by the service.
+ * Returns a script that sets `"$@"` to the units to restart: any of the service's sockets that use outdated unit files,
+ * followed by the service itself.
  */
 const selectServiceAndSockets = (service: string): Script => script`set --
 triggers=$(systemctl show -p TriggeredBy -- ${service})
@@ -139,15 +142,15 @@ set -- "$@" ${service}`;
 const pollCount = 10;
 
 /**
- * Returns a script that fails if a service dies within one second of a start, restart or reload.
+ * Returns a script that fails if a service dies within one second of a start, restart or reload. A successful exit is
+ * not an error.
  *
- * For most service types, `systemctl` returns before the program has run, so the script polls the service. It does not
- * wait for an inactive service, a oneshot unit, or a service whose readiness systemd has already awaited through a
- * notification, a D-Bus name or a forked main process (systemd.service(5)). A successful exit is not an error.
+ * For most service types, `systemctl` returns before the program has run, so the script polls the service. Polling is
+ * skipped for inactive services and oneshot units. It is also skipped if systemd has already waited for readiness, as
+ * it does for the types notify, dbus and forking (systemd.service(5)).
  *
- * A service that systemd restarts automatically may appear to be up at every poll. If it is only restarted on failure,
- * a higher restart count reveals the crash. While the main process is alive, the script does not query systemd again,
- * because each query takes milliseconds.
+ * A crash-looping service may appear to be up at every poll, so the script also checks the restart count of services
+ * that restart only on failure. To save time, it queries systemd again only after the main process has exited.
  *
  * @param isWatched a shell condition. If it is false, the service is checked only once.
  */
@@ -211,13 +214,14 @@ ${verifyStaysUp(unit)}`,
   stop: (unit) => script`systemctl stop -- ${unit}`,
   restart: (unit) => script`${restart(unit)} || exit
 ${verifyStaysUp(unit)}`,
-  // The step that started the service has already polled it, so it is polled again only if it was restarted with its
-  // sockets.
+  // The service was already health-checked when it was started. Poll it again only if `settle` had to restart it
+  // together with its sockets.
   settle: (unit) => script`${settle(unit)} || exit
 ${verifyStaysUp(unit, hasSockets)}`,
   checkRunning: (unit) => verifyStaysUp(unit, raw("false")),
   phases: { restart, settle, watch: verifyStaysUp },
-  // A stopped service is skipped, but a missing one is not, so that systemctl reports the error.
+  // Skip the reload if the service is stopped. If the service does not exist, run the reload anyway, so that systemctl
+  // reports the error.
   reload: (unit) => script`${reloadUnitsIfChanged(unit)}
 systemctl is-active -- ${unit} >/dev/null ||
   case $(systemctl show -p LoadState -- ${unit}) in *=not-found*) ;; *) exit 0 ;; esac
@@ -257,7 +261,8 @@ function toServiceFacts(
   const notFound = loadState === "not-found";
   const id = show.get("Id");
   const hasScript = linked.scripts.has(name);
-  // A unit that is generated from an init script, now or at the next reload, is enabled through its run level links.
+  // systemd generates a unit for each SysV init script, and its /etc/rc?.d links determine whether it is enabled. A
+  // newly installed script has no unit until the next daemon-reload.
   const generated = fileState === "generated" || (notFound && hasScript);
   return {
     init: "systemd",

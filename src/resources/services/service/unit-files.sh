@@ -1,8 +1,8 @@
 # Compares the files of a systemd unit with its running state.
 
 # c3x_runs_with_old_files UNIT
-# Succeeds if UNIT is active and one of its files or drop-in directories changed after it was activated. Before version 247,
-# systemd reports whole seconds, so a change in the same second counts as later.
+# Succeeds if UNIT is active and its unit file or drop-ins changed after it started. Before version 247, systemd
+# timestamps have a resolution of one second, so a change in the same second also counts.
 c3x_runs_with_old_files() {
   case $(systemctl show -p ActiveState -- "$1") in *=active) ;; *) return 1 ;; esac
   since=$(TZ=UTC systemctl show --timestamp=us -p ActiveEnterTimestamp -- "$1" 2>/dev/null) ||

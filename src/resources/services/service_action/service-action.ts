@@ -81,8 +81,8 @@ handler "reload" {
 });
 
 /**
- * Returns a plan check that the service exists and, if it is running, supports reloading. A restart is not checked,
- * because every service supports it.
+ * Returns a plan-time check for a handler that reloads a service. The service must exist, and must support reloading if
+ * it is running. Handlers that restart a service are not checked.
  */
 function checkReload({ config: { name, action } }: ValidateRequest<ActionSettings>): HostCheck | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
@@ -121,8 +121,8 @@ function runAction(settings: Action, fresh?: ServiceStart): readonly Operation[]
 }
 
 /**
- * Splits a restart into the action and a separate check that the service stays up. A reload is not split, because it is
- * skipped on the host if the service is stopped.
+ * Splits a restart into two scripts: the restart itself, and a health check that the service stays up. A reload is not
+ * split, because it skips a stopped service, for which the health check must not run.
  */
 function runInParts(settings: Action, fresh: ServiceStart | undefined) {
   if (settings.action === "reload" || fresh?.isComplete) return undefined;
@@ -136,8 +136,8 @@ function runInParts(settings: Action, fresh: ServiceStart | undefined) {
 }
 
 /**
- * Returns the operation for an action. Its script detects the init system itself, because a handler reads no facts
- * before it runs.
+ * Returns the operation that runs a handler's action on a service. Handlers do not gather facts, so the script detects
+ * the init system itself.
  */
 function actionOperation(
   settings: Action,

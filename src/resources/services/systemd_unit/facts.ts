@@ -1,5 +1,6 @@
 /**
- * @module Reads unit files in `/etc/systemd/system`, and the state of their units with a single `systemctl show` call.
+ * @module Reads unit files from `/etc/systemd/system`. The state of all units is queried with a single `systemctl show`
+ * call.
  */
 import { defineTextQuery, type FactQuery, script, type TextFile, tidy } from "../../framework/index.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
@@ -8,7 +9,7 @@ import { systemd } from "../service/systemd.ts";
 export const unitDirectory = "/etc/systemd/system";
 
 export interface UnitFacts {
-  /** The unit files, in the order in which the {@link UnitSubject} lists them. */
+  /** The unit files, in the order in which they were requested. */
   readonly files: readonly TextFile[];
   /** The state of the unit, or undefined if the host does not run systemd. */
   readonly unit: ServiceFacts | undefined;

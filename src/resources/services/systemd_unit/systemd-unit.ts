@@ -158,7 +158,10 @@ type Unit = Omit<Stored<UnitSettings>, "content">;
 
 const serviceState = ({ name, running, enabled }: Unit) => ({ name, running, enabled, masked: null });
 
-/** Returns the facts of the unit as they will be once its file is written. */
+/**
+ * Predicts the unit's state after its file is written. A new unit file makes the unit exist, whereas a drop-in does
+ * not.
+ */
 const predictUnitFacts = ({ drop_in }: Unit, unit: ServiceFacts): ServiceFacts =>
   drop_in === null ? { ...unit, exists: true, canEnable: true } : unit;
 
@@ -173,7 +176,8 @@ function warnOfUnknownUnit(
   context?: PlanContext,
 ): readonly Diagnostic[] {
   if (drop_in === null || unit?.similar === undefined) return [];
-  // The name is probably not misspelt if this run installs a package with the same name.
+  // Skip the warning if this run installs a package with the same name, because that package probably provides the
+  // unit.
   if (context?.provided?.("conn3x_package").has(name.replace(/\.\w+$/, ""))) return [];
   return [
     warningAt(

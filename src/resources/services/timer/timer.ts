@@ -146,8 +146,8 @@ function installTimer({
 }
 
 /**
- * Returns an operation that checks the working directory. Inside a shared directory such as `/tmp`, it must exist and
- * belong to root or to the timer's user.
+ * Returns an operation that checks the timer's working directory. Under a world-writable directory such as `/tmp`, any
+ * user could create it first. It must therefore already exist there, and be owned by root or the timer's user.
  */
 function checkCwd(desired: Desired<TimerSettings>): readonly Operation[] {
   const { cwd } = desired;

@@ -162,14 +162,14 @@ function selectAlternative({
   if (install === undefined && group?.isManual && selected === path) return [];
   const link = desired.link ?? group!.link;
   const links = [link, ...listFollowerLinks(desired)];
-  // update-alternatives only warns if a file is in the place of a new link, and overwrites the file if an existing link
-  // is moved there.
+  // Refuse if a regular file exists at one of the link paths. update-alternatives would either only warn (for a new
+  // link) or overwrite the file (for a moved link).
   const select = script`for link in ${links}; do
   if [ -e "$link" ] && ! [ -L "$link" ]; then printf '%s\n' "$link is not a symbolic link and will not be replaced. Remove or divert it first." >&2; exit 1; fi
 done
 ${install === undefined ? script`:` : script`update-alternatives --install ${install}`} && update-alternatives --set ${name} ${path}`;
-  // Root may run the selected program through the generic link, so the targets must be trusted. If a target is a
-  // directory, such as a JDK's home, every file in it is checked.
+  // Root may later run the selected program, so no other user may be able to modify it. If a target is a directory,
+  // such as a JDK's home, every file in it is checked.
   const targets = [path, ...knownEntries(desired.followers).map(([, target]) => target)];
   const body = lines([requireTrustedTrees(targets), select]);
   return [alternativesOperation(`select ${path} for ${name}`, links, body)];
@@ -184,8 +184,8 @@ function restoreAutomaticMode({
   if (facts.group === undefined) return [];
   const unregisters =
     wasRegistered && prior.link !== null && path !== null && facts.group.candidates.has(path);
-  // Both commands run in one operation. A group in automatic mode counts as deleted, so a second operation would not be
-  // retried after an interruption.
+  // Run `--auto` and `--remove` in one script. Once the group is in automatic mode, the resource counts as deleted, so
+  // a separate `--remove` would never be retried after an interruption.
   const unregister = unregisters ? script` && update-alternatives --remove ${name} ${path}` : script``;
   return [
     alternativesOperation(

@@ -39,9 +39,9 @@ const stagingFunctions = (
 ${raw(stagingLibrary)}`;
 
 /**
- * An awk program that compares the old manifest, the files in the destination and the entries of the new archive. It
- * writes the next manifest and the list of obsolete entries. It fails if a directory would replace a file or vice
- * versa, unless the old archive created the existing entry.
+ * An awk program that compares the previous manifest, the destination directory and the new archive. It writes the new
+ * manifest and a list of files to delete. It fails if a directory would replace a file or vice versa, unless that path
+ * came from the previous archive.
  */
 const reconcileProgram = `${parseEntryRule}
 input == "old" { old[path] = $0; ours[path] = part[1] == "new"; wasDirectory[path] = part[2] ~ /^4/; next }
@@ -90,8 +90,8 @@ ${verifyChecksum(checksum, file)}`;
 }
 
 /**
- * A script that applies a new owner to the directories that an earlier archive created. It changes each directory from
- * inside, and only if the directory still has its recorded owner.
+ * A script that changes the owner of the directories that a previous extraction created. It skips directories whose
+ * owner was changed since then, and runs chown from inside each one to avoid symlink races.
  */
 const chownDirectories = script`awk ${`${parseEntryRule} part[1] == "new" && part[2] ~ /^4/ && part[3] ":" part[4] != wanted { print part[3] " " path }`} wanted="$wanted" "$staged/previous" |
   while IFS= read -r line; do
@@ -102,9 +102,8 @@ const chownDirectories = script`awk ${`${parseEntryRule} part[1] == "new" && par
   done`;
 
 /**
- * Returns a script that removes excluded files from the list of obsolete entries if their size or modification time has
- * changed. Such files were written by another step or an application, which is the usual reason for a new `exclude`
- * pattern.
+ * Returns a script that protects newly excluded files from deletion if they were modified after the last extraction.
+ * Users typically add an `exclude` pattern because another step or the application now writes that file.
  */
 const keepChangedExclusions = (patterns: readonly string[]): Script =>
   patterns.length === 0

@@ -31,11 +31,17 @@ import type { ArchiveSettings } from "./schema.ts";
 export interface ArchiveFacts {
   /** The path of the manifest, which may not exist yet. */
   readonly manifest: string;
-  /** The fingerprint of the last extraction, or undefined if the archive has not been extracted. */
+  /**
+   * The hash of the settings that were used for the last extraction, or undefined if the archive has not been
+   * extracted.
+   */
   readonly fingerprint: string | undefined;
   /** The absolute paths of the files that have changed or were removed since the extraction. */
   readonly differing: readonly string[];
-  /** The ID of the archive with symbolic links in its path resolved, or undefined if the directory does not exist. */
+  /**
+   * The resource ID with symbolic links in the destination path resolved, or undefined if the destination does not
+   * exist.
+   */
   readonly realId?: string | undefined;
 }
 
@@ -48,8 +54,8 @@ export const archiveId = ({ path, name }: Pick<Planned<ArchiveSettings>, "path" 
 export const statFormat = "%f:%u:%g:%s:%Y %n";
 
 /**
- * Defines `c3x_stat_listed MANIFEST…`, which prints the current metadata of the listed entries that still exist. It
- * does not open any of them.
+ * Defines the shell function `c3x_stat_listed MANIFEST…`, which runs stat on each file in the manifests. Missing files
+ * are skipped.
  */
 export const statListedFunction: Script = script`export LC_ALL=C
 c3x_stat_listed() {
@@ -108,9 +114,9 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveSubject, Planned<Archi
 };
 
 /**
- * Defines `c3x_remove_listed`, which reads manifest lines and removes the `new` entries below the working directory.
- * Each entry is removed from inside its parent directory, so that no symbolic link is followed. Directories are removed
- * only if they are empty.
+ * Defines the shell function `c3x_remove_listed`, which reads manifest lines and deletes the files that the archive
+ * added. To prevent symlink attacks, it deletes each file from inside its parent directory. Non-empty directories are
+ * kept.
  */
 export const removeListedFunction: Script = script`c3x_remove_listed() {
   c3x_root=$PWD/ awk ${`${parseEntryRule}

@@ -11,9 +11,9 @@ c3x_move_here() {
 }
 
 # c3x_merge DIRECTORY
-# Moves the entries of DIRECTORY into the working directory. It descends only into real directories, checked from inside, and
-# rename(2) replaces a link instead of following it. In a directory such as /tmp, an existing directory must belong to a trusted
-# user or to the owner in $wanted.
+# Recursively moves the contents of DIRECTORY into the working directory, without following symbolic links in the
+# destination. Under a world-writable directory such as /tmp, an existing subdirectory must be owned by a trusted user
+# or by the owner in $wanted.
 c3x_merge() (
   from=$1 here=$PWD
   set --

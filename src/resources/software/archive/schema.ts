@@ -33,8 +33,8 @@ export const contentSettings = [
 ] as const;
 
 /**
- * The common flags of the content settings. These settings affect the host only through `fingerprint`, so switching to
- * a mirror of the same archive is not a change.
+ * The schema flags of the settings that select the archive and its files. Only a change of the derived `fingerprint`
+ * causes a new extraction. For example, switching to a mirror with the same checksum does not.
  */
 const contentFlags = { optional: true, hostEffect: false, inheritsHostValue: true } as const;
 

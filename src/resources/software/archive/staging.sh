@@ -1,6 +1,6 @@
-# Manages the private staging directories in which archives are extracted. Their names start with $prefix. The owner of
-# the destination could give any directory such a name, so a staging directory must also be private, and either be
-# empty or contain the marker file. Needs safe-walk.sh.
+# Manages the private staging directories in which archives are extracted. Their names start with $prefix, but the
+# owner of the destination could forge such a name. A directory is therefore treated as a staging directory only if it
+# is also private, and is empty or contains the marker file. Needs safe-walk.sh.
 
 # c3x_enter_private NAME
 # Enters a subdirectory. Fails if it is a link, belongs to another user, or has permissions for its group or others.
@@ -11,8 +11,9 @@ c3x_enter_private() {
 }
 
 # c3x_enter_new_private NAME
-# Enters an empty subdirectory of the effective user and makes it private. A default ACL overrides the umask, so the mode is set
-# again from inside. mkdir -m is not safe for that: BusyBox calls chmod(2) with the name, which may be a link by then.
+# Enters an empty subdirectory that the effective user owns, and makes it private. A default ACL can override the
+# umask, so the mode is set again from inside. mkdir -m would be open to a symlink race, because BusyBox calls chmod(2)
+# on the path afterwards.
 c3x_enter_new_private() {
   set -- "$PWD/$1" "./$1"
   cd -P -- "$2" && [ "$PWD" = "$1" ] && [ "$(c3x_stat %u .)" = "$c3x_euid" ] && c3x_is_empty && chmod go-rwx . && c3x_is_empty

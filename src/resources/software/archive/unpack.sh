@@ -3,9 +3,9 @@
 # programs.sh.
 
 # c3x_check_listing
-# Checks the names in ./names against the long listing of the same entries in ./long. Prints the reason and fails if an
-# entry is unsafe. Some tools do not escape line breaks in names, which results in an extra line in one of the two
-# files.
+# Fails with a message if the archive contains an unsafe entry. It compares the short listing in ./names with the
+# verbose listing in ./long. A file name that contains a newline is detected because it adds a line to one of the
+# listings.
 c3x_check_listing() {
   awk 'function refuse(why) { print "the archive was rejected: " why; refused = 1; exit 1 }
 {

@@ -76,7 +76,10 @@ interface DivertFacts {
 
 const localHolder = ":";
 
-/** Reads dpkg's diversion database, which has three lines per diversion: the path, the target and the holder. */
+/**
+ * Reads dpkg's diversion database. Each diversion has three lines: the original path, the diverted path and the owning
+ * package.
+ */
 const divertFacts: FactQuery<DivertFacts, string, Planned<DivertSettings>> = {
   subject: ({ path }) => normalizeSlashes(path),
   buildScript: () =>

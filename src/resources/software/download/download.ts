@@ -112,8 +112,8 @@ function applyDownload({
   if (untrustedRefusal) return [untrustedRefusal];
   const adjust = adjustMetadata(path, desired, facts);
   if (adjust.length === 0 || !facts.shared) return adjust;
-  // Other users could swap the file in this directory, so the owner and mode are set on a new copy instead of the
-  // existing file.
+  // Other users can write to this directory, so chown and chmod on the existing file would be open to a symlink race.
+  // Set the owner and mode on a new copy instead.
   if (facts.hidden) return [download];
   const copy = script`${printPinnedFile(path, false, "")} >${newFile} || exit`;
   return [

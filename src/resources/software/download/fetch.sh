@@ -2,8 +2,8 @@
 # checksum, or empty) and $c3x_max_attempts.
 
 # c3x_curl URL HEADERS FILE ORIGIN
-# Downloads URL to FILE. HEADERS are lines of a curl configuration, and are sent only to ORIGIN. curl would forward them after a
-# redirect, so it follows redirects by itself only if there are none. Returns curl's status.
+# Downloads URL to FILE, and returns curl's exit status. HEADERS, in curl's config file syntax, are sent only to
+# ORIGIN. If there are headers, this function follows redirects itself, because curl would leak them to other servers.
 c3x_curl() {
   case $1 in https:*) c3x_protocols="=https" ;; *) c3x_protocols="=https,http,ftp" ;; esac
   c3x_url=$1 c3x_headers=$2 c3x_redirects=0
@@ -18,8 +18,8 @@ c3x_curl() {
 }
 
 # c3x_wget URL FILE
-# Downloads URL to FILE with GNU wget, and returns its status. No option restricts wget to HTTPS, so the response headers, which
-# it indents, are checked afterwards.
+# Downloads URL to FILE with GNU wget, and returns its exit status. wget cannot be restricted to HTTPS, so the logged
+# response headers are checked afterwards for insecure redirects.
 c3x_wget() {
   c3x_log=$(printf '%s\n' "$1" | wget -nv -S -t 1 -T 60 ${c3x_ca:+--ca-certificate "$c3x_ca"} -i - -O "$2" 2>&1) ||
     { c3x_status=$?; printf '%s\n' "$c3x_log" | grep -v '^  '; return $c3x_status; }

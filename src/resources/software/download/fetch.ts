@@ -1,6 +1,6 @@
 /**
- * @module Provides the settings and scripts with which a host downloads a URL with curl(1) or wget(1) and verifies the
- * content. All kinds that download files share them.
+ * @module Provides the settings and scripts for downloading a URL on the host with curl or wget, and for verifying its
+ * checksum. All resource types that download files use them.
  */
 
 import { unescape as percentDecode } from "node:querystring";
@@ -71,8 +71,8 @@ export const checkChecksum = (checksum: string): string | undefined =>
 const defaultAttempts = 3;
 
 /**
- * The common flags of the transfer settings. They control only how a file is downloaded, so changing them does not
- * change the host.
+ * The schema flags of settings that affect only how a file is downloaded. Changing such a setting does not trigger a
+ * new download.
  */
 const transferFlags = { optional: true, hostEffect: false } as const;
 
@@ -139,8 +139,8 @@ export const fetchSettings = {
 type FetchRequest = { readonly url: string } & Partial<Settings<typeof fetchSettings>>;
 
 /**
- * Returns advice that explains the exit statuses of a download if `authorization` is set. That setting is sensitive, so
- * the script's output is hidden.
+ * Returns a hint that explains the exit statuses of a failed download. It is needed if `authorization` is set, because
+ * the script's output is then hidden to protect the credentials.
  */
 export const fetchAdvice = (authorization: string | null): { readonly advice?: string } =>
   authorization !== null
@@ -151,8 +151,8 @@ export const fetchAdvice = (authorization: string | null): { readonly advice?: s
     : {};
 
 /**
- * The exit status of curl for an unusable CA file. The trust check uses the same status, so that {@link fetchAdvice}
- * can explain it when the output is hidden.
+ * curl's exit status for an unusable CA file. Conn3x exits with the same status if other users can modify the CA file,
+ * so that {@link fetchAdvice} covers both cases.
  */
 const badCaFileStatus = 77;
 

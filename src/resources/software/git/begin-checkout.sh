@@ -4,7 +4,8 @@
 keys="" local_commits="" old_url="" created="" interrupted="" force=$discard
 
 # c3x_undo
-# Removes the temporary keys. Until the tree is switched, it also reverts the new repository or the new URL.
+# The exit trap. It deletes the temporary signing keys. If the checkout failed before the working tree was updated, it
+# also deletes a newly created .git directory or restores the previous origin URL.
 c3x_undo() {
   [ -z "$keys" ] || rm -rf -- "$keys"
   if [ -n "$created" ]; then rm -rf .git; elif [ -n "$old_url" ]; then git config remote.origin.url "$old_url"; fi

@@ -42,8 +42,8 @@ const refuseEdits = script`if [ -z "$force" ]; then
 fi`;
 
 /**
- * A script that finds the commits that no other reference contains. It must run before the fetch, because afterwards
- * the old commits of a force-pushed branch would also appear to be local.
+ * A script that finds unpushed commits that the checkout could lose. It must run before the fetch, because afterwards
+ * the old commits of a force-pushed branch would also look unpushed.
  */
 const findLocalCommits = script`local_commits=$(git rev-list --ignore-missing HEAD \${branch:+"refs/heads/$branch"} --not --remotes --tags --glob='refs/conn3x/*' --exclude="$branch" --branches --) || exit`;
 

@@ -58,14 +58,17 @@ export interface Checkout {
   readonly branch: string | null;
   /** The owner of the directory. It is read only if the step sets `owner`. */
   readonly owner?: string | undefined;
-  /** The ownership of the directory. It is set only if any user could have created the directory in advance. */
+  /**
+   * The ownership of the checkout directory, used to detect squatting. It is set only in locations such as `/tmp`,
+   * where any user could have created the directory first.
+   */
   readonly squatter?: EntryOwnership | undefined;
   readonly editedFiles: readonly string[];
   /** The submodules that are missing, modified, or at a different commit. */
   readonly staleSubmodules: readonly string[];
 }
 
-/** Defines {@link trustChecks} and the checks of checkouts and repositories in `trust.sh`. */
+/** Shell functions that verify that no other user can modify a checkout or a local repository. */
 export const gitTrustChecks: Script = lines([trustChecks, raw(trustLibrary)]);
 
 /**
@@ -86,10 +89,9 @@ export GIT_SSH_COMMAND=${ssh}`
 }
 
 /**
- * Returns a script that sets `c3x_upload` to the option, if any, that `git fetch` and `git ls-remote` need to read
- * `url`. Some versions of git, including Debian 12's, refuse to fetch from a local repository that belongs to another
- * user, even if that user is root. `c3x_require_trusted_url` must succeed first, because the path could otherwise be a
- * link to any repository that root owns.
+ * Returns a script that lets git fetch from a root-owned local repository, by setting `c3x_upload` to an extra option.
+ * Some versions of git, including Debian 12's, refuse to read a repository of another user, even root. Run
+ * `c3x_require_trusted_url` first, or a symbolic link could expose any of root's repositories.
  */
 export function allowRootOwnedRepository(url: string): Script {
   const path = /^(?:file:\/\/)?(\/.*)/.exec(url)?.[1];
@@ -108,8 +110,8 @@ printf '# url %s\n' "$(git config remote.origin.url)"
 echo '# end'`;
 
 /**
- * Defines `c3x_checkout`, which reads one checkout. A user's checkout can make git run arbitrary programs, so a timeout
- * prevents them, or a child process that keeps the pipe open, from blocking the query.
+ * Defines the shell function `c3x_checkout`, which reads the status of one checkout. It uses a timeout, because the
+ * checkout's owner can configure git to run arbitrary programs, which could hang the query.
  */
 const functions = script`${reportLocation}
 ${asOwnerFunctions}
@@ -187,8 +189,9 @@ function parseCheckout(printed: readonly string[]): Checkout | undefined {
 const listTimeout = 60;
 
 /**
- * Queries the references of the remote repository. A refresh reads only the tracked branch. A plan lists all branches
- * and tags to validate `ref`, and ignores failures because an earlier step may still have to grant access.
+ * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch, whereas a plan reads
+ * all of them to validate `ref`. Failures during a plan are ignored, because an earlier step may set up access during
+ * the apply.
  */
 export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
   buildProbe({ facts: { hasGit, checkout }, settings, purpose }) {

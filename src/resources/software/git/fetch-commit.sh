@@ -1,6 +1,6 @@
-# Fetches $source and makes sure that $commit is present and contains $local_commits. The planned commit may no longer
-# be the tip. If the server does not allow fetching a commit by its hash, the full history is fetched. Needs
-# programs.sh.
+# Fetches $source, and verifies that the planned $commit exists and includes any local commits ($local_commits). If the
+# branch has moved since the plan, the commit is fetched by its hash. If the server does not allow that, the full
+# history is fetched. Needs programs.sh.
 
 # c3x_fetch ARGUMENT...
 # Runs git fetch quietly and without submodules.

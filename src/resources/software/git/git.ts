@@ -228,7 +228,8 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   const untrustedRefusal = refuseUntrustedEntry(path, checkout?.squatter, definiteValue(desired.owner));
   if (untrustedRefusal !== undefined) return [untrustedRefusal];
   const staysOnTarget = checkout?.url === desired.url && !isEdited(request, ["ref"]);
-  // With drift mode "warn", the host's current commit is kept.
+  // If the drift mode is "warn" and neither `url` nor `ref` has changed, stay on the commit that is currently checked
+  // out.
   const target =
     staysOnTarget && desired.modified === null
       ? { ...desired, commit: checkout!.commit, branch: checkout!.branch }

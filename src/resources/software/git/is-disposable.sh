@@ -3,8 +3,9 @@
 # remain in .git/modules. Needs trust.sh.
 
 # c3x_has_no_local_history GIT_DIR
-# Succeeds if the repository has no linked worktree, and no commit or stash that its remotes lack. A tag may have been created on
-# the host, so only the tags that were fetched as ref, recorded in refs/conn3x/tags, count as pushed.
+# Succeeds if the repository has no unpushed commits, stashes or linked worktrees. A tag does not prove that a commit
+# was pushed, because it may be local. Only the tags that Conn3x fetched, which are recorded in refs/conn3x/tags,
+# count.
 c3x_has_no_local_history() {
   [ -z "$(ls -A "$1/worktrees" 2>/dev/null)" ] &&
     own=$(git --git-dir="$1" --work-tree=. rev-list -1 --exclude='refs/conn3x/*' --all --not --remotes --exclude=refs/conn3x/replaced --glob='refs/conn3x/*') &&
@@ -12,8 +13,8 @@ c3x_has_no_local_history() {
 }
 
 # c3x_has_no_local_files
-# Succeeds if the working tree has no edited, untracked or ignored file. git-status(1) omits two cases: files marked skip-worktree
-# or assume-unchanged, and files in the directory of a submodule that is not checked out.
+# Succeeds if the working tree has no modified, untracked or ignored files. It also checks two cases that git status
+# misses: files marked skip-worktree or assume-unchanged, and files inside an uninitialised submodule.
 c3x_has_no_local_files() {
   own=$(git -c core.fsmonitor= status --porcelain --ignored --untracked-files=normal --ignore-submodules=none) && [ -z "$own" ] || return
   git ls-files -z -v --stage | tr '\n\000' '\001\n' | grep -Ev '^H 1[02]' | while IFS= read -r line; do

@@ -5,8 +5,8 @@
 c3x_is_clean() { [ -z "$(git status --porcelain --untracked-files=no --ignore-submodules=all)" ]; }
 
 # c3x_require_trusted_replaced COMMIT PATHS
-# Checks the whole tree of each directory among the lines of PATHS that is a file in COMMIT, because git deletes such a directory
-# recursively.
+# Checks the directories in PATHS (one per line) that COMMIT replaces with a file. Git deletes these recursively, so no
+# other user may have write access anywhere inside them.
 c3x_require_trusted_replaced() (
   set -f
   IFS='
@@ -27,15 +27,16 @@ c3x_unused_submodules() {
 }
 
 # c3x_prepare_switch COMMIT FORCE [INTERRUPTED]
-# Ends the script unless "git checkout --no-overwrite-ignore $overwrite COMMIT" is safe in the working directory.
+# Exits with an error unless "git checkout --no-overwrite-ignore $overwrite COMMIT" is safe in the working directory.
 #
-# It sets $overwrite to FORCE only if there are edits to discard. --force also replaces untracked and ignored files, so those are
-# checked here. The files of the commit INTERRUPTED are exempt, because a checkout that was killed has left them. Each directory
-# that git will write to must be trusted, or its owner could redirect the write with a symbolic link.
+# It sets $overwrite to FORCE only if there are edits to discard. --force would also overwrite untracked and ignored
+# files, so this function checks for them. Files from the commit INTERRUPTED are exempt, because they are leftovers of
+# an interrupted checkout. To prevent symlink attacks, every directory that git will write to must be trusted.
 c3x_prepare_switch() {
   overwrite=$2
   if [ -n "$2" ] && [ -z "${3-}" ] && c3x_is_clean && ! git ls-files -v | grep -q '^[^H]'; then overwrite=; fi
-  # The awk program prints each parent directory once. It fails without the last line /end, which proves that git succeeded.
+  # The awk program deduplicates the parent directories. It fails if the final "/end" line is missing, which means that
+  # git failed.
   changed=$({
     if [ -z "$overwrite" ] && git rev-parse -q --verify HEAD >/dev/null; then git diff-tree -r -z --name-only HEAD "$1" --
     else git ls-files -z && git ls-tree -rz --name-only "$1"; fi && printf '/end\0'
@@ -45,9 +46,9 @@ END { exit !complete }') || exit
   # shellcheck disable=SC2015 # A failure of any of the conditions is an error.
   printf '%s\n' "$written" | c3x_require_trusted_list c3x_require_trusted && c3x_require_trusted_replaced "$1" "$changed" ||
     c3x_fail 'Git must write to that directory to update tracked files or discard edits. If that user needs to keep write access, stop tracking files in the directory, and make the owner of the checkout its owner for one apply.'
-  # The awk program reads lists that each follow a line /NAME, and prints the untracked paths that the target needs. A submodule
-  # that the target drops counts as untracked. Git does not list the files in /unused submodules, and deletes them if the target has
-  # a file in place of the submodule or of a directory above it.
+  # Find untracked files that the checkout would overwrite. The awk program reads several file lists, each introduced
+  # by a "/NAME" line. A submodule that the new commit removes counts as untracked. Uninitialised submodules are listed
+  # under "/unused", because git would silently delete their files to make room for a regular file.
   blocking=$({
     printf '/target\0' && git ls-tree -rz "$1" &&
       printf '/interrupted\0' && { [ -z "${3-}" ] || git ls-tree -rz --name-only "$3"; } &&

@@ -1,9 +1,10 @@
 # Checks out $commit, on $branch if that is set. Needs prepare-switch.sh.
 #
-# If there are no edits to keep, the commit is first written to a marker file. If the checkout is then killed or the
-# disk fills up, the marker allows the next run to overwrite the partly updated files. The marker remains only if
-# tracked files were changed, which is not the case when git refuses the checkout. --no-overwrite-ignore is needed
-# because git would otherwise overwrite an ignored file, such as .env, that the new commit tracks.
+# If there are no local edits to keep, a marker file records the commit first. After an interrupted checkout, the
+# marker lets the next run overwrite the half-updated files. The marker is deleted if git fails without changing any
+# tracked file.
+#
+# --no-overwrite-ignore protects ignored files, such as .env, that the new commit starts to track.
 
 c3x_prepare_switch "$commit" "$force" "$interrupted"
 created="" old_url="" previous=$(git rev-parse -q --verify HEAD)

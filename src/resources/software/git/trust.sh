@@ -1,6 +1,6 @@
-# Checks that no other user can modify the files that make git run commands, or a local repository that git reads.
-# gitrepository-layout(5) and git-config(1) define these locations. Needs trusted-tree.sh, and reports failures in the
-# same way as the checks in that file.
+# Checks that no other user can modify a local repository, or the hooks and configuration through which git runs
+# commands. See gitrepository-layout(5) and git-config(1) for their locations. Needs trusted-tree.sh, and reports
+# failures in the same way.
 
 # c3x_require_trusted_repository PATH
 # Checks a Git directory, a gitfile or a bundle, and the directories that it refers to. Git follows at most five levels of
@@ -31,9 +31,9 @@ c3x_submodules() {
 }
 
 # c3x_require_trusted_checkout DIR
-# Checks a checkout and its submodules, including the files that its configuration includes, and the directories and programs of
-# hooks. The rest of the working tree, such as a directory for uploads, may belong to other users, because git executes nothing
-# from there. Reading the configuration and the index starts no program.
+# Fails if another user can modify the Git configuration, included files or hooks of a checkout or its submodules.
+# Other users may own the rest of the working tree, such as an uploads directory, because git executes nothing from
+# there. The check itself runs no code from the checkout.
 c3x_require_trusted_checkout() (
   c3x_require_trusted "$1" || exit
   [ -e "$1/.git" ] || [ -L "$1/.git" ] || exit 0
@@ -55,12 +55,12 @@ path ~ /^~\// { print ENVIRON["HOME"] substr(path, 2); next }
 )
 
 # c3x_require_trusted_url URL
-# Checks a repository on the host, after url.*.insteadOf, and accepts any remote one. A user who can modify a repository can point
-# it at another one that only the effective user may read. Like git, it decodes %XX in a file:// URL, and tries the path with
-# ".git" appended if it is not a repository.
+# Fails if URL is a local repository that another user can modify, because that user could redirect it to a private
+# repository. Remote URLs always pass. The URL is resolved as git does: url.*.insteadOf is applied, %XX is decoded in
+# file:// URLs, and ".git" is appended if necessary.
 #
-# Object files and packs are exempt, because a fetch verifies their hashes. A local clone shares them as hard links, so chown -R
-# on the clone also changes their owner here.
+# Object and pack files are not checked, because a fetch verifies their hashes. They may also be hard-linked into a
+# local clone that another user owns.
 c3x_require_trusted_url() (
   url=$(git ls-remote --get-url -- "$1") || exit
   case $url in

@@ -14,8 +14,8 @@ c3x_keep_commits() {
 }
 
 # c3x_keep_commits_of_unused
-# Runs c3x_keep_commits for the submodule at $path, which is not checked out. If it was moved or deinitialised, git reuses its
-# repository in .git/modules, with any local commits.
+# Protects the local commits of the submodule at $path, which is not checked out. A moved or deinitialised submodule
+# still has a repository in .git/modules, which git will reuse.
 c3x_keep_commits_of_unused() {
   git config -f .gitmodules --name-only --get-regexp '^submodule\..*\.path$' | while IFS= read -r key; do
     [ "$(git config -f .gitmodules "$key")" = "$path" ] || continue

@@ -123,8 +123,8 @@ const needsDetailsForAll = (purpose: ReadPurpose, { needsDetailsForAutomatic }: 
   isPlanRead(purpose) || (purpose === "act" && needsDetailsForAutomatic === true);
 
 /**
- * Queries providers and available versions, and simulates the pending change. It does not run if all packages are up to
- * date during a refresh.
+ * A second query that looks up virtual packages and available versions, and does a dry run of the pending change. A
+ * refresh skips it if all packages are up to date.
  */
 export const packageDetailsQuery: FollowUpHooks<PackageSettings, PackageFacts> = {
   buildProbe({ settings, facts, purpose }) {

@@ -19,9 +19,12 @@ export interface PackageState {
    * on it. It is unset if the mark was not queried.
    */
   readonly automatic?: boolean;
-  /** The name without its architecture suffix. It is set only if both names are known to refer to the same package. */
+  /**
+   * The package name without its architecture suffix, such as `libc6` for `libc6:amd64`. It is set only if both names
+   * are known to refer to the same package.
+   */
   readonly realName?: string;
-  /** The installed packages that provide this name, if no package with the name itself is installed. */
+  /** For a virtual package, the installed packages that provide it. */
   readonly providers: readonly string[];
   /**
    * The versions that can be installed. The list is empty if the package does not exist, and unset if availability is
@@ -51,7 +54,7 @@ export interface PackageSpec {
 /** The installation or removal that one step performs in a single transaction. */
 export interface PackageChange {
   readonly verb: "install" | "remove" | "purge";
-  /** The affected packages. The list is never empty, and has no versions for a removal. */
+  /** The packages to install or remove. The list is never empty. Versions are given only for installations. */
   readonly packages: readonly PackageSpec[];
   /** Whether the change may override holds on the listed packages. Holds on other packages are never overridden. */
   readonly overridesHold: boolean;
@@ -83,11 +86,11 @@ export interface Transaction {
    * - `held NAME` for a held package that would have to change.
    */
   readonly simulate: Script;
-  /** Performs the change. `$c3x_removes` is non-empty if the change also removes packages that it does not name. */
+  /** Performs the change. `$c3x_removes` is non-empty if the change also removes other packages as a side effect. */
   readonly apply: Script;
   /**
-   * A faster variant that is set if the package manager can check the change by itself. In that case, a successful
-   * simulation also proves that the packages exist.
+   * A fast path that skips the separate dry run. It is set if the package manager can refuse unsafe changes by itself,
+   * as with `apt-get --no-remove`. A successful simulation then also proves that the packages exist.
    */
   readonly guarded?: GuardedCommand;
 }
@@ -113,8 +116,7 @@ export interface PackageManager {
   /** Returns a script that prints the installation state of the packages. */
   readonly queryInstalled: (names: readonly string[]) => Script;
   /**
-   * Whether only `queryDetails` reports which packages are automatically installed. By default, `queryInstalled`
-   * reports this.
+   * True if the "automatically installed" marks come from the slower `queryDetails` script instead of `queryInstalled`.
    */
   readonly needsDetailsForAutomatic?: true;
   /**
@@ -185,8 +187,8 @@ export interface PackageLists {
    */
   readonly refresh: Script;
   /**
-   * Shell `case` patterns for errors that updating the lists may resolve. An unknown package name is always treated as
-   * such an error.
+   * Shell `case` patterns for errors that stale package lists can cause, such as HTTP 404. These errors, and unknown
+   * package names, trigger a list update and a retry.
    */
   readonly retryableErrors: Script;
 }

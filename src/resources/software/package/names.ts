@@ -14,6 +14,6 @@ export const getPackageNames = ({
 export const isRemoval = ({ state }: { readonly state: Planned<PackageSettings>["state"] | null }): boolean =>
   state === "absent" || state === "purged";
 
-/** Returns the setting that a diagnostic about the step's packages points to. */
+/** Returns `name` or `names`, whichever the step sets, so that a diagnostic can point to the right attribute. */
 export const getNameSetting = ({ name }: Pick<Planned<PackageSettings>, "name">): "name" | "names" =>
   typeof name === "string" ? "name" : "names";

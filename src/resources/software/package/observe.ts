@@ -21,8 +21,8 @@ export function isInState(state: Planned<PackageSettings>["state"], packageState
 }
 
 /**
- * Returns the observed values of the settings. Drift appears in `state` for a single package, and as a missing element
- * of `names` for several packages.
+ * Converts the state of the packages on the host to attribute values. If the step sets `name`, drift appears as a
+ * different `state`. If it sets `names`, the drifted packages are omitted from that list.
  */
 export function observePackages(
   settings: Stored<PackageSettings>,
@@ -51,8 +51,8 @@ export function observePackages(
 }
 
 /**
- * Returns the observed value of `automatic`. It is null for a removal, and keeps its stored value if the package
- * manager did not report the mark.
+ * Returns the value to report for the `automatic` attribute, or null if the step removes its packages. If the package
+ * manager did not report which packages were installed automatically, the value from the state is kept.
  */
 function observeAutomatic(
   states: readonly PackageState[],

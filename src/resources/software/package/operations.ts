@@ -34,7 +34,7 @@ const operationTimeout = 3600;
 
 const noRemovals: PlannedRemovals = { named: new Set() };
 
-/** Refuses an apply or a deletion on a host whose packages cannot be read. A plan reports nothing. */
+/** Fails an apply or destroy if the host's packages cannot be queried. During a plan, the failure is ignored. */
 export function refuseUnreadableHost({
   settings,
   failure,
@@ -52,9 +52,9 @@ export function refuseUnreadableHost({
 }
 
 /**
- * Returns the operations that install, remove, mark and hold the packages.
+ * Returns the operations that install or remove the packages, mark them as manually installed, and set their holds.
  *
- * @param prior the stored object, in which `hold` is null unless the configuration had set it
+ * @param prior the prior state, in which `hold` is null unless it was configured
  */
 export function changePackages(
   desired: Desired<PackageSettings>,
@@ -115,8 +115,8 @@ function runTransaction(
 }
 
 /**
- * Returns the packages to release before the change and to hold after it. A change may clear a hold, and the step's own hold must
- * not block a removal.
+ * Determines which holds to release before a package change and which to set afterwards. Holds are set again because an
+ * installation may clear them. Before a removal, the holds that this step manages are released.
  */
 function planHolds(
   desired: Desired<PackageSettings>,

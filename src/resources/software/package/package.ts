@@ -75,8 +75,8 @@ export const packageKind = defineStep({
               },
             ]
           : [],
-      // The observed list omits the packages that are not in the desired state. For a removal, these are the installed
-      // packages.
+      // The refreshed `names` list contains only the packages that are in the desired state. If the step removes
+      // packages, the names missing from that list are therefore still installed.
       names({ expected: { state, names }, found }) {
         if (
           (state !== "absent" && state !== "purged") ||
@@ -135,7 +135,7 @@ function validatePackage({ config }: ValidateRequest<PackageSettings>): Problems
       ),
     ];
   }
-  // An unknown value may turn out to be null.
+  // Count only a known version, because a value that is unknown until apply may turn out to be null.
   const hasVersion = typeof version === "string";
   if (hasVersion && Array.isArray(names)) {
     return [
@@ -184,7 +184,7 @@ const interruptedWarning = warningDiagnostic(
   "An earlier package installation on the host did not finish. The apply will complete it first, which may install dependencies that this plan does not show.",
 );
 
-/** Reports held and unknown packages, and side effects that the apply would refuse. */
+/** Reports problems at plan time: held packages, packages that do not exist, and side effects that are not allowed. */
 function checkChange({
   planned,
   facts,
@@ -206,7 +206,7 @@ function checkChange({
         ]),
     ...(facts.interrupted ? [interruptedWarning] : []),
     ...unknown,
-    // A change with an unknown package cannot be simulated.
+    // Skip the side-effect check if a package does not exist, because the dry run cannot succeed.
     ...(unknown.length > 0
       ? []
       : checkSideEffects(
@@ -218,7 +218,10 @@ function checkChange({
   ];
 }
 
-/** Reports packages and versions that the host's lists lack. This is only a warning if the apply updates the lists first. */
+/**
+ * Reports packages and versions that are not in the host's package lists. If the apply will update the lists first,
+ * this is a warning instead of an error.
+ */
 function reportUnknownPackages(
   planned: Planned<PackageSettings>,
   facts: PackageFacts,

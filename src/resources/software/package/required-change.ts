@@ -31,9 +31,8 @@ export function findRequiredChange(
 }
 
 /**
- * Returns the simulation if it covered exactly the required change, and undefined otherwise. The simulation runs in the
- * same request as the details query. It may therefore include a name that turns out to be a virtual or unknown package,
- * in which case its result does not apply.
+ * Returns the dry-run result if it covers exactly the packages that need to change, and undefined otherwise. The two
+ * can differ, because the dry run starts before virtual and nonexistent packages have been identified.
  */
 export function findMatchingSimulation(
   planned: Planned<PackageSettings>,
@@ -46,10 +45,10 @@ export function findMatchingSimulation(
 }
 
 /**
- * Returns the packages in a change that were held outside Conn3x. A hold counts as external if the configuration does
- * not set `hold` and did not set it in the last apply.
+ * Returns the packages in a change that were put on hold outside Conn3x, for example with `apt-mark hold`. A hold
+ * counts as external if neither the current nor the last applied configuration sets `hold`.
  *
- * @param prior the stored object, in which `hold` is null unless the configuration had set it
+ * @param prior the prior state, in which `hold` is null unless it was configured
  */
 export function findExternalHolds(
   planned: Planned<PackageSettings>,

@@ -126,7 +126,7 @@ export const packageSettings = {
     permissionOnly: true,
     description:
       "The names of packages that later steps in the circuit remove, and that this step may therefore remove as a side effect. The compiler sets this value.",
-    // The value from the last apply is irrelevant to the next change, so a difference is never reported.
+    // Never show a diff for this attribute. It only permits removals, so changing it alone does not affect the host.
     equivalent: () => true,
   }),
   update_cache: bool({

@@ -2,7 +2,8 @@
 # the package may be removed.
 
 # c3x_list_affected EFFECT all|other
-# Prints ", NAME" for each package with the effect. With "other", it skips the packages that may be removed.
+# Prints ", NAME" for each package to which the dry run applies EFFECT, such as "remove". With "other", packages whose
+# removal is allowed are skipped.
 c3x_list_affected() {
   printf '%s\n' "$c3x_list" | while IFS='	' read -r c3x_does c3x_name c3x_rest; do
     [ "$c3x_does" = "$1" ] || continue

@@ -70,8 +70,8 @@ export const listRemovablePatterns = (
 ];
 
 /**
- * Returns the packages that an apply may remove. If the plan listed removals, the result is limited to those packages
- * and the packages that other steps remove explicitly.
+ * Returns the packages that an apply may remove as a side effect. If the plan showed removals, only those are allowed,
+ * plus any packages that other steps remove explicitly.
  */
 export const listAllowedRemovals = (
   planned: RemovalPermissions,

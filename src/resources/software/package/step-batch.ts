@@ -19,8 +19,8 @@ export const packageBatch: BatchHooks<PackageSettings, PackageFacts> = {
     const all = steps.flatMap(({ found }) => (found.state === "present" ? [found.facts] : []));
     const packages = new Map(all.flatMap((facts) => [...facts.packages]));
     const merged = { ...steps[0]!.desired, name: null, names: [...packages.keys()] };
-    // No removals are allowed, because the plan showed the removals of each step separately and not those of the merged
-    // transaction.
+    // The merged transaction must not remove any package, because the user only reviewed the removals of the individual
+    // steps.
     const removals = { named: new Set<string>(), shown: [] };
     return changePackages(merged, { ...all[0]!, packages }, undefined, removals);
   },

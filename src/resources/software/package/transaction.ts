@@ -11,7 +11,7 @@ import type { GuardedCommand, LockWaitOptions, PackageChange, PackageManager } f
 import sideEffectsLibrary from "./side-effects.sh";
 import { requireRootScript, tryWithLock } from "./with-lock.ts";
 
-/** The effect of a change on a package that the change does not name. */
+/** A side effect of a package change on another package, such as installing a dependency. */
 export type PackageEffect =
   | { readonly action: "install" | "remove" | "clean"; readonly name: string; readonly version: string }
   | { readonly action: "change"; readonly name: string; readonly from: string; readonly to: string }
@@ -25,19 +25,22 @@ export type Simulation = {
   readonly similar?: readonly string[];
 } & ({ readonly effects: readonly PackageEffect[] } | { readonly impossible: string });
 
-/** The exit status with which `side-effects.sh` refuses a change. Newer package lists are not tried after it. */
+/**
+ * The exit status of `side-effects.sh` if a change has side effects that are not allowed. This failure is not retried
+ * with updated package lists.
+ */
 const refusalStatus = 86;
 
 /** Converts a package name or wildcard pattern to a shell `case` pattern. Unsafe characters are replaced with `?`. */
 const toCasePattern = (name: string): string => name.replace(/[^A-Za-z0-9+._:*?-]/g, "?");
 
 /**
- * Returns the shell functions for a simulation. `c3x_simulate` runs it, and `c3x_others` selects the effects on
- * packages that the change does not name.
+ * Returns the shell functions for a dry run. `c3x_simulate` performs it, and `c3x_others` filters its output down to
+ * the side effects on other packages.
  */
 function simulationFunctions(manager: PackageManager, change: PackageChange): Script {
   const names = change.packages.map(({ name }) => name);
-  // If an installation would remove one of its own packages, that removal still counts as a side effect.
+  // An installation can remove one of the requested packages. That counts as a side effect too.
   const own = change.verb === "install" ? raw("install | change | held") : raw("*");
   return script`${manager.functions}
 c3x_simulate() {
@@ -171,8 +174,8 @@ c3x_attempt() {
 }
 
 /**
- * Returns a script that tries the guarded command and returns from the enclosing shell function. If the package manager
- * refuses the change, execution continues so that the simulation can find the cause and check whether the change is
+ * Returns the fast path of a package change, which relies on the package manager's own safety checks. If the package
+ * manager refuses the change, the script falls through to a dry run that determines the cause and whether the change is
  * allowed.
  */
 const tryGuarded = ({
@@ -183,11 +186,11 @@ const tryGuarded = ({
   case $c3x_first in ${refused}) ;; *) printf '%s\n' "$c3x_first" >&2; return "$c3x_status" ;; esac`;
 
 /**
- * Returns a script that updates outdated package lists and then attempts the change. If a package is unknown or cannot
- * be downloaded, the script updates the lists again and retries once.
+ * Returns a script that updates stale package lists and then attempts the change. If a package is unknown or cannot be
+ * downloaded, the script updates the lists again and retries once.
  *
- * A partial update does not count as an update. It is not an error either, because another source may provide the
- * package.
+ * If some repositories fail to update, the script continues, because another one may provide the package. The lists are
+ * not marked as current in that case.
  */
 const withListUpdate = ({ lists }: PackageManager, age: number): Script => script`c3x_refresh() {
 ${lists.refresh}
@@ -218,8 +221,8 @@ printf '%s\n' "$c3x_output" >&2
 exit "$c3x_status"`;
 
 /**
- * Wraps a script that runs package manager commands outside a transaction. The result requires root, and defines
- * `c3x_try` and the package manager's shell functions.
+ * Wraps a script that runs package manager commands other than installations and removals. The wrapper checks for root,
+ * and defines `c3x_try` and the package manager's shell functions.
  */
 export const withPackageManager = (
   manager: PackageManager,

@@ -11,8 +11,8 @@ import { requireTrustedEnvironment, requireTrustedReferences, requireTrustedSett
 
 export interface EnvironmentChange {
   /**
-   * The action for the environment itself. `configure` rewrites `pyvenv.cfg` and keeps the packages. `switch` rebuilds
-   * the environment unless the new interpreter is the same program.
+   * How to change the virtual environment itself. `configure` rewrites `pyvenv.cfg` and keeps the packages. `switch`
+   * handles a new interpreter setting: it rebuilds the environment, unless the setting resolves to the same binary.
    */
   readonly venv: "create" | "rebuild" | "switch" | "configure" | "keep";
   /** The projects that were removed from `packages`. */
@@ -78,8 +78,9 @@ export function installEnvironment(desired: Desired<EnvironmentSettings>, change
     ...links.flatMap((link) => ["--find-links", link]),
     ...(file === null ? [] : ["-r", file]),
   ];
-  // Paths in a requirements file are relative to its directory. pip must not run in one such as /tmp: it tries each URL as a
-  // relative path first, so any user could supply packages in /tmp/https:/pypi.org/simple.
+  // Run pip in the directory of the requirements file, so that relative paths work. Fall back to / if other users can
+  // write there. pip tries each URL as a relative path first, so in /tmp any user could plant packages in
+  // /tmp/https:/pypi.org/simple.
   const inDirectory = (body: Script) =>
     script`( ${file === null ? raw("cd /") : script`cd -- "$(dirname -- ${file})" && { c3x_require_trusted . 2>/dev/null || cd /; }`} || exit
 ${body} ) || exit`;
@@ -96,14 +97,14 @@ c3x_pip() { "$environment/bin/python" -I -m pip -q --no-input --disable-pip-vers
     requireTrustedSettings(desired),
     buildVenvScript(desired, change.venv),
     ...(runsPip ? [inDirectory(requireTrustedReferences(file))] : []),
-    // Packages are uninstalled only after the new list has been installed successfully. The second installation
-    // restores any of them that another package still depends on.
+    // Install first, so that a failure uninstalls nothing. After uninstalling the dropped packages, install again to
+    // restore any that are still needed as dependencies.
     ...installs,
     ...(change.uninstall.length === 0
       ? []
       : [script`c3x_pip uninstall -y ${change.uninstall} || exit`, ...installs]),
-    // The modification time of pyvenv.cfg records the last installation. It must not be earlier than that of the
-    // requirements files, which may be in the future because of clock skew.
+    // Touch pyvenv.cfg to record the time of this installation. If clock skew has given a requirements file a future
+    // timestamp, use that time, or the file would look modified on every run.
     script`${raw(newestRequirementsLibrary)}
 newest=$(c3x_newest_requirements ${file ?? ""})
 # shellcheck disable=SC3013 # dash, bash and BusyBox have -nt, and POSIX has had it since 2024.

@@ -1,9 +1,9 @@
-# Finds the most recently modified of a requirements file and the files that it includes.
+# Detects changes to a pip requirements file, including changes to the files that it includes.
 
 # c3x_newest_requirements FILE
-# Prints the path of that file. Includes are the arguments of -r and -c, in short or long form (pip's "Requirements File Format"),
-# and are relative to the file that names them. Missing files and URLs are skipped. At most 100 files and 4 MiB of each are read,
-# because files may include each other.
+# Prints the path of the most recently modified file among FILE and its includes (-r and -c, or their long forms; see
+# pip's "Requirements File Format"). Missing files and URLs are skipped. To guard against include cycles, it reads at
+# most 100 files, and 4 MiB of each.
 c3x_newest_requirements() (
   set -f
   newest=$1 count=0

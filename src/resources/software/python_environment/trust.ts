@@ -8,7 +8,10 @@ import { toLocalPath } from "../shared/settings.ts";
 import { parseRequirementUrl } from "./requirement.ts";
 import type { EnvironmentSettings } from "./schema.ts";
 
-/** Prints the files that installed projects have outside site-packages, from their `RECORD`, as `./PATH`. */
+/**
+ * Prints the files that packages have installed outside site-packages, such as `./bin/flask`, according to their
+ * `RECORD` files.
+ */
 const listRecordedFiles: Script = script`sed -n 's|^\.\./\.\./\.\./\([^,]*\),.*|./\1|p' lib*/*/site-packages/*.dist-info/RECORD 2>/dev/null`;
 
 /**
@@ -20,10 +23,9 @@ c3x_require_trusted . && c3x_require_trusted_tree pyvenv.cfg pip.conf bin lib li
 ${listRecordedFiles} | sed 's|/[^/]*$||' | sort -u | c3x_require_trusted_list c3x_require_trusted || exit`;
 
 /**
- * Returns a script that exits with an error if another user can modify the interpreters, their standard libraries or
- * the paths in the settings. It must run after {@link requireTrustedEnvironment}. The libraries below `/usr/lib` are
- * part of the system and are not scanned. `share` is checked because pip installs data files such as manual pages
- * there, and follows symbolic links when it does.
+ * Returns a script that fails if another user can modify the Python interpreters, their standard libraries or any path
+ * in the step's settings. It must run after {@link requireTrustedEnvironment}. System libraries under `/usr/lib` are
+ * not scanned. `share` is checked because pip follows symbolic links when it installs data files there.
  */
 export function requireTrustedSettings(desired: Desired<EnvironmentSettings>): Script {
   const paths = [
@@ -43,9 +45,9 @@ done`;
 }
 
 /**
- * A Python program that prints the local paths that requirements files, pip's configuration files and `.pth` files
- * refer to. It follows pip's "Requirements File Format" and "Configuration", and the documentation of `site`. It prints
- * every word that might be a path.
+ * A Python program that prints every possible local path in the requirements files, pip's configuration files and
+ * `.pth` files, so that its permissions can be checked. See pip's "Requirements File Format" and "Configuration", and
+ * Python's `site` module.
  */
 const listReferences = String.raw`import codecs, configparser, glob, os, re, shlex, sys
 from urllib.parse import unquote, urlsplit

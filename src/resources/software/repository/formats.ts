@@ -30,7 +30,10 @@ export type RepositoryDefinition = Pick<
 export interface RepositoryFormat {
   readonly path: (settings: FileNames) => string;
   readonly keyPath: (settings: FileNames) => string;
-  /** Renders the definition without the enabled flag, which may be externally managed. */
+  /**
+   * Renders the repository file without its `enabled` field. That field is added separately, because its drift may be
+   * ignored.
+   */
   readonly render: (settings: RepositoryDefinition) => string;
   readonly addEnabledFlag: (definition: string, enabled: boolean) => string;
   readonly removeEnabledFlag: (text: string) => string;
@@ -97,12 +100,13 @@ const apt: RepositoryFormat = {
           ),
         ]
       : [],
-  // This command parses all sources, because a conflict between two sources would make every apt command fail.
+  // Make apt parse all sources, to catch a conflict with another source. Such a conflict would break every later apt
+  // command.
   activate: () =>
     raw(
       "c3x_try apt-get -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= indextargets --no-release-info",
     ),
-  // The index is fetched into a temporary directory. With its existing lists, apt would not verify an unchanged index
+  // Fetch the index into an empty temporary directory. If apt already had the same index cached, it would not verify it
   // against the new key.
   refresh: (settings) => script`mkdir -m 755 "$c3x_scratch/lists" && chmod 711 "$c3x_scratch" &&
 c3x_apt -o ${`Dir::Etc::sourcelist=${apt.path(settings)}`} -o Dir::Etc::sourceparts=- -o "Dir::State::lists=$c3x_scratch/lists" \
@@ -151,7 +155,7 @@ const dnf: RepositoryFormat = {
 const zypper: RepositoryFormat = {
   // Without a type, zypper probes for one and rewrites the file.
   ...rpmFormat("/etc/zypp/repos.d", { type: "rpm-md", autorefresh: "1" }),
-  // --gpg-auto-import-keys would trust whichever key the server offers.
+  // Import the configured key explicitly, because --gpg-auto-import-keys would trust any key that the server offers.
   activate: (settings) =>
     hasKey(settings) ? script`c3x_try rpm --import ${rpmKeyPath(settings)}` : raw(":"),
   refresh: ({ name }) => script`c3x_zypper refresh --force --repo ${name}`,

@@ -55,7 +55,7 @@ export const repositoryKind = defineStep({
   validate: validateRepository,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    // Which of these paths exist depends on the host.
+    // List the paths for all package managers, because the host's package manager is not known yet.
     paths: [...pathPatterns].map((pattern) => ({
       pattern,
       occupies: () => ({ fileType: "nothing", followsLinks: true }),

@@ -34,15 +34,16 @@ export interface RepositoryChange {
 }
 
 /**
- * Returns the local paths that must be trusted: the key files in `options` and, if signatures are not verified, the
- * repository's directory on the host. A signed repository may belong to any user. For a path with a variable such as
- * `$releasever`, the directory before the variable is returned.
+ * Returns the local paths that other users must not be able to modify. These are the key files in `options`, and the
+ * directory of an unsigned local repository. A path that contains a variable such as `$releasever` is cut off before
+ * the variable.
  */
 function listLocalSources(desired: RepositoryDefinition): readonly string[] {
   const options = new Map(knownEntries(desired.options).map(([name, value]) => [name.toLowerCase(), value]));
   const words = (...names: string[]) => names.flatMap((name) => options.get(name)?.split(/[\s,]+/) ?? []);
   const isOn = (value: string) => /^(yes|true|on|1)$/i.test(value);
-  // apt has more spellings of true, such as "enable" and "01", so an unknown value counts as unsigned.
+  // Match only the spellings of false, because apt accepts many spellings of true, such as "enable" and "01". With an
+  // unrecognised value, the repository is assumed to be unsigned.
   const isOff = (value: string) => /^(no|false|off|0|disable|without|)$/i.test(value);
   const isUnsigned =
     desired.trusted || !words("trusted", "allow-insecure").every(isOff) || !words("gpgcheck").every(isOn);

@@ -1,6 +1,6 @@
 /**
- * @module Checks the location and owner of a directory, and runs a tool there as that owner. git and pip execute its files (hooks,
- * filters, `.pth` files), so root must not run them in a directory that a user can change.
+ * @module Runs git or pip as the owner of a directory. These tools execute code from the directory (hooks, filters,
+ * `.pth` files), so running them as root in a user's directory would allow privilege escalation.
  */
 
 import {
@@ -29,7 +29,7 @@ import reportLocationLibrary from "./report-location.sh";
 import reportOwnerLibrary from "./report-owner.sh";
 
 /**
- * Declares the `owner` setting of a kind that runs a tool in a directory.
+ * Declares the `owner` setting, which selects the user that runs git or pip in the managed directory.
  *
  * @param tool the name of the program that runs as the owner, for the setting's description
  */
@@ -40,10 +40,13 @@ export const directoryOwnerSetting = (tool: string) =>
     check: matching(/^[A-Za-z_][\w.@-]*\$?$/, "the name of a user"),
   });
 
-/** Defines `c3x_report_owner DIR USER`, which writes the section `owner`. */
+/** Defines the shell function `c3x_report_owner DIR USER`, which reports the owner of DIR in a query's output. */
 export const reportOwner: Script = raw(reportOwnerLibrary);
 
-/** Returns the entry of a drift list for a directory that does not belong to `owner`. The list is empty if `owner` is unset. */
+/**
+ * Returns a drift message if the directory is not owned by `owner`. Returns an empty list if the owner matches or is
+ * not configured.
+ */
 export function describeOwnerMismatch(owner: string | null, found: string | undefined): readonly string[] {
   return owner === null || found === undefined || found.replace(/ \(\d+\)$/, "") === owner
     ? []
@@ -51,9 +54,11 @@ export function describeOwnerMismatch(owner: string | null, found: string | unde
 }
 
 /**
- * Returns a warning if the directory does not belong to `owner`, since an earlier step may still change that. The step never
- * reverts the owner itself: the current owner may have left code that would then run as `owner`, and some files may belong to root
- * on purpose.
+ * Returns a warning if the directory is not owned by `owner`. It is not an error, because an earlier step may fix the
+ * ownership.
+ *
+ * Conn3x never runs chown here. The current owner may have planted code that would then run as `owner`, and some files
+ * may be owned by root on purpose.
  */
 export const warnAboutOwner = (
   { path, owner }: { readonly path: string; readonly owner: MaybeUnknown<string | null> },
@@ -117,8 +122,8 @@ trap - EXIT`,
  * Returns a script that enters a directory and creates it if necessary. For a new directory, `$c3x_created` is greater
  * than 0, and an exit trap removes the directory if it is still empty.
  *
- * @param owner the step's owner; inside a shared directory such as `/tmp`, an existing directory of any other user is
- *   refused
+ * @param owner the expected owner. Under a world-writable directory such as `/tmp`, an existing directory with a
+ *   different owner is rejected.
  */
 export const enterOrCreate = (
   path: string,
@@ -142,7 +147,10 @@ if [ "$uid" != "$c3x_owner" ]; then
   chown -- "$uid:$(id -g -- ${owner})" . || exit
 fi`;
 
-/** Defines `walkFunctions` and `c3x_report_location DIR`, whose output {@link parseUnsafeLocation} reads. */
+/**
+ * Defines the shell function `c3x_report_location DIR`, which reports whether the path to DIR is unsafe.
+ * {@link parseUnsafeLocation} parses its output.
+ */
 export const reportLocation: Script = lines([walkFunctions, raw(reportLocationLibrary)]);
 
 /** Returns a failed read if the path is unsafe, and undefined if it is safe or was not checked. */

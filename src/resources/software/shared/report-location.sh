@@ -1,4 +1,5 @@
-# Lets a plan detect that the apply will refuse the path to a directory. Needs safe-walk.sh and sections.sh.
+# Reports unsafe directory paths at plan time, so that they do not fail only during the apply. Needs safe-walk.sh and
+# sections.sh.
 
 # c3x_report_location DIR
 # Checks the existing part of the path, and writes the sections "refused" (the reason) and "cause" if it cannot be entered.

@@ -1,4 +1,4 @@
-/** @module Provides the settings and helpers that the software kinds share. */
+/** @module Provides the settings and helpers that the software resource types share. */
 
 import { unescape as percentDecode } from "node:querystring";
 import { isDeepStrictEqual } from "node:util";
@@ -18,8 +18,8 @@ export const getTimeout = (settings: { readonly timeout: number | null }): numbe
   settings.timeout ?? defaultTimeout;
 
 /**
- * Checks whether any of the named settings differs from the prior object, or is set if there is no prior object.
- * Explicitly setting a default value counts as an edit.
+ * Checks whether any of the named settings has changed since the last apply. For a new resource, it checks whether any
+ * of them is set. Explicitly setting the default value counts as a change.
  */
 export const isEdited = <S>(
   { desired, prior, isSet, wasSet }: Pick<ApplyRequest<S, unknown>, "desired" | "prior" | "isSet" | "wasSet">,

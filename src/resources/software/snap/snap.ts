@@ -60,8 +60,8 @@ const isTrackingChannel = ({ tracking }: InstalledSnap, channel: string): boolea
     : expandChannel(channel) === tracking;
 
 /**
- * Returns the value of the option with a dotted key, or undefined if it is not set. If the value is equivalent to the
- * configured one, the configured spelling is returned.
+ * Returns the value of a snap option, given its dotted key, or undefined if it is not set. If the value equals the
+ * configured one, the configured string is returned to avoid a diff in formatting.
  */
 function readOption({ configuration }: InstalledSnap, key: string, wanted: string): string | undefined {
   const value = key
@@ -133,7 +133,8 @@ function listCommands(
 }
 
 /**
- * Defines a `c3x_try` that retries while snapd refuses a change because it is automatically refreshing the same snap.
+ * Defines the shell function `c3x_try`, which retries a command while snapd is busy with an automatic refresh of the
+ * same snap.
  */
 const retryFunctions = tryWithLock({ lockTimeout: 300 }, { locked: raw("*'change in progress'*") });
 

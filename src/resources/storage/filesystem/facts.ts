@@ -29,8 +29,8 @@ export interface FilesystemFacts extends DeviceFacts {
 }
 
 /**
- * The path of a device, and the type of the file system whose size must be measured. The type is empty if no size is
- * needed.
+ * The device to query, and the type of its file system. The type is given only if the file system's size must be
+ * measured, and is empty otherwise.
  */
 export type FilesystemSubject = readonly [device: string, measured: string];
 
@@ -81,10 +81,7 @@ fi`,
   ];
 }
 
-/**
- * Returns the number of bytes on the device that its file system does not cover, or NaN if either size could not be
- * read.
- */
+/** Returns the device size minus the file system size, in bytes, or NaN if either size could not be read. */
 function getUnusedBytes(sections: Sections, device: string, type: string): number {
   const output = sections.get(`size ${device}`) ?? "";
   const factors = formats[type]?.growth?.factors.map((pattern) => Number(pattern.exec(output)?.[1]));

@@ -59,8 +59,8 @@ export const filesystemKind = defineStorageStep(
     occupies: {
       id: { from: ["device"], format: ({ settings }) => settings.device, alias: uuidAlias },
       lock: ({ settings }) => settings.device,
-      // Adopting a file system can overwrite its label, so a saved plan must find the same file system in that case
-      // too.
+      // Record the UUID of any existing file system, so that applying a saved plan fails if the device has changed.
+      // This also matters without reformatting, because adopting a file system may change its label.
       displaces: ({ facts: { device } }) => (device.state === "used" ? [device.uuid] : []),
     },
     read: {
@@ -152,7 +152,7 @@ function findPreconditionError({
     const detail = `${path} already contains data (${device.type}). To destroy all data on the device and format it, set overwrite = "${device.type}".`;
     return errorAt("device", "device-in-use", "Device is not blank", detail);
   }
-  // A file system that is already in the state is protected by its recorded UUID instead.
+  // Check `overwrite_target` only on creation. After that, the UUID in the state identifies the device.
   const mismatch = prior === undefined ? findOverwriteMismatch(desired, device) : undefined;
   if (mismatch !== undefined) return mismatch;
   if (available.includes(type)) return undefined;

@@ -1,9 +1,10 @@
 /**
- * @module Ensures that a step's first apply overwrites only the data that its plan found on the device. The state has
- * no UUID yet at that point.
+ * @module Ensures that the first apply overwrites only the data that the plan found on the device. The state has no
+ * UUID to compare with yet.
  *
- * External engines plan again during the apply and discard the first plan's private data. However, they reject any
- * change to a known planned value, so the UUID is kept in the attribute `overwrite_target`.
+ * The UUID is passed from plan to apply in the `overwrite_target` attribute. Private plan data would not work, because
+ * OpenTofu and Terraform plan again during the apply and discard it. A known attribute value, however, is not allowed
+ * to change.
  */
 
 import {
@@ -41,7 +42,7 @@ export function predictOverwriteTarget({
   return { overwrite_target: describeTarget(planned, facts.device) };
 }
 
-/** Returns an error if the apply would destroy data that the plan did not select for overwriting. */
+/** Returns an error if the device now contains different data than the plan showed would be overwritten. */
 export function findOverwriteMismatch(
   desired: Desired<FilesystemSettings>,
   device: Device,

@@ -46,7 +46,7 @@ export interface LvmFacts {
 const reportOptions = ["--noheadings", "--nosuffix", "--units", "b", "--separator", "|", "-o"];
 
 /**
- * The query for LVM facts. Its subject contains only the devices to probe, because all volume groups are always read.
+ * The query for LVM facts. Its only input is the list of devices to probe, because it always reads all volume groups.
  */
 export const lvmFacts: FactQuery<LvmFacts, readonly string[], Planned<LvmSettings>> = {
   subject: ({ devices }) => knownStrings(devices),

@@ -14,8 +14,8 @@ import type { LvmFacts, VolumeGroup } from "./facts.ts";
 import type { LvmSettings } from "./schema.ts";
 
 /**
- * Returns the UUID attributes of a volume group. A recorded UUID is kept as long as its volume exists, and missing ones
- * are taken from the host.
+ * Returns the UUIDs to store in the state for a volume group and its volumes. A stored UUID is kept while its volume
+ * exists. Volumes without a stored UUID get the one from the host.
  */
 export function recordUuids(
   stored: Stored<LvmSettings>,
@@ -40,8 +40,8 @@ export function recordUuids(
 }
 
 /**
- * Describes how the host differs from the recorded UUIDs, or returns undefined if they match. A deleted volume is
- * ordinary drift and not a mismatch.
+ * Describes how the LVM UUIDs on the host differ from those in the state, or returns undefined if they match. A deleted
+ * volume is not reported here, because it is ordinary drift.
  */
 export function describeLvmMismatch(
   facts: LvmFacts,
@@ -79,7 +79,7 @@ export function describeLvmMismatch(
 
 /**
  * Returns a script that fails if a volume group or logical volume no longer has the given UUID. Run it immediately
- * before changing the object.
+ * before modifying that group or volume.
  *
  * @param name `GROUP` for a volume group, or `GROUP/VOLUME` for a logical volume
  */

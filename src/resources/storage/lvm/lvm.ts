@@ -183,7 +183,7 @@ function applyGroup({ desired, facts }: ApplyRequest<LvmSettings, LvmFacts>): re
   const group = facts.groups.get(name);
   const added = newDevices(desired, facts);
   const verb = group === undefined ? "create" : "extend";
-  // Without --yes, LVM refuses a device on which a signature has appeared since it was probed.
+  // Omit --yes deliberately, so that LVM refuses a device that was formatted after it was probed.
   const addDevices = lvmScript(
     `${verb} the volume group ${name}`,
     script`${group === undefined ? [] : requireLvmUuid(name, group)}

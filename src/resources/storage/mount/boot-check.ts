@@ -28,7 +28,10 @@ export const commonTypes = splitWords(
   "auto none bind ext2 ext3 ext4 xfs zfs jfs efs btrfs f2fs vfat exfat ntfs ntfs3 nfs nfs4 cifs smb3 ceph udf",
 );
 
-/** Patterns that each match all the names that fstab, blkid and the kernel use for one file system format. */
+/**
+ * Groups of equivalent file system type names. fstab, blkid and the kernel may name the same format differently, as
+ * with `ntfs` and `ntfs3`.
+ */
 const typeAliases = [
   /ntfs/,
   /^(?:vfat|msdos)$/,
@@ -45,7 +48,7 @@ export const canMount = (type: string, actual: string): boolean =>
   (type === "ext4" && /^ext[23]$/.test(actual)) ||
   typeAliases.some((names) => names.test(type) && names.test(actual));
 
-/** Returns the actual file system type of the source if the entry's type cannot mount it. */
+/** Returns the file system type found on the device if it conflicts with the type in the fstab entry. */
 function findConflictingType({ type, options }: FstabEntry, facts: MountFacts): string | undefined {
   const { device, live } = facts;
   const isFuse = live?.type.startsWith("fuse") === true;
@@ -57,8 +60,8 @@ function findConflictingType({ type, options }: FstabEntry, facts: MountFacts): 
 }
 
 /**
- * Returns whether the facts apply to an entry. They describe the configured source and type, which can differ from the
- * entry's if those are externally managed.
+ * Returns whether the gathered facts describe this fstab entry. Facts are gathered for the configured source and type,
+ * but fstab may have different ones if their drift is ignored.
  */
 const isDescribedBy = ({ source, type }: FstabEntry, facts: MountFacts): boolean =>
   source === facts.source && type === facts.type;
@@ -72,8 +75,8 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   const { live } = facts;
   const isRequired = isRequiredAtBoot(entry);
   const consequence = isRequired ? " With this entry in /etc/fstab, the next boot would fail." : "";
-  // A file system without a device can be mounted with any source name. However, if the name refers to a device,
-  // systemd waits for it at boot.
+  // Virtual file systems such as tmpfs accept any source name, so a missing source is normally harmless. It is still an
+  // error if the name looks like a device, because systemd would wait for that device at boot.
   if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
     const advice = isRequired
       ? ' If the source is optional, set mounted = false and add the option "nofail".'
@@ -85,7 +88,8 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   if (actual === undefined) return undefined;
   const detail = `${source} contains ${actual}, but the configured type is ${type}.${consequence} Correct "type" or "source". A mount step never formats its source.`;
   const error = errorAt("type", "filesystem-type-mismatch", "File system type does not match", detail);
-  // The error is final for a mounted device, because an earlier step cannot reformat it.
+  // An earlier step could still reformat an unmounted device, but not a mounted one. In that case, the error is certain
+  // to persist until the apply.
   return live === undefined ? error : markPersistent(error);
 }
 
@@ -137,8 +141,8 @@ output=$(${attempt(tested.options)} 2>&1) || { printf '%s\n' "$output" >&2; exit
 }
 
 /**
- * Returns an operation that checks the layers of an overlay that stays mounted. A remount ignores them, and a second mount of the same
- * upper directory could corrupt it.
+ * Returns an operation that checks the layer directories of a mounted overlay. A test mount is not possible: a remount
+ * ignores the layers, and mounting the same upper directory twice could corrupt it.
  */
 export function testOverlay({ path, options }: FstabEntry): Operation {
   return slowScript(

@@ -47,10 +47,11 @@ c3x_read_mount_point() {
 }
 
 # c3x_resolve_source SOURCE NODE
-# Sets the variable "node" to the device or file of SOURCE, which is expected at NODE. findfs runs only if udev has
-# created no link for a tag. Prints the section "missing SOURCE", or the sections "resolved SOURCE" and "names SOURCE".
-# The latter lists the mounted devices that refer to the same file. Devices are compared by inode, because one device
-# can have many names.
+# Resolves a mount source, such as UUID=..., to a device or file and stores it in $node. NODE is the expected path, and
+# findfs is the fallback if udev has not created that link.
+#
+# Prints the section "missing SOURCE" if nothing is found. Otherwise it prints "resolved SOURCE", and "names SOURCE"
+# with the other names under which the device is mounted.
 c3x_resolve_source() {
   node=$2
   if [ "$1" != "$2" ] && ! [ -e "$2" ]; then node=$(findfs "$1" 2>/dev/null); fi

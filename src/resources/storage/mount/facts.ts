@@ -42,7 +42,7 @@ export interface MountFacts extends DeviceFacts, ResolvedDirectory {
   readonly entries: readonly FstabEntry[];
   /** The active mount of the configured source on the path, or undefined if it is not mounted. */
   readonly live: LiveMount | undefined;
-  /** The mounts of other sources on the path, which either cover or replace the configured mount. */
+  /** Other file systems that are mounted on the same path, either on top of the configured one or instead of it. */
   readonly foreign: readonly LiveMount[];
   /** The other paths on which the same device is mounted. */
   readonly elsewhere: readonly string[];

@@ -32,7 +32,8 @@ const formatEntry = ({ source, path, type, options, dump, pass }: FstabEntry): s
 /**
  * Returns the operations that replace the selected fstab entries with a single entry.
  *
- * A new entry is inserted before any entries below its mount point, because it would otherwise hide their mounts.
+ * A new entry is inserted before any nested mount points. For example, `/srv` must precede `/srv/data`, or it would
+ * hide that mount.
  *
  * @param entry the new entry, or undefined to remove the selected entries
  */
@@ -51,7 +52,10 @@ export function writeFstab(
   return [...writeText(fstab, content, systemFile(fstabPath)), regenerateUnits];
 }
 
-/** Returns an operation that warns if fstab refers to a device that is about to be erased, by any of its names or tags. */
+/**
+ * Returns an operation that warns if a device that is about to be erased is still listed in fstab, whether by path,
+ * UUID or label.
+ */
 export const warnIfInFstab = (device: string): Operation =>
   quickScript(
     `search ${fstabPath} for ${device}`,

@@ -102,7 +102,7 @@ export const mountKind = defineStorageStep(
   {
     setting: "source",
     resolvedBy: ["type"],
-    // A new type means that the source is formatted again, which changes its UUID.
+    // Compare UUIDs only if `source` and `type` are unchanged. A new type implies a reformat, which changes the UUID.
     mismatch: (facts, { source, type, uuid }) =>
       source === facts.source && type === facts.type
         ? describeUuidMismatch(facts.source, uuid, facts)
@@ -112,8 +112,8 @@ export const mountKind = defineStorageStep(
 );
 
 /**
- * Returns whether the apply has to read the UUID again, because an earlier step may format the source. A UUID that is
- * recorded for the same source is kept, because the apply could not read it if the disk is detached.
+ * Returns whether `uuid` must be planned as unknown, because an earlier step may format the device. If the source and
+ * type are unchanged, a stored UUID is kept, because it could not be read again from a detached disk.
  */
 function mayChangeUuid(diff: SettingsDiff<MountSettings>): boolean {
   if (diff.hasChange("source") || diff.hasChange("type")) return true;
@@ -154,7 +154,7 @@ function readValues({
   facts,
 }: ReadRequest<MountSettings, MountFacts>): PartialValues<MountSettings> {
   const { entries, live, foreign, device } = facts;
-  // An entry with noauto is commonly used for removable media.
+  // Do not record a UUID for `noauto` entries. They are typically removable media, whose UUID changes with each disk.
   const hasUuid = settings.source !== null && !settings.options.includes("noauto");
   const uuid = hasUuid ? uuidToRecord(settings.source, device) : null;
   const keepsUuid = device?.state === "missing" || (device?.state === "unknown" && device.uuid === undefined);
@@ -181,7 +181,8 @@ function readValues({
 }
 
 /**
- * Returns values that make another mount on the path appear as drift, even if it has the configured source and type.
+ * Returns the values to report if an unexpected file system is mounted on the path. They always differ from the
+ * configuration, so that the plan shows drift even if the source and type happen to match.
  */
 function foreignMountValues(
   { source, type }: LiveMount,

@@ -59,8 +59,8 @@ export const entryValues = (
 });
 
 /**
- * Returns the entry that fstab will contain after the apply. Externally managed settings keep their values from fstab.
- * If the entry was deleted after planning, the source and type from the plan are used.
+ * Returns the entry that fstab will contain after the apply. Settings whose drift is ignored keep their current values
+ * from fstab. If the entry was deleted after the plan, the planned source and type are used.
  */
 export function plannedEntry({ desired, facts, isIgnored }: MountRequest): FstabEntry {
   const [old] = facts.entries;
@@ -130,14 +130,18 @@ function willBeMounted(
     : (desiredMountState({ mounted: desired.mounted, options }) ?? isMounted);
 }
 
-/** Returns an operation that tests an entry that is required at boot, unless the apply mounts it anyway. */
+/**
+ * Returns an operation that test-mounts an fstab entry, so that a broken entry cannot fail the next boot. The test is
+ * skipped if the entry is optional at boot, or if the apply mounts it anyway.
+ */
 function bootTest(request: MountRequest, entry: FstabEntry): readonly Operation[] {
   const { desired, facts } = request;
   if (!isRequiredAtBoot(entry)) return [];
   if (!willBeMounted(request, entry)) return [testMount(entry)];
   const { live, device } = facts;
   if (live?.type === "overlay" && entry.type === "overlay") return [testOverlay(entry)];
-  // Removing only "nofail" or "noauto" does not cause a remount, so the options would otherwise remain untested.
+  // Test the options even though the tmpfs is already mounted. Removing "nofail" or "noauto" makes the entry required
+  // at boot, but triggers no remount that would validate it.
   if (live?.type === "tmpfs" && entry.type === "tmpfs") return [testMount(entry, live)];
   const isMountedDevice = device?.state === "used" && live?.source.startsWith("/dev/") === true;
   if (!isMountedDevice || live.source === "/dev/root" || live.type.startsWith("fuse")) return [];
@@ -205,7 +209,8 @@ export function removeMount({
   facts,
   createdContainer: createdMount,
 }: DeleteRequest<MountSettings, MountFacts>): readonly Operation[] {
-  // After drift, the facts describe an externally mounted source, which must not be unmounted.
+  // Unmount only the file system that this step manages. If a different one has since been mounted on the path, leave
+  // it alone.
   const isOnTop = facts.source === prior.source && facts.live !== undefined && facts.foreign.length === 0;
   const unmounts = isOnTop && (createdMount || prior.on_remove === "delete");
   return [

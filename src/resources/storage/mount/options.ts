@@ -60,8 +60,8 @@ export const filesystemOptions = (options: Options): Options =>
   effectiveOptions(options).filter((one) => !flagOptions.has(one) && one !== "_netdev");
 
 /**
- * Returns whether a mount can have a flag that is not configured. Bind mounts inherit flags, FUSE adds some, and some
- * formats are always read-only.
+ * Returns whether the kernel may report a mount flag even though it is not configured. For example, bind mounts inherit
+ * flags, FUSE adds some, and some file systems are always read-only.
  */
 const isImplicitFlag = (flag: string, options: Options, { type }: LiveMount): boolean =>
   isBind(options) ||
@@ -72,10 +72,11 @@ const isImplicitFlag = (flag: string, options: Options, { type }: LiveMount): bo
 const maxPageBytes = 64 * 1024;
 
 /**
- * Returns the desired options, with any that the active mount contradicts replaced by their actual values.
+ * Returns the options to report for an active mount. These are the configured options, with any that have drifted
+ * replaced by their actual values.
  *
- * Only the generic flags and the size of a tmpfs are compared, because file systems rename, add and omit their specific
- * options.
+ * Only generic flags such as `ro` and the size of a tmpfs are compared. The kernel rewrites file-system-specific
+ * options, so they cannot be compared reliably.
  */
 export function observeLiveOptions(wanted: Options, live: LiveMount): Options {
   let options = wanted;
@@ -132,8 +133,8 @@ const lookalikes =
   /^(?:cruid|nouuid|grpid|noac|nocto|noload|nolock|ac|ver|wsync|guest|.*quota|.size|.*context)$/;
 
 /**
- * Returns each unknown option that resembles a known one, paired with that suggestion. An option is known if it is
- * common or is in use on the host.
+ * Finds probable typos in mount options, and returns each with a suggested correction. Common options and options
+ * already in use on the host are assumed to be correct.
  */
 export function findMisspelledOptions(
   options: Options,

@@ -19,8 +19,8 @@ import {
 import { effectiveOptions, getFlag, isBind } from "./options.ts";
 
 /**
- * Returns a script that sets `variable` to a form of the path that other users cannot redirect. It also sets `$exact`
- * if mount(8) must not canonicalise that path.
+ * Returns a script that sets `variable` to a path that is safe from symlink races. If other users could replace the
+ * directory, the script opens it and uses `/proc/self/fd/N`, and sets `$exact` to `--no-canonicalize`.
  */
 const pinPath = (path: string, variable: "source" | "target", descriptor: number): Script =>
   path === "/"
@@ -92,8 +92,8 @@ export function mountScript(entry: FstabEntry): Script {
   const options = effectiveOptions(entry.options);
   const bind = options.filter((one) => isBind([one]));
   const rest = options.filter((one) => !bind.includes(one));
-  // mount(8) sets the flags of a bind mount in a second system call, when the open descriptor refers to the hidden
-  // directory. A pinned path therefore needs a separate remount.
+  // A bind mount through /proc/self/fd/N needs a separate remount to set its flags. mount(8) would set them in a second
+  // system call, but the descriptor still refers to the directory underneath the new mount.
   const isSplit = bind.length > 0 && rest.length > 0;
   const isTag = /^[A-Z]+=/.test(source);
   return lines([

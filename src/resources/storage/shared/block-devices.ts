@@ -1,9 +1,10 @@
 /**
  * @module Probes block devices and image files with blkid(8), and parses and formats their sizes.
  *
- * A device counts as blank only if blkid confirms it. The state is unknown, and the device is never formatted, if blkid
- * is missing or is the BusyBox version (which cannot probe), if the device cannot be opened, or if it has conflicting
- * signatures.
+ * A device counts as blank only if blkid confirms it. In these cases its state is unknown, and it is never formatted:
+ * - blkid is missing, or is the BusyBox version, which cannot probe.
+ * - The device cannot be opened.
+ * - The device has conflicting signatures.
  */
 
 import {
@@ -25,8 +26,8 @@ export type Device =
       readonly state: "unknown";
       readonly why: string;
       /**
-       * The UUID that BusyBox's blkid reports for a block device. It identifies the disk, but other contents may go
-       * undetected.
+       * The UUID that BusyBox's blkid reports. It is enough to identify the disk, but this blkid cannot reliably detect
+       * everything that is on it.
        */
       readonly uuid?: string | undefined;
     }

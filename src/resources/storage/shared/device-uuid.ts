@@ -14,13 +14,13 @@ import {
 import type { Device } from "./block-devices.ts";
 
 export interface DeviceFacts {
-  /** The probe result for the configured device, or undefined if the object has no device. */
+  /** The blkid result for the configured device, or undefined if the resource does not use a device. */
   readonly device: Device | undefined;
   /** The path of the device that now has the recorded UUID, if it is not the configured device. */
   readonly movedTo?: string | undefined;
 }
 
-/** The attribute `uuid` of a planned or stored object. */
+/** The `uuid` attribute in the plan or the state. */
 type RecordedUuid = MaybeUnknown<string> | null;
 
 const lacksUuid = (device: Device | undefined, uuid: RecordedUuid): uuid is string =>
@@ -30,13 +30,16 @@ const lacksUuid = (device: Device | undefined, uuid: RecordedUuid): uuid is stri
   (device.state !== "unknown" || device.uuid !== undefined) &&
   readUuid(device) !== uuid;
 
-/** Returns the UUID on a device. It is empty for contents without one, and undefined if no contents were found. */
+/**
+ * Returns the UUID of the data on a device. Returns an empty string if the data has no UUID, and undefined if no data
+ * was found.
+ */
 const readUuid = (device: Device | undefined): string | undefined =>
   device?.state === "used" || device?.state === "unknown" ? device.uuid : undefined;
 
 /**
- * Returns a script that prints the device with a tag. It falls back to findfs, because BusyBox's blkid cannot search
- * and succeeds without output.
+ * Returns a script that prints the device that matches a tag such as `UUID=…`. It falls back to findfs, because
+ * BusyBox's blkid does not support searching.
  */
 const findDeviceWithTag = (tag: string): Script =>
   script`# shellcheck disable=SC2015 # findfs is only a fallback, and every failure is ignored.
@@ -62,8 +65,8 @@ export const searchForUuid = <F extends DeviceFacts>() => ({
 });
 
 /**
- * Describes how a device differs from the UUID in the state. A blank or missing device is a mismatch only if another device has
- * the UUID. Otherwise the contents no longer exist, and may be created again.
+ * Describes how a device differs from the UUID in the state. If the device is blank or missing, this is a mismatch only
+ * if the UUID has moved to another device. Otherwise the data is gone, and the resource can safely be recreated.
  *
  * @returns undefined if the device matches, or if no UUID was recorded
  */
@@ -82,10 +85,10 @@ export function describeUuidMismatch(
 }
 
 /**
- * Returns the UUID to record for a swap area or the source of a mount.
+ * Returns the UUID to store in the state for a swap area or a mount source.
  *
- * The result is null for files and for device names that do not depend on the order of detection. Some of those devices
- * get a new UUID at every boot, such as zram and swap that is encrypted with a random key.
+ * A UUID is needed only for unstable names such as `/dev/sdb`, so the result is null for files and stable names. This
+ * also avoids false alarms for zram and randomly encrypted swap, which get a new UUID at every boot.
  */
 export function uuidToRecord(path: string, device: Device | undefined): string | null {
   const mayBeRenamed = /^\/dev\/(?!mapper\/|zram|disk\/by-(?!path))/.test(path);

@@ -1,12 +1,13 @@
 /**
- * @module Prevents storage kinds from modifying the wrong disk when a device name now refers to a different disk.
+ * @module Prevents storage resources from modifying the wrong disk when a name such as `/dev/sdb` now refers to a
+ * different one.
  *
- * A refresh cannot report a mismatch as an error, because that would also block the configuration change that resolves
- * it. Instead, the refresh keeps the stored object and sets `identity_error`, which makes the plan fail. The apply
- * checks the identity again.
+ * A refresh must not fail on a mismatch, because the user could then not apply a corrected configuration. Instead, it
+ * keeps the prior state and sets `identity_error`. The plan fails unless the configuration resolves the mismatch, and
+ * the apply checks again.
  *
- * If the disk is detached, a refresh also keeps the object and sets `device_missing`. This is drift and not an error,
- * because an earlier step may attach the disk.
+ * If the disk is detached, a refresh keeps the prior state and sets `device_missing`. This is only drift, because an
+ * earlier step may attach the disk.
  */
 import {
   type ApplyRequest,
@@ -41,7 +42,10 @@ export const identityError = <N extends string>(setting: N) =>
       "A description of how the device on the host differs from the one recorded in the state, or null if they match. Planning fails while this attribute is set.",
   });
 
-/** The attribute `device_missing`, for kinds with {@link DeviceChecks.isDetached}. */
+/**
+ * The computed `device_missing` attribute, for resource types that can detect a detached disk
+ * ({@link DeviceChecks.isDetached}).
+ */
 export const deviceMissing = bool({
   computed: true,
   observed: true,
@@ -57,17 +61,17 @@ export type DevicePreconditionRequest<S, F> = Pick<
   "desired" | "facts" | "prior" | "isIgnored"
 >;
 
-/** The checks that protect the device of a storage kind. */
+/** The checks that prevent a storage resource from modifying the wrong device. */
 export interface DeviceChecks<S, F> {
   /** The setting that names the device. */
   readonly setting: SettingName<S>;
   /** Additional settings that the user may change to resolve a mismatch. */
   readonly resolvedBy?: readonly SettingName<S>[];
   /**
-   * Compares the device on the host with the identity that is recorded in the state.
+   * Compares the device on the host with the UUID in the state.
    *
-   * @param recorded the stored object
-   * @param target the planned or desired object, or the stored object during a refresh or removal
+   * @param recorded the prior state
+   * @param target the planned values, or the prior state during a refresh or destroy
    * @returns complete sentences that describe the mismatch, or undefined if the device matches
    */
   readonly mismatch: (
@@ -76,13 +80,13 @@ export interface DeviceChecks<S, F> {
     target: Planned<S> | Stored<S> | Desired<S>,
   ) => string | undefined;
   /**
-   * Returns whether the recorded disk may be detached rather than erased. Omit it if the object does not depend on the
-   * disk being attached.
+   * Returns whether a missing disk may only be detached rather than erased. Omit this hook if the resource can exist
+   * without its disk.
    */
   readonly isDetached?: (facts: F, recorded: Planned<S> | Stored<S>) => boolean;
   /**
-   * Returns an error if the object cannot be applied. Storage kinds use it instead of `preconditions`, which would run
-   * before the identity check and could advise the user to erase the wrong disk.
+   * Returns an error if the change cannot be applied. Storage resources use this hook instead of `preconditions`, which
+   * runs before the UUID check and could therefore advise the user to erase the wrong disk.
    */
   readonly findPreconditionError: (request: DevicePreconditionRequest<S, F>) => Diagnostic | undefined;
 }
@@ -92,7 +96,10 @@ const summary = "Device identity does not match the state";
 const stateRmCommand = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
 const removalAdvice = `Nothing was removed. Remove this step from the state with ${stateRmCommand}, which leaves the disks and /etc/fstab unchanged.`;
 
-/** Defines a step kind whose refreshes, plans, applies and removals first compare the device with the identity in the state. */
+/**
+ * Defines a storage resource type. Before every refresh, plan, apply and destroy, it verifies that the device still has
+ * the UUID that is stored in the state.
+ */
 export function defineStorageStep<
   S extends SettingDeclarations & IdentitySettings,
   F,
@@ -136,7 +143,8 @@ export function defineStorageStep<
       typedDiff.veto(setting, code, summary, `${problem} ${changeAdvice}`);
     diff.setNew("identity_error", null);
     if (isDetached === undefined) return;
-    // A blank disk that an earlier step attaches gets a new identity.
+    // Plan the UUIDs as unknown while the disk is missing. An earlier step may attach a blank disk, which will get new
+    // UUIDs.
     if (diff.get("device_missing") === true)
       for (const [name, { recorded }] of Object.entries(settings))
         if (recorded) typedDiff.setNewComputed(name);
@@ -185,7 +193,8 @@ export function defineStorageStep<
       },
       check(request) {
         const { planned, known, facts, prior } = request;
-        // The planned UUID is unknown when the step moves to another host, where the stored one does not apply.
+        // Skip the check if the planned UUID is unknown. That happens when the step moves to another host, where the
+        // stored UUID is meaningless.
         const error = typeof planned.uuid === "string" && checkIdentity(facts, prior, planned, changeAdvice);
         if (error) return [markPersistent(error)];
         const unmet = known && findPreconditionError({ ...request, desired: known });
@@ -209,8 +218,8 @@ export function defineStorageStep<
         prior.identity_error === null
           ? undefined
           : defineHostCheck(kind, {
-              // The casts are safe because the object and the facts belong to this kind. The framework erases their
-              // types.
+              // The casts are safe, because the prior state and the facts come from this resource type. The framework
+              // only passes them around untyped.
               object: prior as Stored<IdentitySettings>,
               about: kind.type,
               evaluate(found) {
@@ -221,7 +230,8 @@ export function defineStorageStep<
             }),
     },
   });
-  // These two attributes are moved to the end, because plans and the reference list attributes in schema order.
+  // Move these two rarely relevant attributes to the end, because plans and the reference documentation list attributes
+  // in schema order.
   const { identity_error, device_missing, ...others } = kind.schema.attributes;
   const attributes = {
     ...others,

@@ -37,8 +37,8 @@ export const parseSwapOptions = ({ options }: FstabEntry): SwapOptions => ({
 export const isSwap = ({ device }: SwapFacts): boolean => device.state === "used" && device.type === "swap";
 
 /**
- * Returns the operations that apply a swap area. An externally managed setting keeps both its fstab value and its live
- * value, even if they differ.
+ * Returns the operations that bring a swap area to its desired state. If drift in a setting is ignored, neither its
+ * value in fstab nor its value in the running kernel is changed.
  */
 export function applySwap({
   desired,

@@ -53,7 +53,7 @@ export const swapKind = defineStorageStep(
     read: {
       query: swapFacts,
       followUp: searchForUuid<SwapFacts>(),
-      // An area that cannot be probed may still exist.
+      // If the device cannot be probed, assume that the swap area still exists.
       exists: ({ facts }) => facts.entries.length > 0 && (isSwap(facts) || facts.device.state === "unknown"),
       values: readValues,
       onFailure: reportReadFailure("swap space"),

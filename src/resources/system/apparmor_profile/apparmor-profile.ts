@@ -95,8 +95,8 @@ function readValues({
 }
 
 /**
- * Returns the current mode of each profile in the file. A profile that declares `kill` or `unconfined` and is loaded in
- * that mode counts as enforced.
+ * Returns the current mode of each profile in the policy file. A profile whose own flags select `kill` or `unconfined`
+ * is reported as `enforce` if it is loaded in that mode, because this is not drift.
  */
 const liveModes = ({ file, loaded }: ApparmorFacts): readonly string[] =>
   parseDeclaredProfiles(getFileText(file)).map(({ name, mode }) => {
@@ -161,8 +161,8 @@ function configureProfile({
   ];
   if (!desired.live || (isIgnored("mode") && stored.length === 0)) return stored;
   if (mode === "disabled") return [...stored, ...unload(facts)];
-  // Every update reloads the policy. The kernel does not report which version it has, and an interrupted run may have
-  // written the file without loading it.
+  // Skip the reload only when adopting a profile that already matches. An update always reloads, because the kernel
+  // does not report which version it has loaded, and an interrupted run may have written the file without loading it.
   if (prior === undefined && stored.length === 0 && liveModes(facts).every((live) => live === mode))
     return [];
   return [...stored, load(desired), ...(content === undefined ? [] : unload(facts, content))];

@@ -16,7 +16,10 @@ import { parseLoadedProfiles } from "./profiles.ts";
 export const policyDirectory = "/etc/apparmor.d";
 export const securityfs = "/sys/kernel/security/apparmor";
 
-/** Maps each mode to the directory in which a link to a policy file selects that mode. */
+/**
+ * The subdirectories that set a profile's mode at boot. For example, a link to a policy file in `disable` disables its
+ * profiles.
+ */
 export const linkDirectories = { disabled: "disable", complain: "force-complain" } as const;
 
 export interface ApparmorFacts {

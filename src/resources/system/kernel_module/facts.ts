@@ -49,7 +49,9 @@ const requiredMounts = memoizeParser((sections: Sections) =>
   parseFstab(sections.get(fstabPath) ?? "").filter(isRequiredAtBoot),
 );
 
-/** The modules that a file system type needs, for types that do not just need the module with the same name. */
+/**
+ * The kernel modules that each file system type needs. Types that are not listed need only the module of the same name.
+ */
 const filesystemModules = new Map([
   ["vfat", ["vfat", "fat"]],
   ["msdos", ["msdos", "fat"]],

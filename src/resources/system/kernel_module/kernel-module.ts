@@ -143,8 +143,8 @@ function warnIfBuiltIn(
 }
 
 /**
- * Returns the operations that apply a module's settings. A module is configured to load at boot only after it has
- * loaded successfully, and is blocked before it is unloaded.
+ * Returns the operations that apply a module's settings. The order matters: a module is enabled at boot only after it
+ * has loaded successfully, and it is blacklisted before it is unloaded.
  */
 function configureModule({
   desired,
@@ -153,7 +153,8 @@ function configureModule({
 }: ApplyRequest<ModuleSettings, ModuleFacts>): readonly Operation[] {
   const { name, state, options } = desired;
   const change = isIgnored("state") ? undefined : liveChange(desired, facts);
-  // An externally managed setting keeps its value from the files, regardless of the state of the running kernel.
+  // If drift in a setting is ignored, keep its current value from the configuration files on the host, not from the
+  // running kernel.
   const stored: ModuleConfig = {
     state: state === ignored || isIgnored("state") ? facts.stored.state : state,
     options: options === ignored || isIgnored("options") ? facts.stored.options : options,

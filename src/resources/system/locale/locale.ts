@@ -83,8 +83,8 @@ export const localeKind = defineStep({
 });
 
 /**
- * Returns the name and character map from which a locale is generated, or undefined if neither the host's list nor the
- * name specifies a character map.
+ * Returns the locale name and character map to pass to localedef. Returns undefined if the locale is not in the host's
+ * `SUPPORTED` file and its name has no suffix such as `.UTF-8`.
  */
 function findLocaleEntry(name: string, { supported }: LocaleFacts): readonly string[] | undefined {
   const line = supported.find((one) => isEntryForLocale(one, name));

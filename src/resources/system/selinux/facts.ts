@@ -36,7 +36,7 @@ export interface SelinuxFacts {
   readonly hasSemanage: boolean;
 }
 
-/** The name of a boolean, and the file pattern or port of a rule. Each is an empty string if it is not configured. */
+/** The SELinux boolean to query, and the file pattern or port to query. Unused elements are empty strings. */
 export type SelinuxSubject = readonly [boolean: string, rule: string];
 
 const selinuxfs = "/sys/fs/selinux";

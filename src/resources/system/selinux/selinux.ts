@@ -119,11 +119,11 @@ function readValues({
       { enabled: facts.liveBoolean },
       { enabled: facts.storedBoolean },
     );
-  // A pending reboot never excuses a stored mode of enforcing, because a kernel that boots with selinux=0 ignores the
-  // file.
+  // A mode change that only awaits a reboot is not drift. The exception is "enforcing": a kernel booted with selinux=0
+  // ignores the configuration file, so a reboot may never enable it.
   const awaitsBoot =
     facts.storedMode !== "enforcing" && reachableMode(facts.storedMode, facts) === facts.liveMode;
-  // The cast lets a misspelt mode in the file appear unchanged in the drift report.
+  // The file may contain an invalid mode. The cast passes it through, so that the drift report shows the actual text.
   const stored = facts.storedMode as SelinuxFacts["liveMode"];
   return driftedValues(
     selinuxSettings,

@@ -32,7 +32,7 @@ export interface SysctlFacts {
   readonly isStale?: boolean;
   /** A similar parameter name to suggest if the configured parameter does not exist. */
   readonly similar: string | undefined;
-  /** The last assignment of the parameter in a file that is read after the configured file. */
+  /** The assignment that overrides this parameter at boot, if a file that is loaded later also sets it. */
   readonly override: { readonly path: string; readonly value: string } | undefined;
 }
 
@@ -44,8 +44,8 @@ const directories = ["/usr/lib/sysctl.d", "/usr/local/lib/sysctl.d", "/run/sysct
 export const sysctlFacts = defineSystemQuery<SysctlFacts, SysctlSubject, Planned<SysctlSettings>>({
   subject: (settings) => [dottedName(settings.name), configPath(settings)],
   files: ([, file]) => [file],
-  // The script uses grep because the shell's `read` reads single bytes, and a numeric parameter returns end of file
-  // after the first read.
+  // Use grep instead of the shell's `read`, which reads one byte at a time. Numeric files in /proc/sys return EOF after
+  // the first read(2), so the value would be truncated.
   buildScript: (subjects) => script`for d in ${directories}; do c3x_show "$d"/*.conf; done
 c3x_show /etc/sysctl.conf
 set -- ${subjects.map(([name]) => procPath(name))}

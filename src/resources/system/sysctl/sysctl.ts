@@ -109,7 +109,8 @@ function readValues({
   const { value, effective } = settings;
   // An import takes the value from the file.
   if (value === null && effective === null) return { value: stored, effective: stored };
-  // `effective` is null during an apply, whose operation reports the value that the kernel accepted.
+  // Skip the comparison with the running kernel if `effective` is null. That is the case during an apply, which reads
+  // back the kernel's value itself.
   const hasLiveDrift = settings.live && effective !== null && live !== effective;
   return driftedValues(
     sysctlSettings,
@@ -155,8 +156,8 @@ function warnOfOverride({ name, value }: Settings<SysctlSettings>, { override }:
 }
 
 /**
- * Returns a note for the plan if a new parameter changes the running kernel. Often, a new parameter only persists the
- * current value.
+ * Returns a note for the plan if creating the resource changes the value in the running kernel. This distinguishes it
+ * from the common case of only persisting the current value.
  */
 function describeLiveChange(
   { value, live }: Settings<SysctlSettings>,
@@ -233,6 +234,7 @@ function removeLine({
   isSet,
 }: DeleteRequest<SysctlSettings, SysctlFacts>): readonly Operation[] {
   const rest = withEntry(file, matchesAssignment(dottedName(prior.name)), undefined);
-  // Only the default file is deleted when it is empty. An empty file of another name may exist to mask a vendor's file.
+  // Delete an empty file only if it is the default one. A file with a custom name is kept, because it may be masking a
+  // vendor file of the same name.
   return writeRemainder(file, rest, systemFile(configPath(prior)), !isSet("file"));
 }

@@ -12,8 +12,8 @@ c3x_dry_run() {
 }
 
 # c3x_parse_simulation EFFECT
-# Converts the output of c3x_dry_run on standard input to the lines that Transaction.simulate in manager.ts describes. EFFECT is
-# the word for a purged package: remove or clean.
+# Converts apk's dry-run output on standard input to the common format of Transaction.simulate in manager.ts. Purged
+# packages are labelled with EFFECT, which is "remove" or "clean".
 c3x_parse_simulation() {
   sed -n -E -e 's/^\([0-9 ]*\/[0-9]*\) //' \
     -e 's/^Installing ([^ ]*) \(([^ ]*)\).*/install	\1	\2/p' \

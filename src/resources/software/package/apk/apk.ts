@@ -96,8 +96,8 @@ function formatConstraint({ name, version }: PackageSpec): string {
 }
 
 /**
- * Returns a script that removes the version constraints from `world` after an installation. They would otherwise hold
- * the packages, which only the `hold` setting should do.
+ * Returns a script that removes version constraints from apk's `world` file after an installation. A constraint would
+ * block future upgrades, which should happen only if `hold` is set.
  */
 function unpinVersions(wanted: readonly PackageSpec[]): Script {
   const names = wanted.filter(({ version }) => version !== undefined).map(({ name }) => name);

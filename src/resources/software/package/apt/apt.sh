@@ -10,8 +10,8 @@ c3x_apt() {
 }
 
 # c3x_parse_simulation
-# Converts the output of apt-get -s on standard input to the lines that Transaction.simulate in manager.ts describes.
-# $c3x_holds lists the held packages, each between newlines.
+# Converts the output of apt-get -s on standard input to the common format of Transaction.simulate in manager.ts.
+# $c3x_holds is a newline-delimited list of the held packages.
 c3x_parse_simulation() {
   while read -r c3x_verb c3x_name c3x_a c3x_b c3x_rest; do
     case "$c3x_verb $c3x_a" in

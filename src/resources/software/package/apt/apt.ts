@@ -20,8 +20,8 @@ import refreshScript from "./refresh.sh";
 import repairScript from "./repair.sh";
 
 /**
- * The patterns that detect a held lock. apt's `DPkg::Lock::Timeout` option is not used, because it does not cover all
- * locks and requires apt 1.9.11.
+ * The output patterns that show that another process holds apt's lock. apt's own `DPkg::Lock::Timeout` option is not
+ * used, because it does not cover all locks and requires apt 1.9.11.
  */
 const lock: ResultPatterns = {
   locked: raw(
@@ -38,9 +38,9 @@ const functions = lines([raw(aptLibrary), readOnlyFunctions]);
 const repair = raw(repairScript);
 
 /**
- * Describes how to update apt's package lists. A partial update also exits with status 0 and changes the directory's
- * modification time, unless `APT::Update::Error-Mode` is set, which old versions do not support. The stamp file is
- * shared with apt's timers and other tools.
+ * Describes how to update apt's package lists and check their age. The age comes from a stamp file that apt's own
+ * timers also use. The modification time of the lists directory is unreliable, because a partly failed update changes
+ * it too.
  */
 const lists: PackageLists = {
   stamp: "/var/lib/apt/periodic/update-success-stamp",
@@ -66,7 +66,8 @@ function buildTransaction({ verb, packages, overridesHold }: PackageChange): Tra
           refused: raw("*'E: Packages need to be removed but'* | *'E: Unable to locate package'*"),
         },
       }),
-    // Held packages are queried only if apt is allowed to change them.
+    // List the held packages only if `--allow-change-held-packages` is passed. Otherwise, apt itself refuses to change
+    // them.
     simulate: script`c3x_holds=${overridesHold ? raw('"\n$(apt-mark showhold)\n"') : raw("")}
 c3x_try c3x_read_only apt-get -s -q -y${flags} ${verb} -- ${words} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
@@ -76,8 +77,8 @@ c3x_apt "$@"${flags} ${verb} -- ${words}`,
 }
 
 /**
- * Checks whether apt can interpret the request only as the exact name of one package. With `-y`, apt then refuses to
- * change held packages.
+ * Checks whether a package is requested by a plain name, with no version and no characters that apt could treat as a
+ * pattern. For such requests, `apt-get -y` refuses to change held packages.
  */
 const isLiteralName = ({ name, version }: PackageSpec): boolean =>
   version === undefined && /^[a-z0-9][a-z0-9-]*[a-z0-9]$/.test(name);

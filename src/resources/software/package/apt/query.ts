@@ -4,7 +4,7 @@ import { lines, ResponseError, raw, type Script, script } from "../../../framewo
 import { absentPackage, type Inventory, type PackageState, stripArchitecture } from "../manager.ts";
 import readOnlyLibrary from "./read-only.sh";
 
-/** Defines `c3x_read_only`. */
+/** The shell function `c3x_read_only`, which runs apt commands without updating apt's cache files. */
 export const readOnlyFunctions = raw(readOnlyLibrary);
 
 /**
@@ -182,9 +182,9 @@ function parseProviders(text: string): ReadonlyMap<string, readonly string[]> {
 }
 
 /**
- * Returns the available versions of the package with exactly this name, because apt treats an unknown name as a pattern
- * and lists all matches. Returns undefined for a name that apt lists without versions, which other packages only
- * provide or refer to.
+ * Returns the available versions of a package. The name must match exactly, because apt treats an unknown name as a
+ * pattern and lists all matches. Returns undefined if apt lists the name without versions, as it does for a virtual
+ * package.
  */
 function findVersions(
   known: ReadonlyMap<string, readonly string[]>,

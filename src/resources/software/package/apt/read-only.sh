@@ -1,8 +1,8 @@
 # Runs apt commands without writing to the host.
 
 # c3x_read_only PROGRAM ARGUMENT...
-# Runs apt-get or apt-cache. As root, they rewrite outdated cache files, so each outdated cache is disabled. srcpkgcache.bin is
-# used where possible: it holds only the package lists, which take seconds to read, and stays valid after an installation.
+# Runs apt-get or apt-cache without writing to disk. As root, they would rebuild stale cache files, so any stale cache
+# is disabled. srcpkgcache.bin is still used if it is current, because parsing the package lists takes seconds.
 c3x_read_only() {
   c3x_verb=$1
   shift
@@ -14,7 +14,8 @@ c3x_read_only() {
 }
 
 # c3x_is_current CACHE FILE...
-# Succeeds if /var/cache/apt/CACHE.bin exists, and neither the files nor the lists and configuration of apt are newer.
+# Succeeds if /var/cache/apt/CACHE.bin exists and is up to date. It must not be older than any FILE, the package lists
+# or apt's configuration.
 c3x_is_current() {
   c3x_kept=/var/cache/apt/$1.bin
   shift

@@ -1,7 +1,7 @@
-# Finishes an interrupted installation. Needs apt.sh. A half-installed package (dpkg(1), "Package states") cannot be
-# configured, and apt does not unpack it again, so it is reinstalled, in the same version if that is available. A package that
-# was unpacked before its dependencies blocks every other change until they are installed. Failures are ignored, because the
-# step may be about to remove the failing package.
+# Finishes an interrupted installation. Needs apt.sh. Half-installed packages (dpkg(1), "Package states") are
+# reinstalled, in the same version if possible, because apt cannot configure them. Missing dependencies of unpacked
+# packages are installed, because they block all other changes. Failures are ignored, because the step may be about to
+# remove the broken package.
 
 {
   c3x_try dpkg --force-confdef --force-confold --configure -a

@@ -91,7 +91,7 @@ case "$c3x_out" in *Error:* | *'Failed to '* | *'Cannot download'*) c3x_print_ou
       ),
     },
     transaction: (change) => buildTransaction(tool, change),
-    // An existing lock is deleted first, because it would continue to allow the old version.
+    // Delete any existing versionlock entry first. Otherwise, the previously locked version would remain allowed.
     hold: (names) => script`(${versionlock("delete", names)}) >/dev/null 2>&1
 ${versionlock("add", names)}`,
     unhold: (names) => versionlock("delete", names),
@@ -104,8 +104,8 @@ c3x_dnf mark "$1" ${names.map(toRpmName)}`
 };
 
 /**
- * Scripts that print the install reason of each package as `NAME<tab>REASON`. They take about a second, so they run
- * only in the follow-up query.
+ * Scripts that print why each package was installed, as `NAME<tab>REASON`. They take about a second, so they are not
+ * part of the initial package query.
  */
 const installReasonQueries: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw("dnf -q -C repoquery --installed --qf '%{name}\\t%{reason}\\n' 2>/dev/null"),
@@ -137,8 +137,8 @@ function applyInstallReasons(output: string, inventory: Inventory): Inventory {
 }
 
 /**
- * Scripts that print the available packages that match or provide `$p`. They are a fallback, because each name needs up
- * to two processes that take a second each.
+ * Scripts that print the available packages that match or provide the name in `$p`. They are used only as a fallback,
+ * because they take up to two seconds per name.
  */
 const fallbackQueries: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw(

@@ -1,9 +1,9 @@
 # Parses the transaction table of dnf and yum.
 
 # c3x_parse_simulation
-# Converts the output of c3x_dry_run on standard input to the lines that Transaction.simulate in manager.ts describes. The table
-# has titles such as "Installing dependencies:" above rows of name, architecture and version. A long name has a line of its
-# own, and replaced packages follow the one that replaces them.
+# Converts dnf's transaction table on standard input to the common format of Transaction.simulate in manager.ts. The
+# table has headings such as "Installing dependencies:", and rows of name, architecture and version. A row wraps after
+# a long name. Replaced packages are listed below their replacement.
 c3x_parse_simulation() {
   awk -v m="$(uname -m)" '
 function named(n, a) { return a == "noarch" || a == m ? n : n ":" a }

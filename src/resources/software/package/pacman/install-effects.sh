@@ -1,5 +1,6 @@
-# Prints the effects of an installation, as Transaction.simulate in manager.ts describes them. $c3x_out holds the output of
-# c3x_dry_run. A dry run does not report conflicts, so they are derived from the fields of the new and the installed packages.
+# Prints the effects of an installation in the format of Transaction.simulate in manager.ts. $c3x_out holds the output
+# of c3x_dry_run. pacman's dry run does not report conflicts, so they are derived from the metadata of the new and
+# installed packages.
 
 c3x_new=$c3x_out
 c3x_old=$(pacman -Q)

@@ -8,8 +8,9 @@ unset LANGUAGE
 c3x_zypper() { c3x_try zypper --non-interactive --quiet "$@"; }
 
 # c3x_dry_run ARGUMENT...
-# Runs a command that has --dry-run, and prints the lines that Transaction.simulate in manager.ts describes. Fails with the
-# description of the problem if the dependencies cannot be resolved. During a plan it takes no lock and writes no log.
+# Runs a zypper command whose arguments include --dry-run, and prints the result in the format of Transaction.simulate
+# in manager.ts. Fails with zypper's explanation if dependencies cannot be resolved. During a plan, it neither takes
+# the lock nor writes a log.
 c3x_dry_run() {
   [ -z "$c3x_plans" ] || export ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1
   c3x_try zypper --xmlout --non-interactive --no-refresh "$@" || return
