@@ -14,10 +14,10 @@ export type { Run } from "./run.ts";
 export { selectEngine } from "./select-engine.ts";
 
 // Plans, events and the results of an apply.
+export { subjectFromAddress } from "./step-address.ts";
 export { type ApplyOutcome, type FailedInstance, isComplete } from "./apply-outcome.ts";
 export {
   type InstanceSubject,
-  subjectFromAddress,
   getInstanceSubject,
 } from "./evaluate/resources/subject.ts";
 export type { Event, EventSink, EventSubject } from "./event.ts";

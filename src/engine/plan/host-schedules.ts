@@ -8,7 +8,7 @@ import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { Problems } from "../evaluate/problems.ts";
-import { subjectFromAddress } from "../evaluate/resources/subject.ts";
+import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-reporter.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 

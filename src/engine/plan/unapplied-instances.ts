@@ -7,8 +7,8 @@ import { boolValue, nullValue, objectValue, unknownValue, type Value } from "../
 import { getPath, isElements, isEntries } from "../../values/walk.ts";
 import type { LoadedConfiguration, LoadedType } from "../evaluate/load.ts";
 import type { PhaseValues } from "../evaluate/names/phase-values.ts";
-import { subjectFromAddress } from "../evaluate/resources/subject.ts";
 import type { PlannedChange } from "../plan.ts";
+import { subjectFromAddress } from "../step-address.ts";
 import type { InstanceToPlan } from "./plan-instance.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 

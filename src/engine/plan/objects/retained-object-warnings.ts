@@ -10,7 +10,7 @@ import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../..
 import { groupBy } from "../../../values/group-by.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { isIdentifier } from "../../../values/strings.ts";
-import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
+import { subjectFromAddress } from "../../step-address.ts";
 import { instanceLocation } from "../instance-reporter.ts";
 
 /**

@@ -6,7 +6,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
 import { displayName } from "../../../values/step-name.ts";
-import { subjectFromAddress } from "../../evaluate/resources/subject.ts";
+import { subjectFromAddress } from "../../step-address.ts";
 import type { StateInstance } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
 
