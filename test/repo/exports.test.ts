@@ -30,6 +30,11 @@ const forTests = [
   "ProtobufError",
   "runWithTimeLimit",
   "parseNames",
+  "loginFromBlocks",
+  "escapeMarkdown",
+  "renderCodeBlock",
+  "lookUpChecksum",
+  "matchesAnyPattern",
 ];
 
 const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].flatMap((folder) =>
@@ -37,7 +42,7 @@ const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].f
     .filter(
       (name) =>
         /\.(ts|mjs)$/.test(name) &&
-        !/\.test(-helper)?\.ts$|testing\/|^(compiler|core|engine|host\/ssh)\/index\.ts$/.test(name),
+        !/\.test(-helper)?\.ts$|testing(\/|\.ts$)|^(compiler|core|engine|host\/ssh)\/index\.ts$/.test(name),
     )
     .map((name) => ({ name: join(folder, name), text: readFileSync(join(root, folder, name), "utf8") })),
 );
