@@ -1,6 +1,4 @@
-/**
- * @module The parts of the model that only analyzers use.
- */
+/** @module Defines the parts of a compiled configuration that only analyzers (lint and policy checks) use. */
 import type { SourceRange } from "../diagnostics/source.ts";
 import type { Expression } from "../lang/hcl/tree.ts";
 
@@ -14,10 +12,10 @@ export interface AnalyzerBlock {
   readonly range: SourceRange;
 }
 
-/** The information about a circuit or one of its members that only analyzers need. */
+/** The details of a circuit, step, handler or module call that only analyzers need, such as `allow_findings`. */
 export interface AnalyzerAnnotations {
   readonly allowances?: readonly Allowance[] | undefined;
-  /** The settings in the `ssh` block of the circuit or member, as written. */
+  /** The unevaluated settings in the `ssh` block of the circuit, step or handler. */
   readonly writtenLogin?: ReadonlyMap<string, Expression> | undefined;
 }
 

@@ -154,10 +154,7 @@ function mergeDeclarations(
   };
 }
 
-/**
- * Reports invalid references. The `reportNew` callback skips a diagnostic if another was already reported at its
- * position.
- */
+/** Reports invalid references. `reportNew` ignores a diagnostic if its source position already has one. */
 function checkReferences(
   declared: DeclaredObjects,
   skipped: SkippedDeclarations,
@@ -172,9 +169,7 @@ function checkReferences(
   findMissingOutputs(expressions, declared.modules).forEach(report);
 }
 
-/**
- * Wraps `report` to drop diagnostics near source that could not be parsed, because they would only be follow-up errors.
- */
+/** Wraps `report` to suppress cascading errors, by dropping diagnostics about code that has a syntax error. */
 function suppressFollowUpErrors(
   { unclear }: ParsedSources,
   gaps: readonly SourceRange[],
@@ -244,7 +239,7 @@ function indexByName<T extends { readonly range: SourceRange }>(
   return found;
 }
 
-/** Sorts items by file and position, which preserves the order of a circuit's members. */
+/** Sorts items by file and position, so that a circuit's steps stay in the order in which they were written. */
 const sortBySourceOrder = <T extends { readonly range: SourceRange }>(
   items: readonly T[],
   files: readonly SourceFile[],
@@ -256,7 +251,9 @@ const sortBySourceOrder = <T extends { readonly range: SourceRange }>(
 
 const positionKey = ({ range }: Diagnostic): string => `${range?.file.name}:${range?.start}`;
 
-/** Removes duplicate diagnostics. They occur because circuit-level settings are checked once for each member. */
+/**
+ * Deduplicates diagnostics. An error in a circuit-level setting would otherwise be repeated for every step and handler.
+ */
 function deduplicateDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const seen = new Map<string, Diagnostic>();
   for (const diagnostic of diagnostics) {

@@ -44,7 +44,7 @@ export interface Configuration {
   readonly diagnostics: readonly Diagnostic[];
   /** Whether a file could not be read or parsed, so that declarations may be missing from this model. */
   readonly incomplete: boolean;
-  /** The ranges that could not be parsed, including those in child modules. Follow-up errors in them are suppressed. */
+  /** The ranges that could not be parsed, including those in child modules. Cascading errors in them are suppressed. */
   readonly gaps?: readonly SourceRange[];
   /** The declarations that were skipped because of errors that are already reported. Absent if nothing was skipped. */
   readonly skipped?: SkippedDeclarations;
@@ -52,7 +52,7 @@ export interface Configuration {
 
 /** The declarations that were skipped because of errors. References to them are not reported as undeclared. */
 export interface SkippedDeclarations {
-  /** The categories of the skipped blocks whose names are unknown. */
+  /** The categories of the blocks that were skipped before their names could be read. */
   readonly blocks: ReadonlySet<SkippedBlockCategory>;
   /** The names (without the type) of the resources that are missing or incomplete because their blocks have errors. */
   readonly members: ReadonlySet<string>;
@@ -101,7 +101,7 @@ export interface Circuit extends AnalyzerAnnotations {
    * run.
    */
   readonly onFailure: "host" | "stop";
-  /** How to handle the instances of a host that was removed from `hosts` and is unreachable. */
+  /** Whether to fail or to drop the resources from the state when a host is removed from `hosts` and is unreachable. */
   readonly onHostGone: "fail" | "forget";
   /** Whether `on_unreachable = "skip"` is set, which excludes hosts that are unreachable at the start of a run. */
   readonly skipsUnreachable?: boolean;
@@ -248,15 +248,15 @@ export interface Address {
   readonly resource: { readonly type: string; readonly name: string; readonly key: InstanceKey } | undefined;
 }
 
-/** The key of an instance. Undefined refers to all instances, or to the only instance. */
+/** The `count` index or `for_each` key in an address. Undefined if the address has no key. */
 export type InstanceKey = string | number | undefined;
 
 export interface Moved {
   readonly from: Address;
   readonly to: Address;
   /**
-   * The old and new name of a renamed host. If set, the move applies to all instances on that host, regardless of their
-   * keys.
+   * The old and new name of a renamed host. If set, every instance on that host is moved, regardless of its `for_each`
+   * key.
    */
   readonly hosts?: { readonly from: string; readonly to: string };
   readonly range: SourceRange;

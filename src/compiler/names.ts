@@ -5,11 +5,14 @@ import { quoted } from "../diagnostics/quoted.ts";
 import type { SourceRange } from "../diagnostics/source.ts";
 import { isIdentifier } from "../values/strings.ts";
 
-/** Returns the name of the resource or module call that a circuit member compiles to, such as `web__config`. */
+/**
+ * Returns the name of the resource or module call that a step, handler or module compiles to, such as `web__config`.
+ */
 export const resourceName = (circuit: string, member: string): string => `${circuit}__${member}`;
 
 /**
- * Splits a name such as `web__config` into circuit and member. Returns undefined if the name does not have that form.
+ * Splits a name such as `web__config` into the circuit name and the step, handler or module name. Returns undefined if
+ * the name does not have that form.
  */
 export function splitResourceName(
   name: string,

@@ -15,7 +15,8 @@ import { resourceName } from "../names.ts";
 import { hostNameVariable } from "./interface.ts";
 
 /**
- * Creates the scope for a module call's expressions that are placed inside a generated `for` expression over the hosts.
+ * Creates the scope for the per-host arguments of a module call, such as `when`. These arguments are compiled into a
+ * `for` expression over the hosts.
  */
 export function createCallScope(
   call: CallDeclaration,

@@ -1,7 +1,7 @@
 /**
- * @module Implements `notify` for module calls. The handler is triggered by a flat list of the revisions of all steps
- * in the module on one host (rule C7). The list contains no names, so renaming a host, step or module does not trigger the
- * handler.
+ * @module Implements `notify` for module calls. The handler's trigger is a flat list with the revision of every step
+ * that the module runs on the host (rule C7). The list contains no names, so renaming a host, step or module does not
+ * trigger the handler.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import type { CallDeclaration, CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
@@ -12,13 +12,14 @@ import { resolveForAllHosts } from "./call-scope.ts";
 import { changesOutput } from "./interface.ts";
 
 /**
- * Expressions for the changes on one host. `revisions` is a list of strings. `applied` is true if any of the steps is
- * in effect, or was in effect until its `when` became false.
+ * The expressions that a handler uses to detect changes on one host. `revisions` lists the revision of each step.
+ * `applied` is true if any of the steps is enabled, or was enabled before its `when` became false.
  */
 type ChangeExpressions = Readonly<Record<"revisions" | "applied", Expression>>;
 
 /**
- * Builds the expressions for the changes that all steps and modules of the given circuits made on one host.
+ * Builds the expressions that a handler uses to detect changes on one host. They cover every step and module call in
+ * the given circuits.
  *
  * @param host an expression for the host name
  */
@@ -40,7 +41,8 @@ export function buildCircuitChanges(
 }
 
 /**
- * Builds the expressions for the changes that all instances of a module call made on one host.
+ * Builds the expressions that a handler uses to detect whether a module changed a host. They cover every instance of
+ * the module call.
  *
  * @param host an expression for the host name
  */
@@ -55,8 +57,8 @@ export function buildCallChanges(
     build.attributeOf(build.index(build.attributeOf(instance, changesOutput), host), part);
   if (call.forEach === undefined)
     return { revisions: of(module, "revisions"), applied: of(module, "applied") };
-  // Iterating over the module itself would depend on all of its outputs for all hosts, so iterate over its `for_each`
-  // value. Errors in that value are reported when the call is lowered.
+  // Iterate over the `for_each` value, because a reference to the whole module would depend on its outputs for every
+  // host. Errors in `for_each` are ignored here, since they are reported when the call itself is compiled.
   const collection = resolveForAllHosts(call.forEach, "for_each", call, circuit, () => undefined);
   const each = (part: keyof ChangeExpressions) =>
     build.forTuple({
@@ -72,8 +74,9 @@ export function buildCallChanges(
 }
 
 /**
- * Builds the expressions for one step's changes on a host, as lists if the step sets `for_each`. The host may have no
- * instance because of `run_once`, or because `-target` has excluded it so far.
+ * Builds the expressions that detect whether a step changed a host. They are lists if the step sets `for_each`.
+ *
+ * The step may have no instance on the host, for example because of `run_once` or `-target`.
  */
 function buildStepChanges(
   host: Expression,

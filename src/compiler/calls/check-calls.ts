@@ -119,7 +119,8 @@ export function selectCalledCircuit(
 }
 
 /**
- * Reports top-level module calls that belong in a circuit, or whose names could be confused with a module in a circuit.
+ * Checks the `module` blocks outside circuits. Reports a module that needs a calling circuit to supply its hosts, and a
+ * name that could clash with a module inside a circuit.
  */
 export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Report): void {
   const members = new Map(calls.flatMap((call) => (call.member ? [[call.member.name, call] as const] : [])));
@@ -171,7 +172,8 @@ export function warnAboutUncalledCircuits(
   const directories = [root, ...new Set(childModules)];
   const used = new Set<Circuit>();
   for (const { configuration, member } of directories.flatMap(({ modules }) => [...modules.values()])) {
-    // A call that selects no circuit has already been reported, so all of the module's circuits count as used.
+    // If a call does not specify which circuit to run, that error is already reported. Treat all of the module's
+    // circuits as used, to avoid additional warnings.
     for (const circuit of configuration?.circuits ?? [])
       if ((member?.called ?? circuit.name) === circuit.name) used.add(circuit);
   }

@@ -23,8 +23,8 @@ const setInCircuitAdvice =
   "Set this in the outermost circuit instead. The setting then also applies to the modules that the circuit calls.";
 
 /**
- * Advice for the arguments that are valid elsewhere but not in a circuit's `module` block, keyed by argument name. A
- * module may still declare an input variable with one of these names.
+ * Hints for arguments such as `count`, which a `module` block inside a circuit does not support. A module may still
+ * declare an input variable with one of these names.
  */
 const unsupportedArgumentAdvice: ReadonlyMap<string, string> = new Map([
   ["count", 'Use for_each to create multiple instances, or "when" to make the module conditional.'],
@@ -87,7 +87,7 @@ function readPlainCall(
   report: Report,
 ): CallDeclaration["call"] {
   const unchecked = declareModule(block, known, () => undefined)!;
-  // If the module cannot be called here, errors about its inputs would only be follow-up errors.
+  // If the module cannot be called from a circuit, skip the input checks to avoid cascading errors.
   if (!checkCallable(unchecked, report)) return { ...unchecked, configuration: undefined, count: undefined };
   const isInput = (name: string) =>
     name !== "count" && (unchecked.configuration?.variables.has(name) ?? true);

@@ -27,8 +27,11 @@ import { hostsLocalName, inheritedHostsLocalName } from "../names.ts";
 export const callVariable = "conn3x_call";
 
 /**
- * The name of the variable that passes the call's `when` value for each host name, or null if no condition is set. It
- * is separate from the hosts because it may depend on facts and earlier steps, which need the logins first.
+ * The name of the variable that passes a module call's `when` result to the module, as a map by host name. It is null
+ * if no condition is set.
+ *
+ * The hosts are passed in a separate variable to avoid a dependency cycle: `when` may use facts and earlier steps,
+ * which in turn need the hosts' connection settings.
  */
 export const whenVariable = "conn3x_when";
 
@@ -61,13 +64,16 @@ export const isGeneratedName = (name: string): boolean =>
  */
 export const hostNameVariable = "conn3x_name";
 
-/** Builds a reference to all hosts that `run_on` can name. A called circuit may run on only some of them. */
+/**
+ * Builds a reference to the map of all hosts that `run_on` can delegate to. In a module, this includes the caller's
+ * hosts that the module itself does not run on.
+ */
 export const buildAllHosts = ({ name, isCalled }: CircuitDeclaration, build: Builder): Expression =>
   build.path("local", isCalled ? inheritedHostsLocalName : hostsLocalName(name));
 
 /**
- * Combines a member's `when` with the caller's condition. If the caller's condition is false, errors in the member's
- * condition are ignored.
+ * Combines a `when` condition inside a module with the `when` of the module call. Both must be true. If the call's
+ * condition is false, errors in the inner condition are ignored.
  */
 export function combineWithCallerCondition(
   memberCondition: Expression | undefined,

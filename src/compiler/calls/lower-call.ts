@@ -72,7 +72,7 @@ const buildMapByHost = (collection: Expression, value: Expression, build: Builde
     value,
   });
 
-/** Builds the value of {@link callVariable}. */
+/** Builds the value of the `conn3x_call` input variable, which passes the hosts and their logins to the module. */
 function buildCallValue(call: CallDeclaration, scope: Scope, context: LoweringContext): Expression {
   const { circuit } = context;
   const build = buildAt(call.nameRange);
@@ -105,7 +105,7 @@ function buildHostForModule(
   });
 }
 
-/** Builds the value of {@link whenVariable}. */
+/** Builds the value of the `conn3x_when` input variable, which passes each host's `when` result to the module. */
 function buildWhenValue(
   call: CallDeclaration,
   scope: Scope,
@@ -116,8 +116,8 @@ function buildWhenValue(
   const condition = circuit.isCalled
     ? combineWithCallerCondition(own, scope.hostName(build), build)
     : (own ?? build.nullValue());
-  // With -target, OpenTofu also evaluates this condition for hosts whose facts and steps it has excluded. The fallback
-  // string is not a boolean, so it causes an error only if a step actually uses it.
+  // With -target, OpenTofu evaluates this condition even for excluded hosts, whose facts and step results are missing.
+  // The fallback is a string rather than a boolean, so it causes an error only if a step actually uses it.
   const failed = build.string(failedWhenPlaceholder({ circuit: circuit.name, name: call.name }));
   const value = mayNeedResources(condition, circuit.isCalled)
     ? build.dualForm(condition, build.call("try", condition, failed))

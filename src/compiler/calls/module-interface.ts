@@ -20,7 +20,10 @@ export interface ModuleInterface {
   readonly outputs: readonly Output[];
 }
 
-/** Generates the interface declarations of a circuit module. The result is empty if every circuit has its own hosts. */
+/**
+ * Generates the variables, local values and output that let a circuit call this module. Nothing is generated if every
+ * circuit in the module sets its own `hosts`.
+ */
 export function generateModuleInterface(circuits: readonly CircuitDeclaration[]): ModuleInterface {
   const called = circuits.filter(({ isCalled }) => isCalled);
   const [first] = called;
@@ -80,8 +83,8 @@ function buildInheritedHosts(build: Builder): Expression {
 }
 
 /**
- * Builds the value of the changes output. Circuits that the call does not select have no instances and add nothing to
- * it.
+ * Builds the `conn3x_changes` output, which triggers the caller's handlers. Only the circuit that the caller selected
+ * contributes to it, because the other circuits have no instances.
  */
 const buildChangesByHost = (circuits: readonly CircuitDeclaration[], build: Builder): Expression =>
   build.forObject({

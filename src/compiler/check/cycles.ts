@@ -60,7 +60,7 @@ export function findCycles(resources: readonly Resource[], locals: Iterable<Name
   return { diagnostics, members };
 }
 
-/** A node that is being visited, and the index of its next dependency. */
+/** A frame of the depth-first search: the current graph node and the index of the next dependency to visit. */
 interface StackFrame {
   readonly node: string;
   readonly edges: readonly Edge[];
@@ -68,8 +68,8 @@ interface StackFrame {
 }
 
 /**
- * The edge sources that a cycle error can point to, in order of preference. A `depends_on` element comes first because
- * its only purpose is ordering.
+ * Determines which dependency in a cycle the error message highlights, in order of preference. `depends_on` comes first
+ * because it only affects ordering.
  */
 const edgeSourcePriority: readonly Edge["source"][] = ["depends_on", "expression", "order"];
 

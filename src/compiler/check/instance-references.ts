@@ -1,6 +1,6 @@
 /**
- * @module Checks that references to Conn3x resources use existing attributes, and have an instance key exactly if one
- * is needed.
+ * @module Validates references to Conn3x resources. Reports unknown attributes, and missing or unexpected instance
+ * keys.
  */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -10,7 +10,7 @@ import type { KindDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { visitExpression } from "../lower/rewrite.ts";
 import type { Resource } from "../model.ts";
 
-/** The resource that a reference points to, together with its kind. */
+/** The resource that a reference points to, together with the definition of its resource type. */
 interface ReferenceTarget {
   readonly resource: Resource;
   readonly kind: KindDeclaration;
@@ -87,7 +87,10 @@ function checkAttributeExists(
   );
 }
 
-/** Returns the names of the host facts, which are the computed attributes except those common to all resources. */
+/**
+ * Returns the names of the host facts. These are the computed attributes of the facts resource, minus the attributes
+ * that every resource has.
+ */
 const listFactNames = ({ schema }: KindDeclaration): readonly string[] =>
   Object.entries(schema.attributes)
     .filter(([name, { computed }]) => computed && !["id", "revision", "skipped"].includes(name))

@@ -33,7 +33,8 @@ export function describeLiteral(expression: Expression): LiteralKind | undefined
 }
 
 /**
- * Reports a literal unless it is a scalar whose string form passes the given test. Other expressions are not checked.
+ * Validates a literal with the given test, which receives the value as a string. A literal that is not a scalar is
+ * always reported. Computed expressions are skipped.
  */
 function checkLiteral(
   expression: Expression | undefined,
@@ -101,7 +102,10 @@ export const checkDuration = (expression: Expression | undefined, report: Report
     report,
   );
 
-/** Reports a literal that is neither a percentage nor a whole number of hosts that reaches the given minimum. */
+/**
+ * Validates a literal host count, such as a batch size. It must be a percentage, or a whole number of at least
+ * `minimum`.
+ */
 export const checkHostCount = (expression: Expression | undefined, minimum: number, report: Report): void =>
   checkLiteral(
     expression,

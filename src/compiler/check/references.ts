@@ -77,10 +77,15 @@ export function findUndeclared(
 /** Root names that are valid everywhere. */
 const globalRoots: readonly string[] = ["var", "local", "module", "data", "path", "terraform", "tofu"];
 
-/** Root names that are valid only in some contexts. Invalid uses are reported during evaluation. */
+/**
+ * Root names such as `each` and `self`, which are valid only in certain blocks. Misuse is reported during evaluation.
+ */
 const contextualRoots: readonly string[] = ["each", "count", "self", "ephemeral", invalidExpressionRoot];
 
-/** Root names that exist only in circuits. Lowering has already replaced all of their valid uses. */
+/**
+ * Root names that exist only inside circuits. The compiler has already rewritten their valid uses, so any remaining use
+ * is an error.
+ */
 const circuitRoots: readonly string[] = ["host", "step", "handler", "circuit"];
 
 /** Checks whether a name can start a reference. A name with an underscore is assumed to be a resource type. */
@@ -107,8 +112,8 @@ function unknownRootError({ name, ...range }: Variable): Diagnostic {
 }
 
 /**
- * Returns the root name of a reference, such as `var` for `var.x` or `data` for `data.aws_ami.x`. Returns undefined if
- * the access is not the one that names the object.
+ * Returns the root name of a reference, such as `var` for `var.x` or `data` for `data.aws_ami.x`. Returns undefined for
+ * a longer or incomplete reference, such as `var.x.y` or `data.aws_ami`.
  */
 function getRootName({ object }: AttributeAccess): string | undefined {
   if (object.kind === "variable") return object.name === "data" ? undefined : object.name;
@@ -188,8 +193,8 @@ function checkReference(
 }
 
 /**
- * Returns an error if no module has the name. The short name of a module in a circuit is valid only within that
- * circuit.
+ * Returns an error if `module.NAME` refers to an undeclared module. Outside its circuit, a module must be referenced by
+ * its compiled name, such as `module.web__nginx`.
  */
 function checkModuleDeclared(
   name: string,

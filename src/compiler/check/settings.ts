@@ -1,6 +1,6 @@
 /**
- * @module Validates a kind block against its schema: setting names, required settings and nested blocks. The values are
- * validated later, once they are known.
+ * @module Validates a block such as `file { … }` against the schema of its resource type. This covers setting names,
+ * required settings and nested blocks. Values are validated later, once they are known.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -19,7 +19,7 @@ export interface SettingsContext {
   readonly blockName: string;
   /** The block that an error about a missing setting points to. */
   readonly block: Block;
-  /** Advice for the schema's settings that must not be set in this block, keyed by setting name. */
+  /** Error hints for settings that exist in the schema but are not allowed in this block, keyed by setting name. */
   readonly misplacedAdvice?: Readonly<Record<string, string>>;
 }
 

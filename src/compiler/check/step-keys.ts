@@ -25,7 +25,7 @@ export function checkStepKey(
   const range = isName ? node.nameRange : node.key;
   const isAttribute = Object.keys(step.kind!.schema.attributes).includes(key);
   if (step.forEach === undefined) {
-    // Brackets may also select an attribute. The dot form is checked later against the resource's attributes.
+    // `step.NAME["x"]` is valid if x is an attribute. The form `step.NAME.x` is validated later.
     if (isName || isAttribute) return undefined;
     const detail = `The step does not set for_each, so it has a single instance on each host. Use step.${step.name}.NAME.`;
     return errorDiagnostic(

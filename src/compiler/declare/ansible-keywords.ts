@@ -1,6 +1,6 @@
 /**
- * @module Provides advice for Ansible play and task keywords whose Conn3x equivalents are too different for a spelling
- * suggestion.
+ * @module Provides error hints for users who write Ansible keywords such as `loop`. The Conn3x equivalents have
+ * different names, so a spelling suggestion would not find them.
  *
  * Source: Ansible's reference, "Playbook Keywords".
  */

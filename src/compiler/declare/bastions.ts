@@ -1,6 +1,6 @@
 /**
- * @module Reads jump hosts. They are written as `bastion` blocks in an `ssh` block, or as a list of objects with the
- * same settings if the login is an object.
+ * @module Reads SSH jump hosts. They are written either as `bastion` blocks inside `ssh { … }`, or as a list of objects
+ * in `ssh = { bastion = […] }`.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -99,8 +99,8 @@ export function findJumpHostSettings(value: Expression | undefined): ReadonlySet
 }
 
 /**
- * Returns the secret expressions in a list of jump hosts. A `for` expression that generates secrets is returned as a
- * whole.
+ * Returns the expressions that set secrets, such as passwords, in a list of jump hosts. If a `for` expression generates
+ * the jump hosts, the whole `for` expression is returned.
  */
 export const findJumpHostSecrets = (value: Expression | undefined): readonly Expression[] =>
   (value === undefined ? [] : (findJumpHostSources(value) ?? [])).flatMap(

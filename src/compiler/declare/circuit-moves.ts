@@ -23,8 +23,8 @@ interface MoveEndpoint {
 }
 
 /**
- * Reads a `moved` block in a circuit. Returns undefined after reporting an address that is missing, invalid or
- * mismatched.
+ * Reads a `moved` block in a circuit. Reports an error and returns undefined if `from` or `to` is missing or invalid,
+ * or if their types differ, as in a move from a step to a host.
  */
 export function declareCircuitMove(block: Block, report: Report): CircuitMove | undefined {
   checkNoLabels(block, report);
@@ -96,8 +96,8 @@ function splitAddress(expression: Expression): readonly [string, string] | undef
 }
 
 /**
- * Returns the valid moves of a circuit. Reports moves whose destination is unknown, or whose source still exists or is
- * moved twice.
+ * Returns the valid `moved` blocks of a circuit. It is an error if `to` does not exist, if `from` still exists, or if
+ * two blocks have the same `from`.
  */
 export function checkMoves(
   circuit: CircuitDeclaration,

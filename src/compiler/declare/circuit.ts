@@ -69,7 +69,7 @@ export function declareCircuit(
   };
 }
 
-/** Reports settings such as `rollout` and `order` in a circuit that has no hosts of its own. */
+/** Rejects settings such as `rollout` and `order` in a circuit that inherits its hosts from a calling circuit. */
 function rejectFleetSettings(circuit: string, { attributes, blocks }: BodyContent, report: Report): void {
   const written = [
     ...fleetAttributes.flatMap((name) => attributes.get(name) ?? []),

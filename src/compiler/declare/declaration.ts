@@ -7,10 +7,10 @@ import type { Attribute, Block, Expression } from "../../lang/hcl/tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, Retries } from "../model.ts";
 
-/** The parts of a kind definition that the compiler needs. */
+/** The parts of a step kind (resource type) that the compiler needs. */
 export type KindDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
 
-/** The available kinds, keyed by resource type. */
+/** The available step and handler kinds, keyed by resource type, such as `conn3x_file`. */
 export type KindRegistry = ReadonlyMap<string, KindDeclaration>;
 
 export interface CircuitDeclaration {
@@ -96,9 +96,12 @@ interface MemberDeclaration {
   readonly name: string;
   readonly nameRange: SourceRange;
   readonly block: Block;
-  /** The kind, or undefined if the kind block is missing, ambiguous or unknown. These errors have been reported. */
+  /**
+   * The kind (resource type), such as `file`. Undefined if an error was reported because it is missing, ambiguous or
+   * unknown.
+   */
   readonly kind: KindDeclaration | undefined;
-  /** The kind block, which contains the settings. */
+  /** The nested block that holds the resource's settings, such as `file { … }`. */
   readonly settings: Block | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly ssh: SshDeclaration | undefined;
@@ -139,9 +142,9 @@ export interface CallDeclaration
     | "tags"
     | "allowances"
   > {
-  /** The source and input variables, read as for a `module` block outside a circuit. */
+  /** The module's source and input variables, in the same form as for a top-level `module` block. */
   readonly call: ModuleCall;
-  /** The name of the module's circuit that the call runs, if it is known. */
+  /** The name of the circuit to run inside the called module, if it is known. */
   readonly circuit: string | undefined;
   /** The `source`, `version` and `providers` arguments as written. */
   readonly engineArguments: readonly Attribute[];

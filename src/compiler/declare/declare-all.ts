@@ -38,7 +38,7 @@ import { declareResource } from "./resource.ts";
 import { declareLocals, declareOutput } from "./values.ts";
 import { declareVariable } from "./variable.ts";
 
-/** The declarations of one directory, before circuits are lowered. */
+/** The blocks declared in one directory, before its circuits are compiled to resources. */
 export interface Declarations {
   readonly circuits: CircuitDeclaration[];
   readonly resources: Resource[];
@@ -99,8 +99,8 @@ export function declareAll(sources: readonly ParsedFile[], context: DeclarationC
 }
 
 /**
- * The block types that are read even if the embedded engine does not support the block, because other blocks may refer
- * to it.
+ * The block types that are read even if they use a feature that the embedded engine does not support. Skipping them
+ * could make valid references appear undeclared.
  */
 const alwaysReadBlockTypes: readonly string[] = [
   "variable",
@@ -195,7 +195,7 @@ const findBackends = ({ body }: Block): readonly Backend[] =>
       : [],
   );
 
-/** The required labels of the block types whose bodies may be skipped. Their labels are checked before that happens. */
+/** The labels that each block type requires. They are validated even if the block is then skipped as unsupported. */
 const requiredLabels: Readonly<Record<string, readonly string[]>> = {
   provider: ["name"],
   data: ["type", "name"],

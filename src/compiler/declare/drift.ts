@@ -14,7 +14,7 @@ import type { KindDeclaration } from "./declaration.ts";
 /**
  * Validates a `drift` block, including each setting name in its `ignore` list.
  *
- * @returns the block without invalid items, or undefined if the kind cannot detect drift
+ * @returns the block without invalid items, or undefined if the step's resource type does not support drift detection
  */
 export function checkDrift(drift: Block, kind: KindDeclaration, report: Report): Block | undefined {
   const schema = kind.schema.blocks.drift;

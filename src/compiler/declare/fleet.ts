@@ -40,7 +40,7 @@ function declareRollout(block: Block, report: Report): Rollout {
     report,
   );
   const [batch, maxFailures, pause, first] = rolloutSettings.map((name) => attributes.get(name)?.expression);
-  // An empty list is checked as a single batch size, so that it is reported as invalid.
+  // Validate an empty list as if it were a single batch size, so that `batch = []` is rejected.
   const sizes = batch?.kind === "tuple" && batch.items.length > 0 ? batch.items : [batch];
   for (const size of sizes) checkHostCount(size, 1, report);
   checkHostCount(maxFailures, 0, report);

@@ -1,4 +1,4 @@
-/** @module Finds the kind block of a step or handler. */
+/** @module Finds the nested block that determines the resource type of a step or handler, such as `file { … }`. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -16,7 +16,8 @@ export interface DeclaredKind {
 }
 
 /**
- * Finds the kind block of a step or handler, and reports an error unless it has exactly one of a known kind.
+ * Finds the block that selects the kind (resource type) of a step or handler, such as `file { … }`. Reports an error if
+ * that block is missing or unknown, or if more than one is present.
  *
  * @param member the `step` or `handler` block
  * @param blocks the nested blocks, excluding those with a fixed meaning such as `ssh`
@@ -53,7 +54,7 @@ export function declareKind(
     return { kind: undefined, settings: undefined };
   }
   if (first === undefined) {
-    // An unknown kind block, or a kind that is written as an argument, has already been reported.
+    // Avoid a second error if the block type was misspelt, or was written as an argument (`file = { … }`).
     const isArgument = member.body.items.some((item) => item.kind === "attribute" && known.has(item.name));
     if (blocks.length === 0 && !isArgument) reportMissingKind(member, role, [...known.keys()].sort(), report);
     return { kind: undefined, settings: undefined };

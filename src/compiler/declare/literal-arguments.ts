@@ -6,7 +6,8 @@ import type { Attribute } from "../../lang/hcl/tree.ts";
 import { literalString } from "../hosts/literal.ts";
 
 /**
- * Reads a literal string argument. Returns an empty string if it is not set, or after reporting any other expression.
+ * Reads an argument that must be a string literal, and reports an error if it is not. Returns an empty string if the
+ * argument is unset or invalid.
  */
 export function readLiteralString(attribute: Attribute | undefined, report: Report): string {
   if (attribute === undefined) return "";

@@ -1,6 +1,6 @@
 /**
- * @module Resolves `run_on`, which delegates a step to a named host of the circuit or to a host with separate login
- * settings.
+ * @module Resolves `run_on`, the equivalent of Ansible's `delegate_to`. Its value is either the name of a host in the
+ * circuit or an object with connection settings.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";

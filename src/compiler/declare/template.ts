@@ -1,4 +1,4 @@
-/** @module Converts the kind block of a `template` step to an equivalent `file` block. */
+/** @module Converts a step's `template` block to an equivalent `file` block that calls `templatefile`. */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";

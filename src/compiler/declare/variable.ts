@@ -87,7 +87,7 @@ const reservedNameError = (name: string, range: SourceRange) =>
     { range },
   );
 
-/** Reports references and function calls in a default value, which is needed before either can be evaluated. */
+/** Reports references and function calls in a variable's default value, which must be a constant. */
 function checkDefault(written: Expression, report: Report): void {
   const fail = (code: string, summary: string, range: SourceRange): void =>
     report(

@@ -33,8 +33,8 @@ export const getOutputName = (source: ParsedFile, format: "hcl" | "json"): strin
 export const needsCompiling = ({ type }: Block): boolean => type === "circuit" || type === "analyzer";
 
 /**
- * Returns the blocks generated for a `circuit` block: hosts, facts, members and moves. An `analyzer` block generates
- * nothing.
+ * Returns the OpenTofu blocks that a `circuit` block compiles to. They define its hosts, facts, steps, handlers, module
+ * calls and moves. An `analyzer` block compiles to nothing.
  */
 export function listCompiledBlocks(block: Block, configuration: Configuration): readonly CompiledBlock[] {
   const circuit = configuration.circuits.find((one) => one.range === block.header);
@@ -49,7 +49,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   ].map((compiled) => ({ block: compiled, origin: formatOrigin(compiled) }));
 }
 
-/** Returns the interface blocks that all called circuits in a directory share. */
+/** Returns the generated variable, output and `locals` blocks that connect a module to the circuit that calls it. */
 const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): readonly Block[] => [
   ...[...variables.values(), ...outputs.values()].filter(({ name }) => isGeneratedName(name)).map(valueBlock),
   localsBlock(locals.get(inheritedHostsLocalName)!),

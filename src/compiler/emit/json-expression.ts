@@ -9,7 +9,10 @@ import type { Expression, ObjectExpression, Template, TemplatePart } from "../..
 import type { Json } from "../../values/json/json-tree.ts";
 import { literalKey, literalString } from "../hosts/literal.ts";
 
-/** Converts an expression that the engine evaluates to JSON. Every string in the result is a template. */
+/**
+ * Converts an ordinary expression to OpenTofu's JSON syntax. OpenTofu interprets every string in the result as a
+ * template.
+ */
 export function expressionToJson(expression: Expression): Json<number> {
   switch (expression.kind) {
     case "keyword":
@@ -30,7 +33,8 @@ export function expressionToJson(expression: Expression): Json<number> {
 }
 
 /**
- * Converts an expression that the engine reads without evaluating it to JSON. Strings in the result are not templates.
+ * Converts a constant, such as a variable's default, to OpenTofu's JSON syntax. OpenTofu reads these strings literally
+ * rather than as templates.
  */
 export function staticValueToJson(expression: Expression): Json<number> {
   const text = literalString(expression);

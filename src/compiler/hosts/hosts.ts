@@ -58,7 +58,10 @@ export function normaliseHosts(hosts: Expression, values: NamedValues, report: R
   );
 }
 
-/** Normalises hosts that are written as an object literal. Returns undefined if the form of any host is unknown. */
+/**
+ * Normalises a `hosts` map that is written as an object literal. Returns undefined if the structure of any host is not
+ * known until evaluation.
+ */
 function normaliseObjectLiteral(
   hosts: Expression,
   values: NamedValues,
@@ -67,7 +70,7 @@ function normaliseObjectLiteral(
   if (hosts.kind !== "object") return undefined;
   const isPlain = (value: Expression) => hasPlainShape(value, inferShape(value, values));
   if (hosts.items.some((item) => !isPlain(item.value))) {
-    // The hosts whose form is known are still validated.
+    // Still validate the hosts whose structure is known at compile time.
     for (const { key, value } of hosts.items) if (isPlain(value)) readHost(value, reportForHost(key, report));
     return undefined;
   }
@@ -121,9 +124,9 @@ function normaliseForExpression(
 }
 
 /**
- * Normalises hosts whose form is known only after evaluation.
+ * Normalises a computed `hosts` value, in which each host may turn out to be an address string or an object.
  *
- * @param shape the inferred shape that all of the hosts have in common, if any
+ * @param shape the inferred structure that all of the hosts share, if any
  */
 function normaliseDynamicHosts(hosts: Expression, shape: ValueShape | undefined): NormalisedHosts {
   const build = buildAt(hosts);
@@ -186,8 +189,8 @@ function literalNames(hosts: ObjectExpression): readonly string[] | undefined {
 }
 
 /**
- * Checks whether the form of a host is known at compile time: either it is not an object, or all of its keys are
- * literals.
+ * Checks whether the structure of a host is known at compile time. This is true for an address string, and for an
+ * object literal without computed keys.
  */
 const hasPlainShape = (value: Expression, shape?: ValueShape): boolean =>
   value.kind === "parentheses"

@@ -20,14 +20,15 @@ export interface NamedValues {
 
 interface InferenceContext extends Pick<NamedValues, "variables"> {
   readonly shapeOfLocal: (name: string) => ValueShape | undefined;
-  /** Returns the shape of the elements of a local value that is a map. */
+  /** Infers whether the elements of a map in `locals` are strings or objects, and which attributes they have. */
   readonly elementsOfLocal: (name: string) => ValueShape | undefined;
-  /** The shapes of the variables of enclosing `for` expressions, keyed by name. */
+  /** The inferred structure (string or object) of each `for` variable that is in scope, keyed by name. */
   readonly bound: ReadonlyMap<string, BoundValue>;
 }
 
 /**
- * The value of a `for` variable: an element with a known shape, an instance of another provider's resource, or unknown.
+ * The inferred value of a `for` variable. It is `"instance"` for an instance of another provider's resource, and
+ * undefined if nothing can be inferred.
  */
 type BoundValue = ValueShape | "instance" | undefined;
 
@@ -41,15 +42,21 @@ function createContext({ variables, locals }: NamedValues): InferenceContext {
   return context;
 }
 
-/** Infers the shape of a value. Returns undefined if the shape is unknown. */
+/**
+ * Infers whether an expression is a string or an object, and which attributes it may have. Returns undefined if this
+ * cannot be determined at compile time.
+ */
 export const inferShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
   inferValueShape(expression, createContext(values));
 
-/** Infers the shape that covers all elements of a map. Returns undefined if the shape is unknown. */
+/**
+ * Infers whether the elements of a map are strings or objects, and which attributes they may have. Returns undefined if
+ * this cannot be determined at compile time.
+ */
 export const inferElementShape = (expression: Expression, values: NamedValues): ValueShape | undefined =>
   inferMapShape(expression, createContext(values));
 
-/** Infers the shape of the values that a `for` expression produces. */
+/** Infers whether a `for` expression produces strings or objects, and which attributes they may have. */
 export const inferForValueShape = (expression: For, values: NamedValues): ValueShape | undefined =>
   inferValueShape(expression.value, bindForVariables(expression, createContext(values)));
 

@@ -1,6 +1,7 @@
 /**
- * @module Compiles the jump path of a login, which is set by `proxy_jump`, `proxy_command` or `bastion`. The innermost
- * level that sets any of the three defines the whole path, and paths from outer levels are not merged into it.
+ * @module Compiles the SSH settings that route a connection through other hosts: `proxy_jump`, `proxy_command` and
+ * `bastion`. They are overridden as a group. For example, `proxy_jump` on a step replaces the circuit's `bastion`
+ * blocks.
  */
 
 import {
@@ -15,18 +16,24 @@ import { literalJumpHosts } from "../declare/bastions.ts";
 import { type Builder, buildAt } from "../lower/build.ts";
 import { isNullLiteral, literalKey } from "./literal.ts";
 
-/** The value that one level (the member, host, circuit or caller) provides for a login setting. */
+/**
+ * The value of an SSH setting at one precedence level: the step or handler, the host, the circuit or the calling
+ * circuit.
+ */
 export interface SettingCandidate {
   readonly expression: Expression;
-  /** Whether the value is known to be non-null, so that outer levels can be ignored. */
+  /** Whether the value is known to be non-null, so that values with lower precedence can be ignored. */
   readonly nonNull: boolean;
-  /** Whether the user wrote the expression for this setting alone, so that errors in the value can point to it. */
+  /** Whether the user wrote this expression directly as the setting's value, so that errors can point to it. */
   readonly isWritten?: boolean;
   /** The names of the settings that the jump hosts may have. This applies only to `bastion`. */
   readonly jumpHostSettings?: ReadonlySet<string>;
 }
 
-/** The jump path settings of one level. Lists of levels are ordered from the innermost to the outermost. */
+/**
+ * The `proxy_jump`, `proxy_command` and `bastion` settings at one precedence level, such as the step or the circuit.
+ * Lists of levels start with the highest precedence.
+ */
 export type JumpPathLevel = Readonly<Partial<Record<JumpPathSetting, SettingCandidate>>>;
 
 /** The jump hosts of a login. */
@@ -38,7 +45,10 @@ export interface JumpHosts {
   readonly names: ReadonlySet<string>;
 }
 
-/** Returns the levels that set a jump path, up to and including the first whose value is known to be non-null. */
+/**
+ * Returns the precedence levels (step, host, circuit) whose proxy settings may take effect. A value that is known to be
+ * non-null overrides all lower levels, so they are dropped.
+ */
 export function selectRelevantLevels(levels: readonly JumpPathLevel[]): readonly JumpPathLevel[] {
   const nonEmpty = levels.filter((level) => listSetSettings(level).length > 0);
   const end = nonEmpty.findIndex((level) => listSetSettings(level).some((name) => level[name]!.nonNull));
@@ -49,15 +59,15 @@ const listSetSettings = (level: JumpPathLevel): readonly JumpPathSetting[] =>
   jumpPathSettings.filter((name) => level[name] !== undefined);
 
 /**
- * Checks whether the levels use different jump path settings, so that the effective setting is known only after
- * evaluation.
+ * Checks whether different proxy settings compete, such as `proxy_jump` on a host and `bastion` on its circuit. In that
+ * case, the effective setting is known only after evaluation.
  */
 export const hasMixedJumpPaths = (levels: readonly JumpPathLevel[]): boolean =>
   levels.length > 1 && new Set(levels.flatMap(listSetSettings)).size > 1;
 
 /**
- * Builds the value of `proxy_jump` or `proxy_command`, which is null if an inner level sets a different jump path.
- * Returns undefined if no level has the setting.
+ * Builds the value of `proxy_jump` or `proxy_command`. It evaluates to null if a different proxy setting takes
+ * precedence. Returns undefined if the setting is not used at all.
  */
 export function buildMixedSetting(
   name: JumpPathSetting,
@@ -68,7 +78,7 @@ export function buildMixedSetting(
   return buildInnermostValue(name, levels, build.nullValue(), build);
 }
 
-/** Returns the effective jump hosts of a login, or undefined if no level sets `bastion`. */
+/** Returns the effective jump hosts of an SSH connection, or undefined if `bastion` is not set anywhere. */
 export function resolveJumpHosts(levels: readonly JumpPathLevel[], build: Builder): JumpHosts | undefined {
   const candidates = levels.flatMap((level) => level.bastion ?? []);
   const [only, second] = candidates;
@@ -95,16 +105,16 @@ function buildInnermostValue(
 ): Expression {
   const isCertain = levels.at(-1)?.[name]?.nonNull ?? false;
   const probed = buildProbes(name, levels, otherwise, build);
-  // Errors in a host's own value are reported for that host, so attribute this expression to the setting in the `ssh`
-  // block.
+  // Make errors point to the setting in the `ssh` block. Invalid values in a host definition are reported separately.
   const written = levels.map((level) => level[name]).find((candidate) => candidate?.isWritten);
   const here = written === undefined ? build : buildAt(written.expression);
   return here.call("try", ...probed, ...(isCertain ? [] : [otherwise]));
 }
 
 /**
- * Builds the arguments for `try`, each of which fails if its level does not set a jump path. Comparing with null
- * instead would make the whole jump path sensitive if it contains a secret.
+ * Builds the arguments of a `try` call that selects the proxy setting with the highest precedence. Each argument fails
+ * if its setting is null. A comparison with null is avoided because a secret would then make the whole result
+ * sensitive.
  */
 function buildProbes(
   name: JumpPathSetting,
@@ -114,7 +124,7 @@ function buildProbes(
 ): readonly Expression[] {
   return levels.flatMap((level, depth) => {
     const own = level[name];
-    // No level follows the last one, so its other settings have nothing to override.
+    // The level with the lowest precedence overrides nothing, so its other proxy settings can be ignored.
     const isLast = depth === levels.length - 1;
     const others = isLast ? [] : listSetSettings(level).filter((other) => other !== name);
     const buildOverrideProbe = (other: JumpPathSetting): Expression =>
@@ -184,8 +194,8 @@ function buildDynamicBastion(list: Expression, settings: readonly string[], buil
 }
 
 /**
- * Builds maps of the jump hosts' secrets for a `circuit_logins` entry. Returns an empty list if they cannot have
- * secrets.
+ * Builds maps of the jump hosts' secrets for the provider's `circuit_logins` setting. Returns an empty list if no jump
+ * host can have a secret.
  */
 export function buildJumpHostSecretMaps(
   { jumpHosts, list, names }: JumpHosts,

@@ -34,7 +34,7 @@ import {
 } from "./jump-path.ts";
 import { isNeverNull, isNullLiteral } from "./literal.ts";
 
-/** The levels that contribute settings to a login, in order of precedence. */
+/** The sources of SSH settings in order of precedence: the step or handler, then the host, then the circuit. */
 export interface LoginSources {
   readonly member: SshDeclaration | undefined;
   /** The target host, or undefined when building settings that are shared by all hosts. */
@@ -48,8 +48,8 @@ export interface LoginTarget {
   /** Returns the host's own value for a login setting, or undefined if the host does not set it. */
   readonly setting: (name: string, build: Builder) => SettingCandidate | undefined;
   /**
-   * Returns the value inherited from the calling circuit for `login` or a non-secret setting. Present only in called
-   * circuits.
+   * Returns the value that a module inherits from its calling circuit. The name is either a non-secret SSH setting or
+   * `login`, which identifies the caller's secrets. Absent outside modules.
    */
   readonly inheritedSetting?: (name: string, build: Builder) => SettingCandidate;
 }
@@ -59,7 +59,8 @@ export interface LoginTarget {
  *
  * @param entry an expression for the name of the `circuit_logins` entry that holds the secrets
  * @param origin the source range to assign to the block
- * @param report receives errors in the member's settings. {@link checkCircuitLogin} checks the circuit's settings once.
+ * @param report receives errors in the settings of the step or handler. {@link checkCircuitLogin} checks the circuit's
+ *   settings.
  */
 export function buildLoginBlock(
   sources: LoginSources,
@@ -118,13 +119,13 @@ const collectCandidates = (
   levels: readonly JumpPathLevel[],
 ): readonly SettingCandidate[] => levels.flatMap((level) => level[name] ?? []);
 
-/** Returns the jump hosts of a login, or undefined if no level sets `bastion`. */
+/** Returns the jump hosts of an SSH connection, or undefined if `bastion` is not set anywhere. */
 export function resolveLoginJumpHosts(
   sources: LoginSources,
   scope: Scope,
   build: Builder,
 ): JumpHosts | undefined {
-  // Errors in these expressions are reported when the resources are lowered.
+  // Ignore errors here, because they are reported when the resources are compiled.
   return resolveJumpHosts(
     selectRelevantLevels(collectJumpPathLevels(sources, scope, build, () => undefined)),
     build,
@@ -152,7 +153,10 @@ function collectJumpPathLevels(
   ];
 }
 
-/** Builds the value of one login setting from the innermost level that sets it. Returns undefined if no level does. */
+/**
+ * Builds the value of one SSH setting. A step overrides its host, which overrides the circuit. Returns undefined if the
+ * setting is not set anywhere.
+ */
 export function resolveLoginSetting(
   name: string,
   { member, host, circuit }: LoginSources,
@@ -236,9 +240,10 @@ export const circuitHostTarget = (
 });
 
 /**
- * Returns the base login target for a host outside the circuit, which has no address or settings of its own yet.
+ * Returns the default login for a `run_on` target outside the circuit. The caller adds the target's address and
+ * settings.
  *
- * @param host builds the expression for the circuit's host that the instance belongs to
+ * @param host builds the expression for the host that the step is delegated from
  */
 export const externalHostTarget = (
   hosts: NormalisedHosts,
@@ -260,16 +265,15 @@ export const externalHostTarget = (
 });
 
 /**
- * Builds an expression for the first non-null candidate, which is null if all are. Returns undefined without
- * candidates.
+ * Builds an expression that selects the first non-null value, or null if all values are null. Returns undefined if the
+ * list is empty.
  */
 function buildFirstNonNull(candidates: readonly SettingCandidate[], build: Builder): Expression | undefined {
   const end = candidates.findIndex((candidate) => candidate.nonNull);
   const relevant = end === -1 ? candidates : candidates.slice(0, end + 1);
   const [first, second] = relevant;
   if (second === undefined) return first?.expression;
-  // Errors in a host's own value are reported for that host, so attribute this expression to the setting in the `ssh`
-  // block.
+  // Make errors point to the setting in the `ssh` block. Invalid values in a host definition are reported separately.
   const written = relevant.find(({ isWritten }) => isWritten)?.expression;
   const here = written === undefined ? build : buildAt(written);
   const chosen = here.call("coalesce", ...relevant.map((candidate) => candidate.expression));

@@ -55,8 +55,8 @@ export interface CircuitSecrets {
     build: Builder,
   ): Expression | undefined;
   /**
-   * Builds the entry name for a login to a host outside the circuit, which must not receive the secrets of a circuit
-   * host.
+   * Builds the name of the `circuit_logins` entry for a `run_on` target outside the circuit. Such a target must not
+   * receive the secrets of an individual host.
    */
   sharedEntry(sources: LoginSources, scope: Scope, build: Builder): Expression | undefined;
 }
@@ -81,8 +81,8 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
     return { entries: [], entry: (_member, ...login) => sharedEntry(...login), sharedEntry };
   }
   const inCircuit = mayHaveSecrets(circuit.ssh) && !hasPerHostSecrets(circuit.ssh);
-  // If the hosts are computed from a Conn3x resource, per-host entries would create a cycle: that resource needs them
-  // to log in.
+  // If the host list is computed from a Conn3x resource, per-host secrets would create a dependency cycle. The provider
+  // configuration would depend on a resource that needs the provider.
   const byHost = !hostsDependOnProvider(context);
   const inHosts =
     byHost &&
@@ -112,9 +112,10 @@ export function planSecrets(context: SecretsContext): CircuitSecrets {
 }
 
 /**
- * Builds the entry name for a login in a module, which is the caller's entry, if any. Whether `ssh = var.login`
- * contains a secret is known only after evaluation. If it does, the name evaluates to one that the provider rejects
- * under every engine.
+ * Builds the name of the `circuit_logins` entry that a module uses, which is inherited from the calling circuit.
+ *
+ * A module must not set its own SSH secrets, but `ssh = var.login` cannot be checked at compile time. If that value
+ * contains a secret, the expression evaluates to a marker that the provider rejects.
  */
 function buildModuleEntryName(
   sources: LoginSources,
@@ -146,7 +147,10 @@ const buildEntryName = (
 const formatMemberKey = (member: Member): string =>
   entryMember("notify" in member ? "step" : "handler", member.name);
 
-/** Checks whether a step sets `run_on` and either the circuit's hosts or the `run_on` target may have secrets. */
+/**
+ * Checks whether a step with `run_on` needs its own `circuit_logins` entry. It does if the circuit or the `run_on`
+ * target may have SSH secrets.
+ */
 function needsRunOnEntry(
   member: Member,
   circuitHasSecrets: boolean,
@@ -212,7 +216,10 @@ function buildCircuitEntry({ circuit, report }: SecretsContext): Expression {
   });
 }
 
-/** Builds the entry `{ "web//MEMBER" = { password = … } }` for a member whose secrets do not depend on the host. */
+/**
+ * Builds the `circuit_logins` entry for a step or handler whose SSH secrets are the same on every host, such as
+ * `{ "web//NAME" = { password = … } }`.
+ */
 function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): readonly Expression[] {
   if (member.ssh === undefined || !mayHaveSecrets(member.ssh) || hasPerHostSecrets(member.ssh)) return [];
   const build = buildAt(member.ssh.range);
@@ -226,7 +233,10 @@ function buildMemberEntry({ circuit, report }: SecretsContext, member: Member): 
   return [build.object({ [key]: buildSecretsObject(sources, scope, build, report) })];
 }
 
-/** Builds one entry for each host, named `web/HOST`, or `web/HOST/MEMBER` if a member is given. */
+/**
+ * Builds one `circuit_logins` entry per host. Entries are named `CIRCUIT/HOST`, with an extra segment if they belong to
+ * a step or handler.
+ */
 function buildHostEntries(
   { circuit, hosts, report }: SecretsContext,
   member: Member | undefined,
@@ -238,7 +248,7 @@ function buildHostEntries(
     member?.ssh?.range ?? member?.nameRange ?? circuit.ssh?.range ?? circuit.nameRange;
   const build = buildAt(origin);
   const runOn = member !== undefined && "runOn" in member ? member.runOn : undefined;
-  // Errors in run_on are reported when the step is lowered.
+  // Ignore errors in run_on here, because they are reported when the step is compiled.
   const host =
     runOn === undefined
       ? circuitHostTarget(hosts, scope.host)
@@ -272,8 +282,8 @@ function mergeMaps(maps: readonly Expression[], build: Builder): Expression {
 }
 
 /**
- * Reports secrets that cannot be moved to the provider configuration, because they are in a module or would create a
- * cycle.
+ * Reports SSH secrets that cannot be moved to the provider configuration. This applies to secrets inside a module, and
+ * to secrets that would create a dependency cycle.
  */
 function checkSecretExpressions(context: SecretsContext): void {
   const { circuit, hosts, locals, isModule, report } = context;

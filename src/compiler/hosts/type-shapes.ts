@@ -1,4 +1,4 @@
-/** @module Derives the shapes of host and login values from type constraints. */
+/** @module Uses a variable's type constraint to infer whether a host or `ssh` value is a string or an object. */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { literalKey } from "./literal.ts";
 

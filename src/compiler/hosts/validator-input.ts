@@ -47,8 +47,7 @@ const toValidatorEntry = (
 });
 
 /**
- * Converts a map of settings to entries for the login validators. The range of each value also serves as the range of
- * its name.
+ * Converts SSH settings to the input format of the login validators. Errors about a setting's name point to its value.
  */
 export const toValidatorEntries = (settings: ReadonlyMap<string, Expression>): readonly LoginInputEntry[] =>
   [...settings].map(([name, value]) => toValidatorEntry(name, value, value));

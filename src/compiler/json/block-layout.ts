@@ -6,8 +6,8 @@ import type { KindRegistry } from "../declare/declaration.ts";
 import type { JsonNode } from "./tree.ts";
 
 /**
- * A function that returns the number of labels if a property of a block body is a nested block, or undefined if it is
- * an argument.
+ * A function that classifies a property of a JSON block body. It returns the number of labels for a nested block, or
+ * undefined for an argument.
  */
 export type BlockLayout = (name: string, value: JsonNode) => number | undefined;
 
@@ -117,7 +117,9 @@ function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLayo
   return layoutFromLabelCounts({ ...resourceBlocks, ...Object.fromEntries(blocks.map((name) => [name, 0])) });
 }
 
-/** Returns the layout of a kind block in a step or handler. */
+/**
+ * Returns the function that distinguishes nested blocks from arguments inside a step's resource block, such as `file`.
+ */
 function getKindLayout(type: string, path: readonly string[], kinds: KindRegistry): BlockLayout {
   if (path[0] !== "circuit") return argumentsOnly;
   const kind = [...kinds.values()].find((one) => one.name === type);

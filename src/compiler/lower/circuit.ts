@@ -1,5 +1,6 @@
 /**
- * @module Lowers a circuit to a local value with its hosts, a resource for each step and handler, and a call for each module.
+ * @module Compiles a circuit to plain OpenTofu. The hosts become a local value, each step and handler becomes a
+ * resource, and each `module` block becomes an ordinary module call.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -68,7 +69,7 @@ export function lowerCircuit(
   report: Report,
 ): LoweredCircuit {
   const circuit = withLoginShapes(declared, values);
-  // The hosts of a called circuit are checked in the calling circuit that defines them.
+  // A circuit in a module inherits its hosts, so they are validated in the calling circuit instead.
   const none = buildAt(circuit.nameRange);
   const expression = circuit.hosts ?? (circuit.isCalled ? none.object({}) : none.broken());
   checkCollectionTypes(circuit, values, report);
@@ -141,7 +142,10 @@ const isResource = (member: LoweredMember): member is Resource => "address" in m
 const getMemberAddress = (member: LoweredMember): string =>
   isResource(member) ? member.address : `module.${member.name}`;
 
-/** Adds the source ranges of the circuit's `depends_on` to its first member, which inherits those dependencies. */
+/**
+ * Attaches the source ranges of the circuit's `depends_on` to its first step or module call, which inherits those
+ * dependencies. Cycle errors can then point to the user's code.
+ */
 function withCircuitDependencyRanges(
   [first, ...others]: readonly LoweredMember[],
   circuit: CircuitDeclaration,
@@ -168,8 +172,8 @@ function withLoginShapes(circuit: CircuitDeclaration, values: NamedValues): Circ
 }
 
 /**
- * Lowers the members of a circuit. Each depends on the previous member (rule C8), and the first inherits the circuit's
- * dependencies.
+ * Compiles the steps, module calls and handlers of a circuit. Each one depends on its predecessor so that they run in
+ * order (rule C8). The first one inherits the circuit's dependencies.
  */
 function lowerMembers(
   context: LoweringContext,
@@ -213,7 +217,7 @@ function toCircuitMember(resource: Resource): CircuitMember {
   return { name: origin.member, kind: origin.kind, resource: resource.address, range: resource.range };
 }
 
-/** Checks whether a syntax error may hide some of the handlers that a step or module notifies. */
+/** Checks whether a step or module call has a syntax error that may have hidden entries of its `notify` list. */
 const mayNotify = ({ block }: StepOrCall): boolean =>
   block.body.gaps !== undefined ||
   block.body.items.some(

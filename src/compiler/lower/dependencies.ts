@@ -15,8 +15,8 @@ import { type EarlierMembers, indexEarlierMembers } from "./scope.ts";
 export type Circuits = ReadonlyMap<string, CircuitDeclaration>;
 
 /**
- * Returns the addresses that complete last in a circuit. This is its last member, which depends on all others, or the
- * circuit's own dependencies if it has no members.
+ * Returns the addresses to depend on in order to wait for a whole circuit. The last step, handler or module call is
+ * enough, because it depends on all earlier ones. An empty circuit yields its own dependencies.
  */
 function findFinalAddresses(circuit: CircuitDeclaration, circuits: Circuits): readonly string[] {
   const last = orderMembers(circuit).at(-1)?.member;
@@ -50,7 +50,10 @@ export const resolveStepDependencies = (
     ),
   );
 
-/** Returns the address of a member as a list, which is empty if the member has no valid kind. */
+/**
+ * Returns the address of a step, handler or module call as a one-element list. The list is empty if the resource type
+ * is invalid.
+ */
 function getMemberAddress(
   circuit: CircuitDeclaration,
   member: StepOrCall | HandlerDeclaration,

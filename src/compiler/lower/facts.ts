@@ -11,7 +11,7 @@ import type { LoweringContext } from "./member.ts";
 import { visitExpression } from "./rewrite.ts";
 import { createHostScope, type Scope } from "./scope.ts";
 
-/** The member name of the facts resource, which is used in place of a step name. */
+/** The name that the facts resource uses in place of a step name, as in `conn3x_facts.web__facts`. */
 const factsMemberName = "facts";
 
 export interface FactsDeclaration {

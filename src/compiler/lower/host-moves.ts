@@ -29,8 +29,8 @@ export function expandHostMoveForResource(
 }
 
 /**
- * Returns the moves for the instances in a module call on a renamed host. If they are not known at compile time, a
- * single move covers the whole module.
+ * Returns the moves that a host rename requires inside a module. If the module's resource instances are not known at
+ * compile time, a single move covers the whole module.
  */
 export function expandHostMoveForCall(
   renamed: RenamedHost,

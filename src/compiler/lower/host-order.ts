@@ -1,6 +1,6 @@
 /**
- * @module Builds expressions for the order of a circuit's hosts. A `run_once` step runs on the first host of the
- * rollout. Otherwise the canary host would run the later steps before that step had run.
+ * @module Builds expressions for the order of a circuit's hosts. A `run_once` step must run on the first host of the
+ * rollout, so that it finishes before any host reaches the later steps.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { callVariable } from "../calls/interface.ts";
@@ -12,12 +12,12 @@ const buildHostsReference = ({ name }: CircuitDeclaration, build: Builder): Expr
   build.path("local", hostsLocalName(name));
 
 /**
- * Builds the ordered list of host names: the matches of `rollout.first`, then the rest alphabetically. A called circuit
- * keeps its caller's order.
+ * Builds the list of host names in rollout order. Hosts that match `rollout.first` come first, and the rest follow
+ * alphabetically. A circuit in a module uses the order of the calling circuit.
  */
 export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Builder): Expression {
   const hosts = buildHostsReference(circuit, build);
-  // The slice is empty if the call selects a different circuit, because this circuit then has no hosts.
+  // If the caller selected another circuit in this module, this circuit has no hosts and the slice is empty.
   if (circuit.isCalled)
     return build.call(
       "slice",
@@ -42,8 +42,7 @@ export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Builde
 }
 
 /**
- * The replacements, in order, that convert a `rollout.first` pattern to a regular expression. Patterns have no other
- * special characters.
+ * The substitutions that convert a `rollout.first` glob to a regular expression. They must be applied in this order.
  */
 const globToRegex = [
   [".", "\\."],
@@ -53,8 +52,8 @@ const globToRegex = [
 ] as const;
 
 /**
- * Builds a condition that tests whether `pattern` matches `name` or a group of `host`. It must agree with the engine's
- * host selection.
+ * Builds a condition that tests whether a `rollout.first` pattern matches a host's name or one of its groups. The
+ * result must agree with the engine's own host matching.
  */
 function buildPatternMatch(build: Builder): Expression {
   const pattern = build.path("pattern");

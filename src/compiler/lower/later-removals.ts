@@ -1,6 +1,6 @@
 /**
- * @module Builds the list of packages that later steps of a circuit remove. An earlier step may remove these packages
- * as a side effect, because the configuration requests their removal anyway.
+ * @module Builds the list of packages that later steps of a circuit remove. Removing one package may also remove the
+ * packages that depend on it. That is allowed if a later step would remove them anyway.
  *
  * The compiler builds the list because only it has access to all steps. A later step is omitted if its settings refer
  * to values that are not available to the earlier step. The user then has to name those packages explicitly.
@@ -22,10 +22,10 @@ const nameVariable = "conn3x_name";
 const removedStates: readonly unknown[] = ["absent", "purged"];
 
 /**
- * Builds the `removed_later` argument of a step.
+ * Builds a package step's `removed_later` argument, which lists the packages that later steps remove.
  *
  * @param scope the scope of the step's own settings
- * @returns undefined if the kind has no such setting or no later step removes packages
+ * @returns undefined if the resource type has no such argument or no later step removes packages
  */
 export function buildLaterRemovals(
   step: StepDeclaration,

@@ -36,7 +36,8 @@ interface ManagedPathsContext {
 }
 
 /**
- * Builds the `managed` argument of a step that purges a directory or manages it recursively.
+ * Builds the `managed` argument, which lists the paths that a step with `purge` or `recurse` must skip because other
+ * steps manage them.
  *
  * @param scope the scope of the step's own settings
  * @returns undefined if the step sets neither `purge` nor `recurse`, or if no paths need to be excluded
@@ -70,7 +71,9 @@ interface PathExpression {
   readonly expression: Expression;
 }
 
-/** Returns the `purge` or `recurse` argument that may cause a step to scan a directory, if any. */
+/**
+ * Returns a step's `purge` or `recurse` argument if it may be true. Both make the step scan a directory on the host.
+ */
 function findScanArgument(step: StepDeclaration): Attribute | undefined {
   if (step.kind?.schema.attributes.managed === undefined) return undefined;
   return findPossiblyTrueArgument(step, "purge") ?? findPossiblyTrueArgument(step, "recurse");
@@ -85,7 +88,10 @@ function findPossiblyTrueArgument({ settings }: StepDeclaration, name: string): 
   return found;
 }
 
-/** Returns the expressions for the paths that a step manages on its host, before their names are resolved. */
+/**
+ * Returns the expressions for the paths that a step manages on its host. References such as `host.vars` are not yet
+ * resolved.
+ */
 function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
   const { kind, settings } = step;
   if (kind === undefined || settings === undefined) return [];
@@ -108,8 +114,8 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
     const texts = pieces.map((piece) => (typeof piece === "string" ? piece : literalString(piece)));
     if (!texts.includes(undefined))
       return encodeManagedPath(step, declared.occupies, build.string(texts.join("")), build);
-    // A setting may evaluate to null, which is an error in a template, so fall back to the path without optional
-    // settings.
+    // Interpolating null into a string is an error. If an optional setting is null, use the path that applies when the
+    // optional settings are omitted.
     const otherwise = fillPath(kind.schema, declared, (name) =>
       kind.schema.attributes[name]?.required ? written.get(name) : null,
     );
@@ -120,8 +126,9 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
 }
 
 /**
- * Encodes a path for the `managed` list. A recursively managed directory has a trailing slash. A directory that its
- * step fills is listed twice: once for itself and once for its contents.
+ * Encodes a path for the `managed` list, which protects it from other steps' `purge` and `recurse`. A directory with
+ * `recurse` gets a trailing slash. If a step also owns the contents of its directory, a second entry covers those
+ * contents.
  */
 function encodeManagedPath(
   step: StepDeclaration,
@@ -142,8 +149,8 @@ function withSuffix(path: Expression, suffix: string, build: Builder): Expressio
 }
 
 /**
- * Returns the paths of another step in the same circuit on the current host, or on all hosts if that step sets
- * `run_on`.
+ * Returns the paths that another step in the same circuit manages on the current host. If that step is delegated with
+ * `run_on`, its paths for all hosts are returned.
  */
 function collectSameCircuitPaths(
   other: StepDeclaration,
@@ -176,7 +183,7 @@ function collectOtherCircuitPaths(
       ...earlier,
       where: `step "${step.name}"`,
     };
-    // Errors in these paths are reported when the other circuit is lowered.
+    // Ignore errors in these paths here, because they are reported when the other circuit is compiled.
     const found = resolveStepPaths(step, pathScope, build, () => undefined);
     return found.map((paths) => repeatForHosts(circuit, paths, build, isSameHost));
   });
@@ -233,8 +240,9 @@ function repeatForHosts(
 }
 
 /**
- * Creates the error callback for another step's path. Most errors are reported when that step is lowered, so the
- * callback reports only a path that is valid there but refers to a step that does not precede the current step.
+ * Creates the error callback that is used when a step with `purge` or `recurse` resolves another step's path. It
+ * reports a path that depends on a step that has not run yet. All other errors are reported when the other step is
+ * compiled.
  */
 const createPathReporter =
   (step: StepDeclaration, other: StepDeclaration, report: Report) =>

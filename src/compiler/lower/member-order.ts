@@ -20,9 +20,10 @@ export type OrderedMember =
   | { readonly role: "handler"; readonly member: HandlerDeclaration };
 
 /**
- * Returns the members of a circuit in execution order. Steps and modules run in source order. A handler runs
- * immediately before the first step or module that lists it in `depends_on`, or otherwise at the end. Handlers at the
- * same position run in source order.
+ * Returns the steps, module calls and handlers of a circuit in execution order.
+ *
+ * Steps and modules run in source order. Handlers run at the end, also in source order. However, if a step or module
+ * lists a handler in `depends_on`, the handler runs immediately before the first such step or module.
  */
 export function orderMembers(circuit: CircuitDeclaration): readonly OrderedMember[] {
   const { handlers } = circuit;

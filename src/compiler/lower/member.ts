@@ -48,11 +48,11 @@ export interface LoweringContext {
   readonly report: Report;
 }
 
-/** The position of a member in its circuit. */
+/** The position of a step, handler or module call in its circuit's execution order. */
 export interface MemberPosition {
-  /** The steps and module calls that run before the member. */
+  /** The steps and module calls that run earlier in the circuit. */
   readonly earlier: readonly StepOrCall[];
-  /** The addresses that the member depends on. */
+  /** The addresses for the generated `depends_on` argument. */
   readonly dependsOn: readonly string[];
 }
 
@@ -68,7 +68,9 @@ const misplacedAdvice = {
   revision: "Conn3x computes this attribute. Remove it.",
 };
 
-/** Lowers a step to a resource. Returns undefined if the step has no valid kind, which has already been reported. */
+/**
+ * Compiles a step to a resource. Returns undefined if its resource type is invalid, which has already been reported.
+ */
 export function lowerStep(
   step: StepDeclaration,
   position: MemberPosition,
@@ -124,8 +126,8 @@ export function lowerStep(
 }
 
 /**
- * Returns a step's unresolved `when` argument. In a called circuit, it is combined with the caller's condition, so
- * every step has one.
+ * Returns a step's `when` argument. Inside a module, it is combined with the `when` of the module call, so even an
+ * unconditional step gets a condition.
  */
 function buildStepCondition(
   { when, nameRange }: StepDeclaration,
@@ -140,8 +142,8 @@ function buildStepCondition(
 }
 
 /**
- * Adds the generated argument that describes other steps: either the paths to exclude or the packages that are removed
- * later.
+ * Adds an argument that is derived from other steps, if one applies. This is either `managed` (the paths that `purge`
+ * and `recurse` must skip) or `removed_later` (the packages that later steps remove).
  */
 function withCrossStepArgument(
   body: Body,
@@ -167,9 +169,7 @@ function buildForEach(
   return buildHostKeyPairs(hosts, resolveExpression(step.forEach, createForEachScope(setting), report));
 }
 
-/**
- * Adds the step's `when` argument and `drift` block, which are written outside the kind block, to the resource body.
- */
+/** Copies the step's `when` argument and `drift` block into the body of the generated resource. */
 function withStepSettings(body: Body, when: Attribute | undefined, drift: Block | undefined): Body {
   return {
     ...body,
@@ -257,8 +257,8 @@ function buildHostKeyPairs(hosts: Expression, own: Expression): Expression {
 }
 
 /**
- * Adds the step's `on_remove` argument to the resource body. Reports it if it is unsupported or also set in the kind
- * block.
+ * Copies the step's `on_remove` argument into the resource body. Reports an error if the resource type does not support
+ * it, or if the nested block (such as `file`) also sets it.
  */
 function withOnRemove(body: Body, step: StepDeclaration, kind: KindDeclaration, report: Report): Body {
   const { onRemove } = step;

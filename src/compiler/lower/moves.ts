@@ -7,8 +7,8 @@ import { resourceName } from "../names.ts";
 import { expandHostMoveForCall, expandHostMoveForResource } from "./host-moves.ts";
 
 /**
- * Lowers the moves of a circuit to moves of its resources and module calls. Several former names of one object are
- * chained, because OpenTofu rejects two moves to the same address.
+ * Converts the `moved` blocks of a circuit to moves of its resources and module calls. If a resource has several former
+ * names, the moves are chained (a to b, then b to c), because OpenTofu rejects two moves to the same address.
  *
  * @param resources the compiled resources of the circuit
  */
@@ -37,7 +37,7 @@ export function lowerMoves(
   ];
 }
 
-/** A circuit member, with the type and name that it compiles to. */
+/** A step, handler or module call, with the type and name that it compiles to. */
 interface CompiledMember {
   /** The resource type, or `module` for a module call. */
   readonly type: string;
@@ -52,8 +52,8 @@ interface FormerName {
 }
 
 /**
- * Returns the former resource names of a member, for every combination of its own and its circuit's old and current
- * names.
+ * Returns every name that a resource may have had before its step or circuit was renamed. If both were renamed, all
+ * combinations of old and new names are covered.
  */
 function listFormerNames(
   { type, member }: CompiledMember,
@@ -61,7 +61,7 @@ function listFormerNames(
   circuit: CircuitDeclaration,
 ): readonly FormerName[] {
   const circuitRenames = moves.filter((move) => move.of === "circuit");
-  // A renamed step keeps its resource type, because a step of a different kind manages a different object.
+  // Only consider moves within the same resource type, because a file cannot be renamed to a package, for example.
   const memberRenames = moves.filter(
     (move) => move.of === "member" && move.to.name === member && getResourceType(move.to, circuit) === type,
   );

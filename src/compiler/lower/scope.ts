@@ -30,9 +30,12 @@ export interface Scope {
   readonly where: string;
   /** The earlier steps that expressions may refer to, keyed by name. */
   readonly steps: ReadonlyMap<string, StepDeclaration>;
-  /** The names of the earlier modules that expressions may refer to. Absent in the circuit's login and in secrets. */
+  /**
+   * The names of the earlier modules that expressions may refer to. Absent for circuit-level SSH settings and for
+   * secrets.
+   */
   readonly modules?: ReadonlySet<string> | undefined;
-  /** The root name that the expressions from {@link host} and {@link hostName} refer to. */
+  /** The variable through which generated code accesses the current host, such as `each` in `each.value`. */
   readonly hostRoot: "each" | "host" | typeof generatedHostVariable;
   /** Builds a reference to the current host object, `{ name, address, port, …, vars }`. */
   readonly host: (build: Builder) => Expression;
@@ -40,8 +43,8 @@ export interface Scope {
   readonly hostName: (build: Builder) => Expression;
   readonly each: EachBuilders | UnavailableName;
   /**
-   * Builds a reference to the facts resource, whose instances are keyed by host name. It is an error if facts are
-   * unavailable.
+   * Builds a reference to the facts resource, whose instances are keyed by host name. If `host.facts` is not allowed in
+   * this scope, this property holds the error to report instead.
    */
   readonly facts: ((build: Builder) => Expression) | UnavailableName;
 }
@@ -54,7 +57,7 @@ export const generatedHostVariable = "conn3x_host";
 
 type ScopeBase = Pick<Scope, "circuit" | "where" | "steps" | "modules" | "facts">;
 
-/** The steps and modules that precede a member, and that the member may therefore refer to. */
+/** The steps and modules that run earlier in the circuit and can therefore be referenced. */
 export type EarlierMembers = Pick<Scope, "steps"> & { readonly modules: ReadonlySet<string> };
 
 export const indexEarlierMembers = (earlier: readonly StepOrCall[]): EarlierMembers => ({
@@ -133,8 +136,8 @@ export const createSecretScope = (base: Pick<ScopeBase, "circuit" | "where">, ow
 });
 
 /**
- * Creates the scope of circuit-level settings that are compiled into a member. In these settings, `each` always refers
- * to the host.
+ * Creates the scope for circuit-level settings, such as `ssh`, that are copied into each step and handler. In these
+ * settings, `each` refers to the host even if the step sets `for_each`.
  */
 export const createCircuitScope = (member: Scope): Scope => ({
   ...member,

@@ -1,5 +1,5 @@
 /**
- * @module Builds references to the instances of a step on the same host as the referring member.
+ * @module Compiles references such as `step.config`, which select the step's instances on the current host.
  *
  * A reference to a step with `for_each` has two forms. The embedded engine looks up the instances directly, whereas the
  * HCL for other engines filters the instances of all hosts with a `for` expression.
@@ -11,16 +11,14 @@ import type { Builder } from "./build.ts";
 import type { Scope } from "./scope.ts";
 
 /**
- * The root name in `instances on host["conn3x_package.web__tools"]["web1"]`, which evaluates to a step's instances on
- * one host, keyed by their `for_each` keys. The name is not valid HCL and appears only in expressions for the embedded
- * engine.
+ * The name of an internal variable that lets the embedded engine look up a step's instances on one host. It is indexed
+ * by resource address and then by host name. The name is not a valid identifier, so it cannot collide with user code.
  */
 export const instancesOnHostRoot = "instances on host";
 
 /**
- * The root name in `instances by own
- * key["conn3x_package.web__tools"]`, which evaluates to the instances of a `run_once` step, keyed by their `for_each`
- * keys.
+ * The name of an internal variable that lets the embedded engine look up the instances of a `run_once` step. Indexing
+ * it by resource address yields the instances, keyed by their `for_each` keys.
  */
 export const runOnceInstancesRoot = "instances by own key";
 
@@ -94,21 +92,21 @@ export function buildInstanceWithKey(
   );
 }
 
-/** The expressions that a handler on the host `each.key` uses to track a step's instances on that host. */
+/** The expressions that a handler uses to detect whether a notifying step changed the handler's host. */
 export interface TriggerExpressions {
   /** The revision of the single instance, or a map of revisions by full instance key. */
   readonly revisions: Expression;
-  /** Whether at least one of the instances is in effect. */
+  /** Whether any instance of the step has been applied on the host. It stays true if `when` later becomes false. */
   readonly applied: Expression;
   /** Whether the step has any instance on the host. Undefined if the step has exactly one instance on every host. */
   readonly present: Expression | undefined;
 }
 
 /**
- * Builds the expressions that a handler uses to track a step. A host may have several instances of a step with
- * `for_each`, and no instance of a step with `for_each` or `run_once`.
+ * Builds the expressions that a handler uses to detect changes by a notifying step. With `for_each`, the step can have
+ * any number of instances on a host. With `run_once`, it has instances only on the first host.
  *
- * @returns undefined if the step has no valid kind
+ * @returns undefined if the step has no valid resource type
  */
 export function buildStepTriggers(
   step: StepDeclaration,
@@ -174,8 +172,8 @@ const buildOnHostCondition = (host: Expression, build: Builder): Expression =>
   build.call("startswith", build.path("k"), build.template(host, "/"));
 
 /**
- * Returns the resource address of a step, such as `conn3x_file.web__config`, or undefined if the step has no valid
- * kind.
+ * Returns the resource address of a step, such as `conn3x_file.web__config`, or undefined if its resource type is
+ * invalid.
  */
 const getResourceAddress = (
   { kind, name }: StepDeclaration,

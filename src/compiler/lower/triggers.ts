@@ -1,6 +1,6 @@
 /**
- * @module Builds a handler's `triggers` from the revisions of the notifying steps on the same host (rule C7), and its `when`
- * condition from whether any of those steps applies there.
+ * @module Builds the `triggers` and `when` arguments of a handler. `triggers` holds the revisions of the notifying
+ * steps on the same host (rule C7). `when` skips the handler on hosts where none of those steps applies.
  */
 import type { Expression } from "../../lang/hcl/tree.ts";
 import { buildCallChanges } from "../calls/changes.ts";
@@ -25,11 +25,12 @@ export function buildTriggerEntry(
 }
 
 /**
- * Builds a handler's `when` condition, which is true if any notifying step is or was in effect on the host `each.key`.
+ * Builds a handler's `when` condition, which is true if any notifying step applies to the host or previously applied to
+ * it.
  *
- * A step whose `when` has become false still counts, because removing its object is a change. However, the condition is
- * false once the `when` of the enclosing module is false. In that case, as when the module is deleted, the object that
- * the handler acts on may have been removed too.
+ * A step whose `when` has become false still notifies, because removing its file or package is a change. The exception
+ * is a whole module that is disabled or deleted, since the service that the handler would restart may have been removed
+ * too.
  *
  * @returns undefined if the condition is always true because a notifying step runs unconditionally on every host
  */

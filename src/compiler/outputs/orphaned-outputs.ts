@@ -16,8 +16,8 @@ export interface OrphanedOutputs extends OutputPlan {
 }
 
 /**
- * Checks whether a directory is excluded from the search because it belongs to a package manager, version control or an
- * engine.
+ * Checks whether to skip a directory when searching for stale generated files, such as `.git`, `.terraform` or
+ * `node_modules`.
  */
 const isExcludedDirectory = (name: string): boolean => name.startsWith(".") || name === "node_modules";
 

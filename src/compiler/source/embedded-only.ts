@@ -24,8 +24,8 @@ export const findEmbeddedOnlyFeatures = ({
 ];
 
 /**
- * Returns warnings for the settings that have no effect with `conn3x -engine`. In that mode, Conn3x still handles
- * rollouts and removed or unreachable hosts itself.
+ * Returns warnings for the settings that have no effect when `conn3x -engine` runs OpenTofu or Terraform. Rollouts and
+ * the handling of removed or unreachable hosts need no warning, because Conn3x implements them in that mode too.
  */
 export const findSettingsIgnoredByExternalEngines = ({
   circuits,

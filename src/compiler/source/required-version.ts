@@ -13,9 +13,10 @@ const constraintSyntax =
   /^\s*(<=|>=|!=|~>|<|>|=|)\s*v?(\d+(?:\.\d+)*)(?:\+[\dA-Za-z~-]+(?:\.[\dA-Za-z~-]+)*)?\s*$/;
 
 /**
- * Checks the `required_version` of a `terraform` block.
+ * Checks the `required_version` of a `terraform` block against the OpenTofu version that the embedded engine
+ * implements.
  *
- * @returns a sentence that explains why the embedded engine does not satisfy it, or undefined if it does or is not set
+ * @returns an explanation if the constraint is not met, and otherwise undefined
  */
 export function checkRequiredVersion({ body }: Block): string | undefined {
   const expression = body.items.find(
@@ -53,7 +54,7 @@ function isSatisfied(constraint: string): boolean | undefined {
     case "<=":
       return order <= 0;
     case "~>":
-      // Only the last segment that is written may be higher.
+      // Only the rightmost segment may increase, so `~> 1.11` allows 1.12 but `~> 1.11.0` does not.
       return (
         order >= 0 &&
         segments.length <= languageVersion.length &&

@@ -1,16 +1,19 @@
 /**
- * @module Tracks gaps, which are source ranges that the parser skipped after a syntax error. Follow-up errors about
- * them are suppressed.
+ * @module Tracks gaps, which are source ranges that the parser skipped after a syntax error. They are used to suppress
+ * cascading errors.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block, Body } from "../../lang/hcl/tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/tree.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 
-/** The block types whose items are independent, so that a gap in the body does not affect the other items. */
+/**
+ * The block types whose items are independent. For example, a syntax error in one local value does not suppress errors
+ * in the others.
+ */
 const containers: readonly string[] = ["circuit", "locals"];
 
-/** Returns the ranges in a file in which follow-up errors must be suppressed. */
+/** Returns the ranges of a file that are affected by syntax errors. Further errors in these ranges are suppressed. */
 export function findGaps(body: Body): readonly SourceRange[] {
   const found: SourceRange[] = [...(body.gaps ?? [])];
   const visit = (inner: Body, headers: readonly SourceRange[]): void => {
@@ -20,8 +23,8 @@ export function findGaps(body: Body): readonly SourceRange[] {
     }
   };
   /**
-   * Records the gaps in a block. The headers of the enclosing blocks are included, because a gap may hide a required
-   * item.
+   * Records the parts of a block that could not be parsed. The headers of the enclosing blocks are included, to
+   * suppress errors about a missing argument that may be in the unparsed text.
    */
   const visitBlock = (block: Block, headers: readonly SourceRange[]): void => {
     const isContainer = containers.includes(block.type);
@@ -57,7 +60,7 @@ export function mayHaveSkippedMember(
 
 export interface SkippedNames {
   readonly labels: ReadonlySet<string>;
-  /** Whether a skipped member could have any name, in addition to those in `labels`. */
+  /** Whether a skipped step or handler has an unreadable name, so that `labels` may be incomplete. */
   readonly isOpen: boolean;
 }
 
@@ -97,6 +100,6 @@ const findPossibleMembers = ({ body }: Block): readonly Block[] =>
 /** The types of the blocks in a circuit that are neither steps nor handlers. */
 const otherBlocks: readonly string[] = ["ssh", "rollout", "moved", "hosts", "module"];
 
-/** Checks whether a block or any of its nested blocks contains a gap. */
+/** Checks whether a block or any of its nested blocks contains text that could not be parsed. */
 export const hasGap = ({ body }: Block): boolean =>
   body.gaps !== undefined || body.items.some((item) => item.kind === "block" && hasGap(item));

@@ -77,8 +77,8 @@ function describeInvalidAttributeAccess(type: Type, name: string): string {
 }
 
 /**
- * Checks whether a value has marks. The keys of a sensitive value are also sensitive, so error messages must not
- * suggest them.
+ * Checks whether a value is marked as sensitive or ephemeral. Error messages must not suggest the keys of such a value,
+ * because they may be secret too.
  */
 const hasMarks = ({ marks }: Value): boolean => marks !== undefined && marks.size > 0;
 

@@ -217,8 +217,9 @@ function callAndPropagateMarks(
   }
   const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
   const { data } = marked;
-  // Functions such as format and join copy a secret into a longer string, as a template does. Those that accept marks in their
-  // first argument, such as lookup, only select from it, and may be called for each host with a map of the whole fleet.
+  // Register any secret that a function such as `format` or `join` embeds in its result, so that it is redacted.
+  // Functions such as `lookup` are skipped: they only select an element, and scanning a map of all hosts on every call
+  // would be slow.
   if (marked.marks?.size && typeof data === "string" && !definition.params[0]?.allowMarked)
     registerSecrets(values.flatMap(markedStrings).filter((secret) => data.includes(secret)));
   return marked;
@@ -230,8 +231,8 @@ function redactError({ argument }: FunctionError): FunctionError {
 }
 
 /**
- * Calls a function with arguments whose marks have been handled. Returns an unknown result instead if an argument is
- * unknown and its parameter does not allow that.
+ * Calls a function after sensitive and ephemeral marks have been processed. If an argument is unknown and the function
+ * does not accept unknown values, the call is skipped and the result is unknown.
  */
 function callIfKnown(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
   const type =

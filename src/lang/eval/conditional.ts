@@ -66,7 +66,7 @@ export function selectBranch(
   const chosen = bool.value.data === true ? then : otherwise;
   reportAll(evaluator, chosen.diagnostics);
   const converted = convert(chosen.value, type);
-  // The result inherits the marks of both branches, so that its marks do not reveal which branch was selected.
+  // The result is sensitive if either branch is. Otherwise its sensitivity would reveal which branch was selected.
   if (!isConversionError(converted)) {
     return withMarksOf(converted.value, bool.value, then.value, otherwise.value);
   }
@@ -86,8 +86,8 @@ function reportAll(evaluator: Evaluator, diagnostics: readonly Diagnostic[]): vo
 }
 
 /**
- * Returns the result of a conditional whose condition is unknown. The result is known only if both branches are equal,
- * and is refined as non-null if neither branch can be null.
+ * Returns the result of a conditional whose condition is unknown. The result is also unknown, unless both branches are
+ * null or the same number. If neither branch can be null, the result is known to be non-null.
  */
 function resultForUnknownCondition(type: Type, then: Value, otherwise: Value): Value {
   if (isSame(then.data, otherwise.data)) return { type, data: then.data };

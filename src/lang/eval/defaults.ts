@@ -8,8 +8,8 @@ import { isUnknown, objectValue, tupleValue, type Value } from "../../values/val
 import { isElements, isEntries } from "../../values/walk.ts";
 
 /**
- * The default values that a type constraint declares, at any depth. The kind of the type determines which properties
- * are set.
+ * The defaults that `optional(type, default)` declares in a type constraint, at any depth. Different properties are set
+ * for objects, collections and tuples.
  */
 export interface Defaults {
   /** The default value of each optional attribute of an object type. */
@@ -37,8 +37,8 @@ export function applyDefaults(value: Value, defaults: Defaults | undefined): Val
     const filled = data.map((element, i) =>
       applyDefaults(element, defaults.element ?? defaults.elements?.get(i)),
     );
-    // Defaults can add attributes to some elements, so this returns a tuple and leaves the common element type to the
-    // conversion.
+    // Return a tuple, because the elements may have different types after defaults are added. The later type conversion
+    // unifies them.
     return isUnchanged(data, filled) ? value : withMarks(tupleValue(filled), value);
   }
   if (!isEntries(data) || defaults.element === undefined) return value;

@@ -9,7 +9,7 @@ import { isElements, isEntries, isWhollyKnown } from "../../values/walk.ts";
 export interface Equality {
   /** Whether the values are equal, or undefined if the result depends on an unknown value. */
   readonly equal: boolean | undefined;
-  /** All marks of both values, including the marks of nested values. */
+  /** The sensitive and ephemeral marks of both operands, including the marks of nested values. */
   readonly marks: ReadonlySet<Mark>;
 }
 

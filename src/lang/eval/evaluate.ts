@@ -30,7 +30,7 @@ export function evaluate(expression: Expression, scope: Scope): EvaluationResult
   return evaluateWithDiagnostics(expression, scope, false, { items: 0 });
 }
 
-/** Counts the items that all loops of one expression have visited. */
+/** Counts the loop iterations of one expression, so that nested `for` expressions cannot exhaust the memory. */
 interface ItemCounter {
   items: number;
 }

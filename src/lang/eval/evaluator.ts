@@ -1,6 +1,6 @@
 /**
- * @module Defines the evaluator, which gives the code for each kind of expression access to the scope, to
- * subexpressions and to error reporting.
+ * @module Defines the context that is passed around while an expression is evaluated. It is used to look up names,
+ * evaluate subexpressions and report errors.
  */
 
 import type { Report } from "../../diagnostics/diagnostic.ts";
@@ -24,14 +24,11 @@ export interface Evaluator {
    */
   readonly secret: boolean;
   /**
-   * Creates a nested evaluator with the given scope that reports to the same diagnostics. It is secret if either this
-   * evaluator or `secret` is.
+   * Creates a child evaluator with another scope. It reports to the same diagnostics, and hides values in error
+   * messages if this evaluator does or if `secret` is true.
    */
   readonly withScope: (scope: Scope, secret: boolean) => Evaluator;
-  /**
-   * Adds to the number of visited items. Returns false once the whole expression has visited more than
-   * {@link maximumItems}.
-   */
+  /** Adds to the expression's count of loop iterations. Returns false once the total exceeds {@link maximumItems}. */
   readonly countItems: (items: number) => boolean;
   /**
    * Evaluates a subexpression and returns its diagnostics instead of reporting them, so that the caller can discard
@@ -65,7 +62,7 @@ export function reportFailure(
   return dynamicUnknown;
 }
 
-/** Returns `value` with the marks of all `sources`. */
+/** Returns `value` with the sensitive and ephemeral marks of all `sources`. */
 export function withMarksOf(value: Value, ...sources: readonly Value[]): Value {
   const marks = new Set<Mark>();
   for (const source of sources) for (const mark of source.marks ?? []) marks.add(mark);

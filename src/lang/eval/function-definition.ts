@@ -18,14 +18,14 @@ export interface Parameter {
    */
   readonly allowUnknown?: true | "inside";
   /**
-   * Whether the function handles the argument's marks itself. By default, marks at any depth are moved from the
-   * argument to the result. With `"inside"`, only the top-level marks are moved, and the function handles the marks of
-   * the elements.
+   * Whether the function handles sensitive and ephemeral marks itself. By default, all marks are removed from the
+   * argument and applied to the result. With `"inside"`, marks on the argument's elements are left for the function to
+   * handle.
    */
   readonly allowMarked?: true | "inside";
   /**
-   * The paths within the argument that the function's errors never quote. Marks at these paths do not cause an error
-   * message to be hidden.
+   * The parts of the argument that never appear in the function's error messages, such as `vault_password`. An error
+   * does not need to be redacted if only these parts are sensitive.
    */
   readonly neverQuoted?: readonly Path[];
 }

@@ -62,9 +62,9 @@ export function evaluateBinary(expression: Binary, evaluator: Evaluator): Value 
 /**
  * Evaluates `&&` or `||`.
  *
- * Both operands are always evaluated. If either one determines the result, errors in the other operand are discarded,
- * and it may be unknown. As in OpenTofu, a null operand of `&&` counts as false, and a null operand of `||` is an error
- * unless the other operand is true.
+ * Both operands are evaluated, but errors in one are discarded if the other determines the result. For example,
+ * `x != null && x.enabled` is false if `x` is null. As in OpenTofu, a null operand of `&&` counts as false, and a null
+ * operand of `||` is an error unless the other operand is true.
  */
 function evaluateLogic(expression: Binary, operator: "&&" | "||", evaluator: Evaluator): Value {
   const outcomes = {
@@ -132,7 +132,10 @@ function reportNullOperand(expression: Expression, type: Type, evaluator: Evalua
   return unknownValue(type);
 }
 
-/** Applies an arithmetic or ordering operator to two numbers. Returns an error message if the result is undefined. */
+/**
+ * Applies an arithmetic or comparison operator to two numbers. Returns an error message for an invalid operation such
+ * as `0 / 0`.
+ */
 function applyNumericOperator(operator: BinaryOperator, left: Value, right: Value): Value | string {
   const result = operator in arithmetic ? numberType : boolType;
   if (!(left.data instanceof BigFloat && right.data instanceof BigFloat)) {

@@ -10,10 +10,13 @@ import type { Expression } from "../hcl/tree.ts";
  */
 export interface Reference {
   readonly root: string;
-  /** The leading steps that are attribute names or literal keys. For `module.a[each.key].b`, this is only `a`. */
+  /**
+   * The attribute names and literal keys up to the first computed key. For `module.a[each.key].b`, this is only `a`.
+   */
   readonly steps: readonly PathStep[];
   /**
-   * The remaining steps, with undefined for each computed key. For `module.a[each.key].b`, these are `[undefined, b]`.
+   * The accesses from the first computed key onwards, with undefined for each computed key. For `module.a[each.key].b`,
+   * this is `[undefined, b]`.
    */
   readonly remainingSteps?: readonly (PathStep | undefined)[];
   /** The source range that covers `root` and `steps`. */

@@ -10,10 +10,10 @@ export interface Scope {
    */
   readonly lookup: (name: string) => Value | undefined;
   /**
-   * Resolves a root name together with the steps that follow it, or returns undefined to fall back to {@link lookup}.
+   * Resolves a reference such as `conn3x_file.a["web1"]` directly, or returns undefined to fall back to {@link lookup}.
    *
-   * This allows a reference to one of thousands of instances to be resolved without building a value that contains them
-   * all. `steps` ends before the first key that is unknown or marked.
+   * This avoids building a map of thousands of instances just to select one. `steps` holds the attribute names and keys
+   * up to the first unknown or sensitive key.
    */
   readonly resolve?: (root: string, steps: readonly PathStep[]) => Resolution | undefined;
   /** Returns all root names, which are used for suggestions in error messages. */
@@ -22,8 +22,8 @@ export interface Scope {
 }
 
 /**
- * The result of `Scope.resolve`: either an error, or the value of the root name and the first `consumed` steps. The
- * evaluator applies the remaining steps to that value.
+ * The result of resolving a reference: either an error or a value. `consumed` is the number of attribute and index
+ * accesses that the value already covers. The evaluator applies the remaining ones.
  */
 export type Resolution =
   | { readonly value: Value; readonly consumed: number }

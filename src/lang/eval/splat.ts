@@ -1,6 +1,6 @@
 /**
- * @module Evaluates the splat expressions `source[*].name` and `source.*.name`, which apply the same steps to each
- * element.
+ * @module Evaluates the splat expressions `source[*].name` and `source.*.name`, which access the same attribute or
+ * index on each element.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { listOf, type Type, tupleOf, typeEquals } from "../../values/type.ts";
@@ -21,7 +21,9 @@ export function evaluateSplat(expression: Splat, evaluator: Evaluator): Value {
 
 type ApplySteps = (value: Value, evaluator: Evaluator) => Value;
 
-/** Compiles the steps of a splat into a function. Index keys are evaluated once rather than for each element. */
+/**
+ * Compiles the accesses that follow `[*]` into a function. Index keys are evaluated once rather than for each element.
+ */
 function compileSteps(steps: readonly SplatStep[], evaluator: Evaluator): ApplySteps {
   const functions = steps.map((step): ApplySteps => {
     if (step.kind === "attribute")

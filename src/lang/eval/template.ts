@@ -128,8 +128,9 @@ class TextBuilder {
 }
 
 /**
- * Returns the part of a known prefix that appended text cannot change. The last character is dropped unless it is
- * whitespace or ASCII punctuation, because NFC could combine it with the next one.
+ * Trims the known prefix of a partly unknown string so that it stays valid when more text is appended. Unicode
+ * normalisation could merge the last character with a following accent, so it is dropped unless it is whitespace or
+ * ASCII punctuation.
  */
 function safePrefix(text: string): string {
   const whole = text.normalize("NFC");

@@ -65,8 +65,8 @@ function resolve(
 }
 
 /**
- * Converts the leading steps of a traversal to path steps. It stops at the first key that is unknown or marked, because
- * a path step cannot carry marks.
+ * Converts the attribute and index accesses of a reference to a path. It stops at the first key that is unknown,
+ * sensitive or ephemeral, because a path can hold only plain values.
  */
 function staticSteps(steps: readonly Step[]): readonly PathStep[] {
   const found: PathStep[] = [];

@@ -169,7 +169,10 @@ export interface Splat extends SourceRange {
   readonly steps: readonly SplatStep[];
 }
 
-/** One access that a splat applies to each element. A step can itself be a nested splat with its own steps. */
+/**
+ * One attribute or index access that a splat applies to each element, such as `.id` in `a[*].id`. It can also be a
+ * nested splat.
+ */
 export type SplatStep =
   | (SourceRange & { readonly kind: "attribute"; readonly name: string })
   | (SourceRange & { readonly kind: "index"; readonly key: Expression; readonly legacy: boolean })
@@ -262,7 +265,10 @@ export interface For extends SourceRange {
   readonly grouped: boolean;
 }
 
-/** The variable name of the node that replaces an invalid expression. No identifier contains a space, so it cannot collide. */
+/**
+ * The variable name of the placeholder that replaces an invalid expression. It contains a space, so it cannot collide
+ * with a real identifier.
+ */
 export const invalidExpressionRoot = "NOT UNDERSTOOD";
 
 /** Creates the node that replaces an invalid expression whose error has already been reported. Its value is unknown. */

@@ -108,10 +108,11 @@ function translate(character: string): string {
 }
 
 /**
- * Builds a regular expression from parts, each of which is a star or an expression for exactly one character.
+ * Builds a regular expression from the parts of a glob. Each part is `*` or matches exactly one character.
  *
- * The earliest match of a segment between two stars is always as good as any later one. A lookahead with a backreference acts
- * as an atomic group, so the later ones are never tried, and the time is at most the product of the two lengths.
+ * To avoid catastrophic backtracking, the text between two stars is matched only at its earliest position, which is
+ * always sufficient. JavaScript has no atomic groups, so a lookahead with a backreference emulates one. The time is at
+ * most the pattern length times the input length.
  */
 function joinAtStars(parts: readonly string[], flags: string): RegExp {
   const segments = [""];

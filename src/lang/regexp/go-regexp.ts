@@ -1,5 +1,5 @@
 /**
- * @module Compiles regular expressions in Go's RE2 syntax, for both the expression language and the kinds.
+ * @module Compiles regular expressions in Go's RE2 syntax, for both HCL functions and resource settings.
  *
  * Using Go's syntax makes a circuit behave the same in every engine. Matching takes linear time, so no pattern can make
  * a plan hang.
@@ -73,7 +73,8 @@ function compile(pattern: string): GoRegExp | PatternError {
       try {
         return wrapRegExp(library.RE2JS.compile(prepared.pattern), prepared.names);
       } catch (other) {
-        // The first error may concern valid Go syntax that the rewrite has fixed, so the second error is reported.
+        // Report the error from the rewritten pattern, because the original error may be about valid Go syntax that
+        // re2js lacks.
         error = other;
       }
     }

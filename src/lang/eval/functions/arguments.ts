@@ -23,10 +23,7 @@ export const parameter = (name: string, type: Type, flags: ParameterFlags = {}):
   ...flags,
 });
 
-/**
- * The flags for a collection parameter whose elements may be unknown or marked and are passed to the function
- * unchanged.
- */
+/** The flags for a collection parameter that accepts unknown or sensitive elements and receives them unchanged. */
 export const passThroughElements: ParameterFlags = { allowUnknown: "inside", allowMarked: "inside" };
 
 /** Declares a collection parameter of any type whose elements are passed to the function unchanged. */

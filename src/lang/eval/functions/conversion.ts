@@ -21,8 +21,8 @@ function conversionFunction(name: string, type: Type): EagerFunction {
     const input = value ?? nullValue(dynamicType);
     const converted = convert(input, type);
     if (!isConversionError(converted)) {
-      // An implicit conversion can derive the number of elements from an unknown value's type, but an explicit
-      // conversion must stay unknown.
+      // Converting an unknown tuple can yield a list of known length. An explicit call such as `tolist` must still
+      // return a wholly unknown value.
       return isUnknown(input) && !isUnknown(converted.value)
         ? withMarks(unknownValue(converted.value.type, { notNull: true }), input.marks ?? [])
         : converted.value;

@@ -67,7 +67,7 @@ function gzip(value: string): string {
   ]).toString("base64");
 }
 
-/** The maximum size of decompressed data, in bytes. A small input could otherwise expand to gigabytes. */
+/** The maximum size of decompressed data, in bytes. It protects against zip bombs. */
 const maximumDecompressedBytes = 256 * 2 ** 20;
 
 function gunzip(encoded: string): string | FunctionError {
@@ -119,7 +119,7 @@ const jsonencode: EagerFunction = {
   },
 };
 
-/** Returns the prefix that the JSON encoding of a partly unknown value must have, based on the value's type. */
+/** Returns the known first character of the JSON for a partly unknown value: `[` for a list, or `{` for an object. */
 function jsonPrefix(value: Value): { readonly prefix?: string } {
   if (isUnknown(value)) return {};
   const { kind } = value.type;
@@ -127,9 +127,7 @@ function jsonPrefix(value: Value): { readonly prefix?: string } {
   return kind === "map" || kind === "object" ? { prefix: "{" } : {};
 }
 
-/**
- * Converts parsed JSON to a value of its implied type, in which arrays become tuples and JSON objects become objects.
- */
+/** Converts parsed JSON to an HCL value and infers its type, as `jsondecode` does. Arrays become tuples. */
 function impliedValue(json: Json): Value {
   if (json === null) return nullValue(dynamicType);
   if (typeof json === "string") return stringValue(json);

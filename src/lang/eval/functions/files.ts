@@ -32,9 +32,7 @@ function resolveReadablePath(baseDirectory: string, path: string): string {
   return absolute;
 }
 
-/**
- * Runs a read operation. If the `-untrusted` boundary forbids it, returns an error for the function's first argument.
- */
+/** Runs a file read. If `-untrusted` forbids access to the path, returns a function error instead of throwing. */
 function catchBoundaryError<T>(path: string, read: () => T): T | FunctionError {
   try {
     return read();

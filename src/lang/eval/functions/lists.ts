@@ -115,7 +115,7 @@ const flatten: EagerFunction = {
     const flat: Value[] = [];
     const marks = new Set<Mark>();
     if (flattenInto(list!, flat, marks)) return withMarks(tupleValue(flat), marks);
-    // The positions of the marked elements are unknown, so the whole result inherits their marks.
+    // The length of the result is unknown, so the whole result is marked as sensitive if any element is.
     return withMarks(unknownValue(dynamicType), marksDeep(list!));
   },
 };

@@ -64,8 +64,8 @@ function joinScientificDigits(digits: string, point: number, places: number): st
 }
 
 /**
- * Formats a number as `%g` does. Scientific notation is used if the exponent is less than -4 or at least the precision,
- * for which the default threshold is 6.
+ * Formats a number as `%g` does. It uses scientific notation if the exponent is below -4, or is greater than or equal
+ * to the precision (6 by default).
  */
 export function formatGeneral(number: BigFloat, precision?: number): string {
   if (!number.isFinite) return number.toString();

@@ -83,8 +83,8 @@ interface DecodeState {
 }
 
 /**
- * The maximum number of nodes that aliases may expand a document to. Nested aliases are cheap to decode, but ten lines
- * can represent billions of nodes, and any later traversal of the value visits all of them.
+ * The maximum number of nodes in a document after its aliases are expanded. This prevents a "billion laughs" attack, in
+ * which a few lines of nested aliases expand to billions of nodes.
  */
 const maximumExpandedNodes = 1_000_000;
 
@@ -204,8 +204,8 @@ function decodeScalar(scalar: Scalar, state: DecodeState): Value {
 }
 
 /**
- * Decodes a scalar that is tagged as a bool, number or timestamp. The content must parse as one of these types or as
- * null, but a quoted scalar remains a string.
+ * Decodes a scalar with an explicit tag such as `!!bool`, `!!int` or `!!timestamp`. Throws if the content is only valid
+ * as a string. A quoted scalar is validated in the same way, but is returned as a string.
  */
 function decodeTaggedScalar({ tag = "", type }: Scalar, source: string): Value {
   const kind = tag.replace("tag:yaml.org,2002:", "!!");

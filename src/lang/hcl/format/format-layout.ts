@@ -10,8 +10,8 @@ import { needsSpace } from "./format-spacing.ts";
 import { bracketChange, endsLine, type FormatToken } from "./format-tokens.ts";
 
 /**
- * A line of tokens, split into up to three cells that are aligned with the cells of adjacent lines. A heredoc or
- * multi-line comment counts as part of a single line.
+ * A line of tokens, split into up to three columns for alignment: the name, the `= value` part and the trailing
+ * comment. A heredoc or multi-line comment counts as part of a single line.
  */
 interface Line {
   /** The tokens before the assignment and the trailing comment. */
@@ -65,8 +65,8 @@ const countOpenBrackets = (tokens: readonly FormatToken[]): number =>
   tokens.reduce((sum, token) => sum + bracketChange(token), 0);
 
 /**
- * Indents the lines. A line that leaves any number of brackets open indents the following lines by one level, until all
- * of those brackets are closed.
+ * Indents the lines. A line that opens brackets adds one level of indentation until they are all closed, even if it
+ * opens several, as in `merge({`.
  */
 function indent(lines: readonly Line[]): void {
   const steps: number[] = [];
@@ -100,8 +100,8 @@ function setSpacing({ lead, assign }: Line): void {
 }
 
 /**
- * Aligns one cell across each run of consecutive lines that have it. The cell starts one space after the widest
- * preceding text in the run.
+ * Vertically aligns the `=` signs or trailing comments of consecutive lines. They start one space after the longest
+ * preceding text.
  */
 function align(
   lines: readonly Line[],

@@ -20,7 +20,7 @@ const continuesExpression = (kind: Kind): boolean =>
   kind === Kind.Dot ||
   (kind >= Kind.Or && kind <= Kind.Percent);
 
-/** Fails the parser at a token that starts neither an attribute nor a block. */
+/** Reports a syntax error for a token that cannot start an attribute or block. */
 export function failAtItem(p: Parser, kind: Kind): void {
   if (continuesExpression(kind)) {
     failHere(
@@ -46,10 +46,7 @@ export function failAtItem(p: Parser, kind: Kind): void {
   }
 }
 
-/**
- * Fails the parser if the current token is a closing bracket without a matching opening bracket. Returns whether it
- * did.
- */
+/** Reports a syntax error and returns true if the current token is a closing bracket that was never opened. */
 function failStrayCloser(p: Parser, kind: Kind): boolean {
   const isCloser = kind === Kind.CloseBrace || kind === Kind.CloseBracket || kind === Kind.CloseParenthesis;
   if (!isCloser || p.matchingBrackets[p.at] !== -1) return false;
@@ -62,7 +59,7 @@ function failStrayCloser(p: Parser, kind: Kind): boolean {
   return true;
 }
 
-/** Fails the parser at unexpected text that follows an attribute or block on the same line. */
+/** Reports a syntax error for unexpected text that follows an attribute or block on the same line. */
 export function failItemEnd(p: Parser, item: Attribute | Block): void {
   const kind = peek(p);
   if (failStrayCloser(p, kind)) return;
@@ -98,7 +95,7 @@ export function failItemEnd(p: Parser, item: Attribute | Block): void {
   }
 }
 
-/** Fails the parser when a name is followed by neither `=` nor the rest of a block header. */
+/** Reports a syntax error for a name that is followed by neither `=` nor the rest of a block header. */
 export function failAtName(p: Parser, name: string, range: SourceRange): void {
   const kind = peek(p);
   if (kind === Kind.Newline || kind === Kind.EndOfFile) {
@@ -155,7 +152,7 @@ export function failSingleLine(p: Parser, type: string): void {
 }
 
 /**
- * Fails the parser at a block that has no closing brace, and suggests where the brace is missing.
+ * Reports a block that has no closing brace, and suggests where the brace is missing.
  *
  * @param items the attributes and blocks that were parsed inside the block
  */
@@ -190,7 +187,7 @@ interface Guess {
   readonly text: string;
 }
 
-/** Suggests that the brace is missing before the first item that is indented no further than the block itself. */
+/** Guesses where a missing `}` belongs: before the first item that is not indented deeper than the block header. */
 function guessFromItems(p: Parser, opener: number, items: readonly (Attribute | Block)[]): Guess | undefined {
   const limit = indentation(p, p.tokens.starts[opener]!);
   const item = items.find(({ start }) => indentation(p, start) <= limit);
@@ -205,7 +202,9 @@ function guessFromItems(p: Parser, opener: number, items: readonly (Attribute | 
  */
 const maximumGuesses = 20;
 
-/** Suggests that the brace is missing from the first later pair of braces whose lines are indented differently. */
+/**
+ * Guesses which nested block is missing its `}`, by finding the first pair of braces whose indentation does not match.
+ */
 function guessFromBraces(p: Parser, opener: number): Guess | undefined {
   const { kinds, starts, count } = p.tokens;
   if (p.diagnostics.length >= maximumGuesses) return undefined;

@@ -30,9 +30,9 @@ export function parseRootBody(p: Parser): Body {
 }
 
 /**
- * Creates a body node, and moves the gaps that were recorded inside it from the parser to the node.
+ * Creates a body node, and attaches the ranges inside it that were skipped because of syntax errors.
  *
- * @param before the number of gaps that the parser had recorded before the body started
+ * @param before the number of skipped ranges that the parser had recorded before the body started
  */
 function createBody(p: Parser, items: Item[], before: number, start: number, end: number): Body {
   const { file } = p;

@@ -25,7 +25,7 @@ import { failInBrackets, parseInBrackets, recoverInList } from "./recovery.ts";
 import { parseTemplate } from "./template.ts";
 import { parseTraversals } from "./traversal.ts";
 
-/** Parses any expression. On a syntax error, it fails the parser and returns a partial node. */
+/** Parses any expression. On a syntax error, it reports the error and returns a partial node. */
 export function parseExpression(p: Parser): Expression {
   if (!enterNesting(p)) {
     p.depth--;

@@ -144,8 +144,8 @@ export function reportSyntaxError(
 }
 
 /**
- * Fails the parser at the next token, or at the last character before a newline. If the token is invalid in any
- * context, a more specific error replaces the given one.
+ * Reports a syntax error at the next token, or at the last character if the line has ended. A token that is never valid
+ * in HCL gets a more specific message instead.
  */
 export function failHere(p: Parser, code: string, summary: string, detail: string): void {
   if (p.failed) return;
@@ -159,7 +159,7 @@ export function failHere(p: Parser, code: string, summary: string, detail: strin
 }
 
 /**
- * Increments the nesting depth. Fails the parser and returns false if the limit is exceeded. The caller must decrement
+ * Increments the nesting depth. Reports an error and returns false if the limit is exceeded. The caller must decrement
  * `p.depth` in either case.
  */
 export function enterNesting(p: Parser): boolean {
@@ -168,9 +168,7 @@ export function enterNesting(p: Parser): boolean {
   return false;
 }
 
-/**
- * Checks whether `levels` nested template directives stay within the depth limit, and fails the parser if they do not.
- */
+/** Checks that `levels` nested template directives stay within the depth limit, and reports an error otherwise. */
 export function checkDepth(p: Parser, levels: number, start: number, end: number): boolean {
   if (p.depth + levels <= maximumDepth) return true;
   failTooDeep(p, start, end);
@@ -178,8 +176,8 @@ export function checkDepth(p: Parser, levels: number, start: number, end: number
 }
 
 /**
- * Records the height of a new node, which is one more than that of its tallest child. Fails the parser if the limit is
- * exceeded.
+ * Records the height of a new syntax tree node, which is one more than that of its tallest child. Reports an error if
+ * the tree is so deep that recursion could overflow the stack.
  */
 export function recordHeight(p: Parser, childHeight: number, start: number): void {
   p.height = childHeight + 1;

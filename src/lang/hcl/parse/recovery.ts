@@ -42,10 +42,10 @@ export function recoverInList(p: Parser, first: number, end: number, newlines: b
 }
 
 /**
- * Recovers from an error in an attribute or block by skipping to the end of its line or of the body.
+ * Recovers from a syntax error by skipping the rest of the attribute or block.
  *
- * If the item contains an unclosed bracket, parsing resumes at the next line that resembles an item and is indented no
- * further.
+ * If an unclosed bracket hides its end, parsing resumes at the next line that looks like an attribute or block and is
+ * not indented deeper.
  *
  * @param first the index of the item's first token
  * @param end the index of the token that closes the body, or of the file's last token if the body is unclosed
@@ -73,8 +73,8 @@ export function recoverInBody(p: Parser, first: number, end: number): boolean {
 }
 
 /**
- * Uses indentation to find the item after one with an unclosed bracket. The search starts at the line of the error,
- * because earlier lines were parsed as part of the item.
+ * Recovers from an unclosed bracket by using indentation to find the next attribute or block. The search starts at the
+ * line of the error, because earlier lines have already been parsed.
  */
 function recoverByIndentation(p: Parser, first: number, end: number): void {
   const { kinds } = p.tokens;
@@ -122,8 +122,7 @@ const bracketNames: Readonly<Record<number, readonly [name: string, closer: stri
 };
 
 /**
- * Fails the parser at an unexpected token inside brackets. If the opening bracket is unmatched, it is reported as
- * unclosed instead of the given error.
+ * Reports an unexpected token inside brackets. If the opening bracket is never closed, that error is reported instead.
  */
 export function failInBrackets(
   p: Parser,
@@ -147,7 +146,7 @@ export function parseInBrackets(p: Parser, opener: number, parseExpression: Pars
   return placeholder(p);
 }
 
-/** Fails the parser with an error that points to an unclosed opening bracket. */
+/** Reports a syntax error that points to an unclosed opening bracket. */
 export function failUnclosed(p: Parser, opener: number): void {
   const [name, closer] = bracketNames[p.tokens.kinds[opener]!]!;
   const start = p.tokens.starts[opener]!;

@@ -70,8 +70,8 @@ function readMarker(p: Parser, introducer: string, start: number): string {
 }
 
 /**
- * Parses template parts up to a closing token, which is not consumed. Sets the parser's height to that of the tallest
- * expression.
+ * Parses the text, interpolations and directives of a template up to its closing token, which is not consumed. Sets
+ * `p.height` to the depth of the most deeply nested expression.
  *
  * @param opener the index of the token that opened the template, or -1 for a template file
  */
@@ -112,8 +112,8 @@ export function parseParts(
 }
 
 /**
- * Appends the literal text up to the next sequence to `pieces`. Each token becomes a separate piece if escapes, strip
- * markers or indentation apply. Otherwise, the whole text becomes one piece.
+ * Appends the literal text before the next `${` or `%{` to `pieces`. The text is normally added as one piece, but is
+ * kept as separate tokens if escapes, `~` markers or heredoc indentation must be processed.
  *
  * @param strip whether the preceding sequence ended with a `~` marker
  */
@@ -173,8 +173,8 @@ function mergeLiterals(pieces: readonly TemplatePiece[]): TemplatePiece[] {
 }
 
 /**
- * Removes empty literals. One is kept next to a single interpolation, because it makes the template evaluate to a
- * string rather than to the interpolated value.
+ * Removes empty literals from a template. One is kept next to a lone interpolation, so that `" ${~ x}"` still evaluates
+ * to a string rather than to `x` itself.
  */
 function withoutEmpty(pieces: readonly TemplatePiece[]): readonly TemplatePiece[] {
   const isEmpty = (piece: TemplatePiece): boolean => piece.kind === "literal" && piece.value === "";

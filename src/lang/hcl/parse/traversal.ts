@@ -55,8 +55,8 @@ function apply(p: Parser, source: Expression, step: SplatStep): Expression {
 }
 
 /**
- * Parses one access. A full splat absorbs all following accesses, including other splats. An attribute splat absorbs
- * only attribute names and legacy indexes.
+ * Parses one attribute, index or splat access. A `[*]` splat includes all accesses that follow it, whereas a `.*` splat
+ * includes only `.name` and `.0` accesses.
  */
 function parseStep(
   p: Parser,

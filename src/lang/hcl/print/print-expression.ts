@@ -134,7 +134,8 @@ const printAttribute = (object: Expression, name: string): Fragment =>
     : concatenate(printSource(object, false), `[${quote(name)}]`);
 
 function printIndex(collection: Expression, key: Expression, legacy: boolean): Fragment {
-  // Two consecutive legacy indexes would be scanned as a decimal number.
+  // Use brackets for the second of two legacy indexes, because the `0.1` in `a.0.1` would be scanned as a decimal
+  // number.
   const byDot = legacy && key.kind === "number" && !(collection.kind === "index" && collection.legacy);
   const source = printSource(collection, byDot);
   return byDot ? concatenate(source, ".", print(key)) : concatenate(source, enclose("[", [print(key)], "]"));

@@ -11,8 +11,8 @@ export interface Fragment {
   /** Whether the text ends with a heredoc's end marker. */
   readonly endsInHeredoc: boolean;
   /**
-   * Whether text follows a heredoc outside all brackets, so that the fragment needs parentheses to be an attribute
-   * value.
+   * Whether the fragment needs parentheses when it is used as an attribute value. This is the case if an expression
+   * continues after a heredoc, because the newline would otherwise end the attribute.
    */
   readonly needsParentheses: boolean;
 }

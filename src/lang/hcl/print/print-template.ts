@@ -67,8 +67,8 @@ const noStrip: Strip = { left: false, right: false };
 /**
  * Prints a template as a quoted string.
  *
- * Literals have already been stripped, so a `~` marker is omitted if it would strip more text. A literal that was
- * stripped completely is printed as one space.
+ * The parser has already applied the `~` whitespace markers, so a marker is omitted if it would now remove more
+ * whitespace. Text that a marker removed entirely is printed as one space.
  */
 function printQuoted(pieces: readonly Piece[]): Fragment {
   const printed = pieces.map((piece, at) => {
@@ -82,8 +82,8 @@ function printQuoted(pieces: readonly Piece[]): Fragment {
 }
 
 /**
- * Escapes a literal for a quoted string. A trailing `$` or `%` is printed as a Unicode escape if it would otherwise
- * escape the following sequence.
+ * Escapes literal text for a quoted string. A `$` directly before `${` is printed as `\u0024`, because `$${` would be
+ * read as an escape sequence. The same applies to `%` before `%{`.
  */
 function escapeBefore(value: string, after: Piece | undefined): string {
   const text = escapeQuoted(value);
@@ -118,10 +118,10 @@ function printHeredoc(
 }
 
 /**
- * Escapes a literal for a heredoc and protects it from adjacent strip markers.
+ * Escapes literal text for a heredoc, and pads it so that adjacent `~` markers do not remove its whitespace.
  *
- * A marker strips whitespace only on its own line, so leading whitespace is moved to the next line. A space before a
- * marker prevents a trailing `$` or `%` from escaping the sequence.
+ * A marker strips only one line, so a newline protects leading whitespace. A space is appended to protect trailing
+ * whitespace, or to keep a trailing `$` from forming the escape `$${`.
  */
 function heredocText(value: string, before: Piece | undefined, after: Piece | undefined): string {
   const text = value.replace(/[$%](?=\{)/g, "$&$&");

@@ -30,8 +30,8 @@ function scanMarkerCharacter(s: Scanner, char: number, textKind: Kind): void {
 }
 
 /**
- * Checks whether the character after a literal `$` or `%` is the last byte of its line. HCL's scanner then puts both in
- * one token, which affects how much a following `~` strips.
+ * Checks whether exactly one ASCII character remains on the line after a literal `$` or `%`. HCL's scanner combines the
+ * two into one token, which affects how much whitespace a following `~` marker strips.
  */
 const isLastByteOfLine = (text: string, at: number): boolean =>
   /^[\0-\x7f]\r?\n/.test(text.slice(at, at + 3));
