@@ -220,7 +220,7 @@ export interface ApplyResponse {
  */
 export interface StepBatchCalls {
   /**
-   * Returns the batch group of a resource, such as `files` or `packages`. Adjacent steps in the same group can be
+   * Returns the batch group of a resource, such as `files` or `users`. Adjacent steps in the same group can be
    * applied together. Returns undefined if the resource cannot be batched.
    */
   familyOf(type: string, planned: Value): string | undefined;
@@ -284,7 +284,7 @@ export interface Provider {
   planResource(request: PlanRequest): Promise<PlanResponse>;
   /**
    * Registers an instance for which `planResource` is not called, because it comes from a saved plan or is not
-   * targeted. This prevents the apply from deleting list items, such as packages, that the instance still declares. No
+   * targeted. This prevents the apply from deleting list items, such as SSH keys, that the instance still declares. No
    * host is contacted.
    */
   recordUnplanned?(request: PlanRequest, planned: Value): void;

@@ -210,7 +210,7 @@ function decideExisting(
   if (action === "none") {
     return { planned: input.prior, decision: { ...noChangeDecision, drift: comparison.drift }, diagnostics };
   }
-  // A handler or command can rerun as an in-place update instead of a replacement. Its `plan` hook requests this by
+  // A handler can rerun as an in-place update instead of a replacement. Its `plan` hook requests this by
   // making `revision` unknown.
   const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
   const runsAgain =

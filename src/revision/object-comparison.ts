@@ -122,7 +122,7 @@ function findEquivalentEdits(
       : [];
   });
   // If a write-only secret is unchanged, also ignore changes to its two companion attributes: its drift flag and the
-  // regular (stored) variant of the setting.
+  // content hash (`twin`) that is stored if the regular variant of the setting is used.
   const secretAttributes = [...sameSecrets].flatMap((name) => {
     const { writeOnly, twin } = schema.attributes[name]!;
     return [name, writeOnly, twin].filter((one) => one !== undefined);

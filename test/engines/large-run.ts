@@ -4,7 +4,8 @@
  *     node large-run.cjs PHASE ENGINE DIRECTORY
  *
  * PHASE is `first` for a plan and an apply, or `second` for a plan that must be empty. ENGINE is `embedded` or the path
- * of an engine. DIRECTORY must have been prepared by {@link layOut}. The program prints a {@link RunMeasurements} as JSON.
+ * of an engine. DIRECTORY must have been prepared by `writeLargeCircuit`. The program prints a
+ * {@link RunMeasurements} as JSON.
  * With an external engine, this process acts as both the CLI and the attached provider.
  */
 import { loadConfiguration } from "../../src/compiler/source/load.ts";

@@ -124,7 +124,7 @@ export async function decideOperations(work: StepApply, found: ReadResult<unknow
     changing,
     removals,
   );
-  // If a create needs no operations, the desired state is "absent", so there is nothing to adopt.
+  // A create that needs no operations is not checked. Its object either exists already or is meant to be absent.
   if (request.adopts && isCreate(request) && operations.length > 0 && !isPartOfChangedFile(work))
     assertAdoptable(kind, desired, found);
   return { found, desired, operations };

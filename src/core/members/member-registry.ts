@@ -1,19 +1,19 @@
 /**
- * @module Tracks the individual items of list resources, such as the packages of a `package` step. It records which
- * instances declare each item, and which items Conn3x added. See `StepKind.members`.
+ * @module Tracks the individual items of list resources, such as the keys of an `authorized_key` step. It records
+ * which instances declare each item, and which items Conn3x added. See `StepKind.members`.
  */
 
 /**
- * Records which instances of one resource type declare which list items, such as package names, on one host. `owner` is
+ * Records which instances of one resource type declare which list items, such as SSH keys, on one host. `owner` is
  * a string that identifies the instance.
  */
 export interface MemberRegistry {
-  /** Sets the list items, such as package names, that the instance `owner` declares. */
+  /** Sets the list items, such as SSH keys, that the instance `owner` declares. */
   declare(owner: string, members: readonly string[]): void;
   /** Finds the other instances that also declare the given list item, and returns the full list of each. */
   otherLists(owner: string, member: string): readonly (readonly string[])[];
   /**
-   * The list items, such as packages, that Conn3x added in this run or an earlier one, as opposed to those that already
+   * The list items, such as SSH keys, that Conn3x added in this run or an earlier one, as opposed to those that already
    * existed.
    */
   readonly added: Set<string>;

@@ -1,6 +1,6 @@
 /**
- * @module Tracks the individual items of list resources, such as the packages of a `package` step. This lets an item
- * move between steps without being deleted, and lets a removal keep the items that existed before Conn3x. See
+ * @module Tracks the individual items of list resources, such as the keys of an `authorized_key` step. This lets an
+ * item move between steps without being deleted, and lets a removal keep the items that existed before Conn3x. See
  * `StepKind.members`.
  *
  * Two instances with identical lists are treated as one object, and follow the ordinary adoption and removal rules.
@@ -24,7 +24,7 @@ import type { AnyStepKind } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 
-/** The resource type and host whose list items, such as packages, are being tracked. */
+/** The resource type and host whose list items, such as SSH keys, are being tracked. */
 export interface MemberScope {
   readonly context: Context;
   readonly session: Session;
@@ -35,7 +35,7 @@ const getRegistry = ({ context, session, kind }: MemberScope) =>
   context.plannedChanges.members(getHostIdentity(session), kind.type);
 
 /**
- * Returns the list items, such as package names, that a step declares. The result is empty while those settings are
+ * Returns the list items, such as SSH keys, that a step declares. The result is empty while those settings are
  * unknown.
  */
 function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly string[] {
@@ -47,7 +47,7 @@ function declaredMembers({ members, id }: AnyStepKind, object: Value): readonly 
 }
 
 /**
- * Returns the list items, such as package names, that a resource declares. The result is empty for most resource types.
+ * Returns the list items, such as SSH keys, that a resource declares. The result is empty for most resource types.
  */
 export function memberNames(type: string, object: Value): readonly string[] {
   const kind = kinds.get(type);
@@ -77,7 +77,7 @@ export function recordRefresh(scope: MemberScope): void {
 }
 
 /**
- * Registers the list items, such as packages, that a planned instance declares, even if the plan is a no-op. Does
+ * Registers the list items, such as SSH keys, that a planned instance declares, even if the plan is a no-op. Does
  * nothing if the host's address is unknown.
  */
 export function recordPlannedMembers(
@@ -103,7 +103,7 @@ export function recordPlannedMembers(
   }
 }
 
-/** Checks whether another instance also declares the given list item, such as a package. */
+/** Checks whether another instance also declares the given list item, such as an SSH key. */
 const isShared = (scope: MemberScope, prior: PlainObject, member: string): boolean =>
   getRegistry(scope).otherLists(String(prior.revision), member).length > 0;
 
@@ -152,7 +152,7 @@ export function recordRemovedMembers(scope: MemberScope, prior: PlainObject): vo
 }
 
 /**
- * Registers the list items, such as packages, of an instance that was just created or updated.
+ * Registers the list items, such as SSH keys, of an instance that was just created or updated.
  *
  * @param before the facts that were read before the apply
  * @param state the new state of the instance

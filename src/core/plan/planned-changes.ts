@@ -26,7 +26,7 @@ export interface PlannedChanges {
   /** Returns the names of the objects of the given type that the run will provide on the host. */
   provided(host: string, type: string): ReadonlySet<string>;
   /**
-   * Returns the registry that tracks which steps declare which list items, such as packages, for one resource type on
+   * Returns the registry that tracks which steps declare which list items, such as SSH keys, for one resource type on
    * the host.
    */
   members(host: string, type: string): MemberRegistry;

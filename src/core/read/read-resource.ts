@@ -214,7 +214,7 @@ async function buildReadResponse(
 
 /**
  * Builds readable descriptions of the drift. This must happen during the refresh, because the facts are not saved in
- * the state. With `-untrusted`, the descriptions quote no text from the host.
+ * the state. With `-untrusted`, no descriptions are built, because they could quote text from the host.
  */
 function describeDrift(
   { differences: hooks }: AnyStepKind,

@@ -23,7 +23,7 @@ export interface PrivateData {
   /** Whether the object was on the host before the instance was created; undefined when that is not known. */
   readonly existedBefore: boolean | undefined;
   /**
-   * The list items, such as packages, that Conn3x added (see `StepKind.members`). If unset, {@link existedBefore}
+   * The list items, such as SSH keys, that Conn3x added (see `StepKind.members`). If unset, {@link existedBefore}
    * applies to the whole list.
    */
   readonly added?: readonly string[];

@@ -16,7 +16,7 @@ import type { Plan, PlannedChange } from "../plan.ts";
  * nothing was applied are skipped, to avoid a second timeout on a host that is down. Any drift is only reported,
  * because the user has not approved reverting it.
  *
- * @param read refreshes one instance, or returns undefined on failure
+ * @param read refreshes one instance, or returns undefined if there is no failed read to retry for it
  */
 export async function withLateReads(
   outcome: ApplyOutcome,

@@ -32,7 +32,7 @@ export function serializeValue(value: Value, type: Type): string {
     const inner = data.get(name)!;
     const wanted = memberType(type, name, inner);
     parts.push(label);
-    // The `ssh` block is about half of an instance's JSON and is the same for all instances on a host. Concatenating
+    // The `ssh` block is about half of an instance's JSON and is often the same for many instances. Concatenating
     // with `+` lets V8 share that string in memory, whereas `join` would copy it.
     if (name === "ssh" && wanted === inner.type) head = parts.splice(0).join("") + serializeLogin(inner);
     else parts.push(serializeValue(inner, wanted));

@@ -222,7 +222,7 @@ export interface StepKind<F, S extends Plain = string> extends KindBase {
    */
   readonly contents?: (facts: F, object: PlainObject, local: LocalFiles) => ContentChange | undefined;
   /**
-   * Enables per-item tracking for a list resource, such as a list of packages. Each item can then be adopted or moved
+   * Enables per-item tracking for a list resource, such as a list of SSH keys. Each item can then be adopted or moved
    * to another step individually.
    */
   readonly members?: Members<F>;

@@ -175,7 +175,7 @@ export interface OccupancyHooks<S, F> {
   /** Returns a key, such as the path of the edited file. Applies with equal keys on one host run one after another. */
   readonly lock?: (request: ObjectRequest<S>) => string;
   /**
-   * Enables per-item tracking for a list resource, such as a list of packages. Define it if items can already exist on
+   * Enables per-item tracking for a list resource, such as a list of SSH keys. Define it if items can already exist on
    * the host or can move to another step.
    */
   readonly members?: MemberHooks<S, F>;
@@ -205,7 +205,7 @@ export interface OccupancyHooks<S, F> {
 }
 
 /**
- * The hooks for tracking the individual items (members) of a list resource, such as packages. Items that another step
+ * The hooks for tracking the individual items (members) of a list resource, such as SSH keys. Items that another step
  * declares are omitted from the prior object that `apply` and `delete` receive, so they are not deleted. `delete` also
  * does not see pre-existing items, unless `on_remove` is `delete`.
  *
@@ -213,10 +213,10 @@ export interface OccupancyHooks<S, F> {
  * settings.
  */
 export interface MemberHooks<S, F> {
-  /** Returns the list items, such as package names, that the step declares. */
+  /** Returns the list items, such as SSH keys, that the step declares. */
   readonly declared: (request: ObjectRequest<S>) => readonly string[];
   /**
-   * Returns the list items, such as package names, that exist on the host. The result may include items of other steps.
+   * Returns the list items, such as SSH keys, that exist on the host. The result may include items of other steps.
    */
   readonly existing: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
   /** Filters the step's list to the items for which `keeps` returns true, and returns the affected settings. */

@@ -1,7 +1,7 @@
 /**
  * @module Kills a create, an update and a delete after the first write, then after the second, and so on. The next run
  * only receives the data that the embedded engine's journal would keep. `killed-creates.test.ts` and
- * `e2e/killed-kinds.test.ts` test the journal itself.
+ * `e2e/faults/killed-kinds.test.ts` test the journal itself.
  */
 import { expect } from "vitest";
 import type { Provider } from "../../../src/core/provider.ts";

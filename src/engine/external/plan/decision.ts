@@ -77,8 +77,8 @@ export const noChangeDecision: Decision = {
 };
 
 /**
- * Derives the action and reasons by comparing the prior and planned values. This is the fallback for resources of other
- * providers, for which the Conn3x provider records nothing.
+ * Derives the edits by comparing the prior and planned values. This is the fallback if the Conn3x provider recorded no
+ * decision, as for resources of other providers. The caller adds the action and the reasons.
  */
 function deriveDecision(prior: Value, planned: Value): Decision {
   return isNull(prior) || isNull(planned)

@@ -59,8 +59,8 @@ export interface ProviderLog {
   /** Checks whether a deletion left the object on its host. */
   wasKept(type: string, prior: Value): boolean;
   /**
-   * Checks whether applying a planned resource turned out to be a no-op on the host. Always returns false if the
-   * resource's inputs were unknown at plan time.
+   * Checks whether a step with a result, such as `command`, needed no operations. Always returns false if its
+   * inputs were unknown at plan time.
    */
   wasIdle(type: string, planned: Value): boolean;
   /** Records that an object must stay on its host even if the engine requests its deletion. */

@@ -30,8 +30,8 @@ export interface Authentication {
   /** Describes the most recently offered credential, for the log. */
   lastOfferLabel(): string;
   /**
-   * Returns the most recently offered public key in SSH wire format, or undefined if the last credential was a
-   * password.
+   * Returns the most recently offered public key in SSH wire format, or undefined if the last credential was not
+   * a key.
    */
   lastOfferedKey(): Buffer | undefined;
   /** Returns an error that lists the credentials that were tried and the methods that the host accepts. */

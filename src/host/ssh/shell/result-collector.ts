@@ -17,7 +17,7 @@ export interface ResultEvents {
   expects(id: number): boolean;
   /** Called when the host has started a request. */
   started(id: number): void;
-  /** Called when the current request announces a potentially slow operation (`slowly` in `src/host/shell`). */
+  /** Called when the current request announces a potentially slow operation (see `src/host/shell/slow-read.ts`). */
   isSlow?(): void;
   completed(id: number, result: CommandResult): void;
 }
