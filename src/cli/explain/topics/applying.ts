@@ -16,20 +16,20 @@ export const applying: Topic = {
       codes: ["host-changed-since-plan"],
       title: "The host has changed since the plan",
       cause: [
-        "Before its first change to a host, Conn3x checks that the host still matches the plan. An object has changed in the meantime, or now exists where the plan was going to create one. Conn3x stopped on this host and continued with the others.",
+        "Before Conn3x makes its first change to a host, it checks that the host still matches the plan. This check failed because an object has changed since the plan, or because an object that the plan would create already exists. Conn3x stopped the apply on this host and continued on the other hosts.",
       ],
       fix: ["Create a new plan without `-refresh=false`, and review the difference before you apply it:"],
       example: shell("conn3x plan -limit=web1"),
       notes: [
-        "Changes that earlier steps make in the same run do not cause this error. Once Conn3x has started to change a host, each step uses the current state of the host instead of the state at plan time.",
-        "When you run OpenTofu or Terraform directly, the provider receives one resource instance at a time. It therefore checks only the first instance that changes on each host. It does not check whether an object that was missing at plan time has since been created.",
+        "Changes that are made by earlier steps of the same run do not cause this error. After the first change to a host, each step works from the host's current state rather than its state at plan time.",
+        "When you run OpenTofu or Terraform directly, the provider receives one resource instance at a time. On each host, it therefore compares only the first changed instance with the plan. The provider also does not detect objects that were created on the host after the plan.",
       ],
     },
     {
       codes: ["inconsistent-final-plan"],
       title: "A value that became known during the apply changed the plan",
       cause: [
-        "The plan contained values that were only known after apply. With the actual values, the change differs from the one that you approved. For example, an update may have turned into a replacement. Conn3x did not apply this change.",
+        "The plan contained values that were unknown until the apply. Now that those values are known, the required change differs from the change that you approved. For example, an update may have become a replacement. Conn3x did not apply the change.",
       ],
       fix: ["Apply again. The new plan uses the values that the first apply recorded in the state:"],
       example: shell("conn3x apply"),
@@ -41,7 +41,7 @@ export const applying: Topic = {
         "A command or tool exited with an error on the host. The message contains the last lines of its output. Later steps did not run on that host.",
       ],
       fix: [
-        "Fix the cause and apply again. Objects that are already up to date are not changed again. If the output reports a path that another user can modify, see `conn3x explain unsafe-path`. To see more of the output, repeat the run with `-v`:",
+        "Fix the cause and apply again. Objects that are already up to date are left unchanged. If the output reports a path that another user can modify, see `conn3x explain unsafe-path`. To log all requests to the host and its responses, repeat the run with `-v`:",
       ],
       example: shell("conn3x apply -limit=web1 -v"),
     },
@@ -52,7 +52,7 @@ export const applying: Topic = {
         "Conn3x reads an object again after changing it. All operations succeeded, but the object still differs from the configuration. Common causes are a service that exits right after it starts, a tool that reports success without making the change, and another program that manages the same object.",
       ],
       fix: [
-        "Inspect the setting that the message names on the host, and check whether another program changes it. For a service, read its log:",
+        "The error message names the setting that differs. Inspect that setting on the host, and check whether another program changes it. If the object is a service, read its log:",
       ],
       example: shell("conn3x run -limit=web1 -- journalctl -u shop -n 50"),
     },
@@ -63,18 +63,21 @@ export const applying: Topic = {
         "The plan was going to adopt an existing object, but the object no longer existed when its step ran. Conn3x does not create an empty replacement, because that could hide a loss of data.",
       ],
       fix: [
-        "Find out whether a person, another tool or an earlier step of the same run removed the object. Restore it if you need its contents, and then apply again. If it is still missing, the new plan creates it:",
+        "Find out whether the object was removed by a person, another tool or an earlier step of the same run. If you need the object's contents, restore it from a backup. Then apply again. If the object is still missing, the new apply creates it:",
       ],
       example: shell("conn3x apply"),
       notes: [
-        "Conn3x does recreate some objects if the same run may have removed them. An entry in a file, such as a line or an authorized key, is recreated if the run changed or removed that file or another entry in it. The same applies to `mount`, `swap`, `locale` and `acl` steps. A `tree` or `certificate` is recreated after a change to its directory or key file. A `repository` or `alternatives` entry is recreated after a package change.",
+        "For some kinds of object, Conn3x recreates the object instead of failing, because an earlier step of the same run may have removed it:",
+        "- An entry in a file, such as a line or an authorized key, is recreated if the run changed or removed the file or another entry in that file. This also applies to `mount`, `swap`, `locale` and `acl` steps.",
+        "- A `tree` or `certificate` is recreated if the run changed its directory or key file.",
+        "- A `repository` or `alternatives` entry is recreated if the run changed a package.",
       ],
     },
     {
       codes: ["earlier-command-still-running"],
       title: "A command from an earlier run is still running",
       cause: [
-        "A command keeps running on the host if the connection is lost or Conn3x is killed. The next apply waits for it instead of starting a second copy. This command has now exceeded its timeout.",
+        "A command keeps running on the host if the connection is lost or Conn3x is killed. The next apply waits for that command to finish instead of starting it again. This error means that the command was still running when its timeout expired.",
       ],
       fix: ["Find the command that the message names, stop it on the host, and apply again:"],
       example: shell("conn3x run -limit=web1 -- ps -ef"),
@@ -95,10 +98,10 @@ export const applying: Topic = {
       codes: ["unrequested-package-removal"],
       title: "The package manager would remove additional packages",
       cause: [
-        "Other packages depend on a package that the step removes, or conflict with a package that it installs. Conn3x refuses the change unless the configuration allows their removal.",
+        "The step would cause the package manager to remove other packages. Those packages either depend on a package that the step removes, or conflict with a package that the step installs. Conn3x refuses the change unless the configuration allows the additional removals.",
       ],
       fix: [
-        'If the packages may be removed, declare them in a `package` step with `state = "absent"`, or list them in `allow_removal`:',
+        'To allow the removal of the additional packages, declare them in a `package` step with `state = "absent"`, or list them in `allow_removal`:',
       ],
       example: hcl(`step "time" {
   package {
@@ -107,7 +110,7 @@ export const applying: Topic = {
   }
 }`),
       notes: [
-        'When you delete a step that has `on_remove = "delete"`, Conn3x uses the `allow_removal` value from its last apply. Set the value and apply it before you delete the step.',
+        'When you delete a step that has `on_remove = "delete"`, Conn3x uses the `allow_removal` list that was last applied. To change the list, update it and run an apply before you delete the step.',
       ],
     },
     {
@@ -117,7 +120,7 @@ export const applying: Topic = {
         "The step would change or remove a package that is held on the host, for example with `apt-mark hold`. Conn3x does not override a hold unless the package's step sets `hold`.",
       ],
       fix: [
-        "Set `hold = true` to change the package and then hold it again, or `hold = false` to release it. If the hold is on a dependency of the package, release that hold in a separate, earlier step:",
+        "Set `hold = true` to change the package and then hold it again, or set `hold = false` to release the hold. If the held package is a dependency, release its hold in a separate, earlier step:",
       ],
       example: hcl(`step "release_libpq" {
   package {
@@ -130,8 +133,8 @@ export const applying: Topic = {
       codes: ["command-warning"],
       title: "A tool succeeded but printed a warning",
       cause: [
-        "A tool on the host completed its work and printed the warning that the message shows. The step did not fail, but it may need follow-up work, such as reloading a kernel module.",
-        "This warning also appears if Conn3x updates the package lists and a repository is unreachable or reports a problem. Conn3x then uses the lists that could be downloaded, and repeats the update before the next installation.",
+        "A tool on the host finished successfully but printed a warning, which is included in the message. The step did not fail, but you may need to take further action, such as reloading a kernel module.",
+        "This warning also appears if a repository is unreachable or reports a problem while Conn3x updates the package lists. Conn3x continues with the lists that it could download, and retries the update before the next installation.",
       ],
       fix: [
         "Read the tool's output in the message. If it names a package repository, repair or remove that repository. To reproduce such a warning with APT, run this on the host:",

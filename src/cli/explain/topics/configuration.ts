@@ -7,10 +7,11 @@ export const configuration: Topic = {
       codes: ["duplicate-managed-object"],
       title: "Two steps manage the same object",
       cause: [
-        "Two steps, possibly in different circuits, manage the same file, service, package or other object on a host with different settings. They would revert each other's changes in every run. `conn3x validate` detects this for literal names, and `conn3x plan` also detects it for computed names.",
+        "Two steps manage the same file, service, package or other object on a host, but with different settings. The steps would revert each other's changes in every run. They may belong to different circuits.",
+        "`conn3x validate` detects the conflict if the object's name is a literal value. `conn3x plan` also detects it if the name is computed.",
       ],
       fix: [
-        "Manage the object in only one step. If several steps need to contribute to a file that is not otherwise managed, let each of them manage a single line:",
+        "Manage the object in only one step. If several steps need to edit the same file, let each step manage a single line instead of the whole file:",
       ],
       example: hcl(`step "editor" {
   line {
@@ -19,19 +20,20 @@ export const configuration: Topic = {
   }
 }`),
       notes: [
-        "Different names can refer to the same object on a host. Examples are a unit and its alias (`ssh` and `sshd`), paths that differ by a symbolic link (`/var/run/x` and `/run/x`), and a package name with and without the host's architecture. Conn3x also takes into account symbolic links that will be created in the same run.",
-        "To detect conflicts between `package` steps, Conn3x compares each package by name. It skips virtual packages such as `mail-transport-agent`. It also skips settings that a step ignores in its `drift` block.",
-        "With `-engine`, Conn3x checks the whole plan. When you run OpenTofu or Terraform directly, the check covers only the instances of one provider configuration. The error then describes both instances, but shows the address of only the second one.",
+        "Conn3x also detects a conflict if two steps use different names for the same object. For example, `sshd` can be an alias of the `ssh` unit, and a package name can include the host's architecture. Two paths can also lead to the same file through a symbolic link, as `/var/run/x` and `/run/x` do. This includes links that the same run will create.",
+        "To detect conflicts between `package` steps, Conn3x compares their packages by name. The comparison skips virtual packages such as `mail-transport-agent`, and any settings that a step ignores in its `drift` block.",
+        "If you run `conn3x` with `-engine`, the whole plan is checked for conflicts. If you run OpenTofu or Terraform directly, conflicts are detected only between resource instances that use the same provider configuration. In that case, the error describes both instances, but shows only the address of the second instance.",
       ],
     },
     {
       codes: ["conflicting-path-types"],
       title: "Two steps need different types of object at one path",
       cause: [
-        "Two steps, possibly in different circuits, require the same path on a host to be both a file and a directory, or both a file and a symbolic link. `conn3x validate` detects this for literal paths, and `conn3x plan` also detects it for computed paths.",
+        "One step requires a path on the host to be a file, and another step requires the same path to be a directory or a symbolic link. The steps may belong to different circuits.",
+        "`conn3x validate` detects the conflict if the paths are literal values. `conn3x plan` also detects it if they are computed.",
       ],
       fix: [
-        "Change the path of one of the steps. To manage a file or directory through a symbolic link, place its step after the step that creates the link. A `file` or `line` step also needs `follow`:",
+        "Change the path in one of the steps. If you intend to manage a file or directory through a symbolic link, create the link in an earlier step. Then set `follow = true` on the step that manages the file or directory:",
       ],
       example: hcl(`step "config" {
   file {
@@ -45,10 +47,10 @@ export const configuration: Topic = {
       codes: ["purge-removes-managed-path", "directory-files-purged"],
       title: "Purging a directory would delete files",
       cause: [
-        "A step with `purge = true` deletes the entries in its directory that no other step manages. It does not automatically keep files that come from modules, `resource` blocks or other configurations.",
-        "The plan warns about the files that it will delete. It fails if a module or resource manages one of them, because every run would delete the file and create it again.",
+        "A step with `purge = true` deletes all unmanaged entries in its directory. Files that other steps manage are kept automatically. Files that are managed by modules, `resource` blocks or other configurations are not.",
+        "The plan shows a warning that lists the files to be deleted. With the embedded engine, the plan fails if a module or `resource` block manages one of those files, because every run would delete and recreate that file.",
       ],
-      fix: ["List the files that must stay in `keep`:"],
+      fix: ["To protect files from the purge, add them to the `keep` setting:"],
       example: hcl(`step "sites" {
   directory {
     path  = "/etc/nginx/conf.d"
@@ -62,26 +64,26 @@ export const configuration: Topic = {
       codes: ["dependency-cycle"],
       title: "Dependencies form a cycle",
       cause: [
-        "The objects in the message depend on each other, so none of them can be applied first. Dependencies come from references and `depends_on`. In addition, each step of a circuit depends on the steps before it, and a handler depends on the steps that notify it.",
+        "The objects that are listed in the error message depend on each other, so none of them can be applied first. References and `depends_on` create dependencies. In addition, each step of a circuit depends on the steps before it, and a handler depends on the steps that notify it.",
       ],
       fix: [
-        "Remove one of the dependencies. If two objects only need to share a value, such as a path, define it as a local value and refer to that from both:",
+        "Remove one of the dependencies. If two objects only need to share a value, such as a path, define a local value and use it in both objects:",
       ],
       example: hcl(`locals {
   config_path = "/etc/shop/shop.conf"
 }`),
       notes: [
-        "A step cannot both notify a handler and list it in `depends_on`. Move the dependency to a later step, or notify a second handler.",
+        "A step cannot notify a handler and also list that handler in `depends_on`. Move the `depends_on` entry to a later step, or notify a second handler.",
       ],
     },
     {
       codes: ["host-dependency-cycle", "cross-host-reference"],
       title: "A dependency conflicts with the order of hosts",
       cause: [
-        'With a rollout or `order = "host"`, a host can reach a later step before other hosts have finished an earlier one. This conflicts with a dependency that needs a step to be complete on other hosts, such as a reference to all instances of that step.',
+        'With a rollout or `order = "host"`, one host can start a later step before the other hosts have finished an earlier step. The configuration therefore cannot require a step to finish on all hosts before a later step starts. For example, a reference to all instances of a step creates such a requirement.',
       ],
       fix: [
-        "Remove the rollout or `order` setting, or move the steps that must finish on all hosts into a separate circuit. If the value from the same host is sufficient, refer to the step by its name, which selects the instance on the current host:",
+        "Remove the `rollout` block or the `order` setting, or move the steps that must finish on all hosts into a separate circuit. If you only need a value from the same host, refer to the step by its name. Such a reference selects the step's instance on the current host:",
       ],
       example: hcl("content = step.version.stdout"),
       guide: "reference/language.md",
@@ -90,10 +92,10 @@ export const configuration: Topic = {
       codes: ["handler-notified-too-late"],
       title: "A handler is notified after it has run",
       cause: [
-        "A handler runs at most once per host in an apply, normally after the last step. If a step lists the handler in `depends_on`, the handler runs before that step instead. A notification from a later step would then be lost.",
+        "A handler runs at most once per host in an apply, normally after the last step. If a step lists the handler in `depends_on`, the handler runs before that step instead. Later steps cannot notify the handler, because it has already run.",
       ],
       fix: [
-        "Let the later step notify a second handler, or move every notifying step before the first step that depends on the handler:",
+        "Notify a second handler from the later step. Alternatively, reorder the steps so that all notifications come before the first step that depends on the handler:",
       ],
       example: hcl(`step "config" {
   file {
@@ -115,7 +117,7 @@ step "ready" {
       codes: ["handler-would-miss-removal"],
       title: "A handler would run before a pending removal",
       cause: [
-        "You deleted a step that notifies a handler, and this run is limited to part of the configuration. It includes the handler but not the removal of the step's object. The handler would run too early, and would not run again when the object is removed.",
+        "You deleted a step that notifies a handler, and you limited this run to part of the configuration. The run includes the handler, but does not remove the deleted step's object from the host. The handler would therefore run too early, and would not run again when the object is removed later.",
       ],
       fix: [
         "Apply the whole configuration, or postpone the handler with `-exclude`. Alternatively, apply the removal first. To do so, select the deleted step by name:",
@@ -126,10 +128,10 @@ step "ready" {
       codes: ["for-each-not-yet-known", "count-not-yet-known"],
       title: "The instances depend on a value that is not known yet",
       cause: [
-        "A plan lists every instance, so `count` and the keys of `for_each` must be known during planning. Here they depend on a value that is only known after apply, such as the output of a command that has not run yet.",
+        "A plan lists every resource instance, so `count` and the keys of `for_each` must be known during planning. In this configuration, they depend on a value that is only known after apply, such as the output of a command that has not run yet.",
       ],
       fix: [
-        "Use literal keys or variables for the keys, and put the unknown results in the values of the map. If that is not possible, temporarily comment out the block that uses the value, and apply in two stages:",
+        "Use literals or variables as the map keys, and use unknown values only as the map values. If that is not possible, apply in two stages. Comment out the block that contains the `count` or `for_each` for the first apply, and restore it for the second:",
       ],
       example: shell(
         "# With the block commented out",
@@ -142,7 +144,7 @@ step "ready" {
       codes: ["host-not-yet-known"],
       title: "The connection settings are not known yet",
       cause: [
-        "With OpenTofu or Terraform, the provider's `ssh` block contains a value that is only known after apply, such as the address of a virtual machine that will be replaced. The plan uses the stored state, so it cannot show drift on this host. The apply reads the host.",
+        "This warning occurs with OpenTofu or Terraform if the provider's `ssh` block contains a value that is only known after apply. An example is the address of a virtual machine that will be replaced. Conn3x cannot connect to the host until the apply, so the plan uses the stored state and cannot show drift on this host.",
       ],
       fix: [
         "No action is required. To review an exact plan for the host, first apply the resource that provides the value:",
@@ -157,7 +159,7 @@ step "ready" {
         "Ephemeral variables, and values that are derived from them, must never be written to the state or a saved plan. They therefore cannot be used in ordinary settings, as instance keys, or in `count`.",
       ],
       fix: [
-        "Use the value only in `secret_content`, a login secret or the provider block. To pass it through a module, declare the module's variable or output with `ephemeral = true`.",
+        "Use the ephemeral value only in `secret_content`, in the provider block, or in a login secret such as `password`. A circuit's login secrets can be ephemeral only in the root module. To pass the value into or out of a module, declare the module's variable or output with `ephemeral = true`.",
         "If the value may be stored and only needs to be hidden in the output, declare the variable as sensitive instead:",
       ],
       example: hcl(`variable "api_token" {
@@ -172,7 +174,7 @@ step "ready" {
         "A `moved` or `removed` block records that an address is no longer in use, but the configuration still declares an object at that address.",
       ],
       fix: [
-        "Delete either the block or the old declaration. For example, after you rename a host, `hosts` must contain only the new name:",
+        "Delete either the `moved` or `removed` block, or the declaration at the old address. For example, after you rename a host, `hosts` must contain only the new name:",
       ],
       example: hcl(`hosts = { www1 = "10.0.1.10" }
 

@@ -10,7 +10,7 @@ export const connections: Topic = {
         "Conn3x verifies host keys in the same way as OpenSSH. By default, it refuses a host whose key is neither in a known hosts file nor in the `host_key` setting.",
       ],
       fix: [
-        'Log in once with `ssh`, which adds the key to `~/.ssh/known_hosts`. Alternatively, set `host_key` in the `hosts` entry or the `ssh` block, or set `host_key_checking = "accept-new"` to trust the first key that the host presents.',
+        'Log in once with `ssh`, which adds the key to `~/.ssh/known_hosts`. Alternatively, set `host_key` in the `hosts` entry or the `ssh` block. To trust the first key that a host presents, set `host_key_checking = "accept-new"`.',
         "Before you trust a key, compare its fingerprint with the one on the host's console:",
       ],
       example: shell(
@@ -21,8 +21,8 @@ export const connections: Topic = {
       ),
       notes: [
         "Conn3x normalises IP addresses before it looks up a host key, so `fd00:0::2` uses the key that is recorded for `fd00::2`.",
-        "The `known_hosts_file` setting replaces only your personal known hosts files. As in OpenSSH, `/etc/ssh/ssh_known_hosts` (`GlobalKnownHostsFile`) is still read, and new keys are never recorded there.",
-        "If a `@revoked` line or `RevokedHostKeys` applies to a new host, `accept-new` first fetches the host's certificate on a separate connection. It refuses the host if the certificate's key or authority is revoked.",
+        "The `known_hosts_file` setting replaces only your personal known hosts files. Like OpenSSH, Conn3x still reads the system-wide file `/etc/ssh/ssh_known_hosts` (`GlobalKnownHostsFile`), but never adds keys to it.",
+        "With `host_key_checking = \"accept-new\"`, Conn3x also checks new hosts for revoked keys. If a `@revoked` line or the `RevokedHostKeys` option applies to the host, Conn3x first fetches the host's certificate over a separate connection. The host is refused if the certificate's key or its certificate authority has been revoked.",
       ],
     },
     {
@@ -30,7 +30,7 @@ export const connections: Topic = {
       title: "The host key has changed",
       cause: [
         "The host presented a different key from the recorded one. The host may have been reinstalled, its address may now belong to another machine, or an attacker may be intercepting the connection.",
-        "Conn3x sent no credentials or commands to this host, and kept its state. Other hosts are still planned and applied.",
+        "Conn3x did not send any credentials or commands to this host, and the host's resources remain in the state. The run continues on the other hosts.",
       ],
       fix: [
         "Verify the new key first, for example on the host's console. If the configuration sets `host_key`, update that setting. Otherwise, remove the old key from your known hosts file and log in once to record the new key:",
@@ -48,13 +48,14 @@ export const connections: Topic = {
         "The host rejected every credential that Conn3x offered. The message lists the authentication methods and keys that were tried. Conn3x uses the key in `private_key_file`, the keys in your SSH agent, or the default key files in `~/.ssh`.",
       ],
       fix: [
-        "Check `user`, which defaults to your local user name, and check that the public key is authorized for that user. Conn3x prompts once for the passphrase of an encrypted key if it runs in a terminal. Otherwise, add the key to your agent or set `passphrase` from a sensitive variable.",
+        "Check the `user` setting, which defaults to your local user name. Make sure that your public key is authorized for that user on the host.",
+        "If the private key is encrypted, Conn3x prompts once for its passphrase. The prompt requires a terminal, so in CI add the key to an SSH agent or set `passphrase` from a sensitive variable.",
         "To see the host's responses, try the same user and key with OpenSSH:",
       ],
       example: shell("ssh -v -i ~/.ssh/id_ed25519 deploy@web1.example.com true"),
       notes: [
-        "If the message mentions an unanswered prompt, the host prompted for something other than the password. For example, it may require a second factor, or a new password because the old one has expired.",
-        "If the message reports that a key was accepted, the key is correct, but `AuthenticationMethods` on the host requires a second factor.",
+        "If the error message mentions an unanswered prompt, the host requested input other than the password. For example, the host may require a second factor, or your password may have expired.",
+        "If the error message reports that a key was accepted, your key is correct. The login failed because the `AuthenticationMethods` setting of sshd requires a second factor.",
       ],
     },
     {
@@ -64,24 +65,25 @@ export const connections: Topic = {
         "Conn3x could not prepare the login. Typical causes are a missing or unreadable key file, an incorrect passphrase, and an empty user name.",
       ],
       fix: [
-        "Correct the setting that the message names. Paths refer to the machine that runs Conn3x. As in OpenSSH, `~` is the current user's home directory from the user database, regardless of `HOME`. Under `sudo` it is root's home directory, so use an absolute path:",
+        "Correct the setting that is named in the error message. Key file paths refer to the machine that runs Conn3x. As in OpenSSH, `~` expands to your home directory from the user database, and `HOME` is ignored. If you run Conn3x with `sudo`, `~` is root's home directory, so use an absolute path:",
       ],
       example: hcl(`ssh {
   user             = "deploy"
   private_key_file = "/home/alice/.ssh/id_ed25519"
 }`),
       notes: [
-        "An import uses the login settings of the target step if the import ID contains the same host address as that step. When you run OpenTofu or Terraform directly, an import uses only the ID, the `ssh` block of the provider, and `ssh_config`. In that case, copy the key and port from the circuit to one of those places, or skip the import and let a plan adopt the object. An object that is already in the desired state never needs an import.",
+        "When you import an object, Conn3x logs in with the settings of the target step, provided that the import ID contains the same host address as the step.",
+        "If you run OpenTofu or Terraform directly, an import cannot use the step's login settings. It uses only the import ID, the provider's `ssh` block and your `ssh_config` file, so specify the key and port there. Alternatively, skip the import and let Conn3x adopt the existing object. You never need to import an object that is already in the desired state.",
       ],
     },
     {
       codes: ["privilege-escalation-refused", "become-password-prompt-unavailable"],
       title: "Privilege escalation failed",
       cause: [
-        "With `become = true`, Conn3x starts `/bin/sh` through `sudo`, or through the program that `become_method` selects. This fails if the login user is not allowed to do so, or if a required password is missing or incorrect. A sudoers rule that allows only specific commands is not sufficient.",
+        "With `become = true`, Conn3x starts `/bin/sh` through `sudo`, or through the program that `become_method` selects. Privilege escalation fails if the login user is not allowed to start that shell, or if a required password is missing or incorrect. A sudoers rule that allows only specific commands is not sufficient.",
       ],
       fix: [
-        "If the host requires a password, pass `-ask-become-pass` (short form: -K) to enter it once. That option needs a terminal, so in CI set `become_password` in the `ssh` block from a sensitive variable instead.",
+        "If the host requires a password, pass `-ask-become-pass`, and Conn3x prompts for the password once. The prompt requires a terminal. In CI, set `become_password` in the `ssh` block from a sensitive variable instead.",
         "To allow `sudo` without a password, add a sudoers rule on the host:",
       ],
       example: { language: "text", text: "deploy ALL=(ALL) NOPASSWD: ALL" },
@@ -94,7 +96,7 @@ export const connections: Topic = {
         "Conn3x warns if you enable a weak algorithm with `host_key_algorithms`, `kex_algorithms`, `ciphers`, `macs`, `pubkey_accepted_algorithms`, `required_rsa_size` or their equivalents in `ssh_config`.",
       ],
       fix: [
-        "Upgrade sshd if you can. Otherwise, enable the algorithm for this host only, with the setting that the message names, and remove the setting after the upgrade:",
+        "Upgrade sshd if you can. Until then, enable the algorithm for the affected host only. The error message names the setting to use, for example:",
       ],
       example: hcl(`ssh {
   host_key_algorithms = "+ssh-rsa"
@@ -108,7 +110,7 @@ export const connections: Topic = {
         "Conn3x has a built-in SSH client that reads `~/.ssh/config`. The file contains a keyword that this client does not support, so the keyword has no effect.",
       ],
       fix: [
-        'No action is required if the connection works. To skip the file entirely, set `ssh_config_file = "none"`. If the connection depends on that keyword, use your system\'s `ssh` program, which supports the whole file:',
+        'No action is required if the connection works. To stop Conn3x from reading `~/.ssh/config`, set `ssh_config_file = "none"`. If you need the unsupported keyword, switch to your system\'s `ssh` program, which supports all keywords:',
       ],
       example: hcl(`ssh {
   transport = "openssh"
@@ -118,7 +120,7 @@ export const connections: Topic = {
       codes: ["host-unreachable"],
       title: "The host is unreachable",
       cause: [
-        "Conn3x could not connect to the host. A plan continues with the stored state and reports in its last line that the host was not read, so the host never counts as up to date. An apply fails for this host and continues with the others.",
+        "Conn3x could not connect to the host. A plan continues with the host's stored state, but does not report the host as up to date. Instead, the last line of the plan notes that the host could not be read. An apply fails for this host and continues on the other hosts.",
       ],
       fix: [
         "Check the address, the port, any bastion hosts, and the firewalls in between. For a slow network, increase `connect_timeout`, which defaults to 10 seconds. To test the connection to one host, run:",
@@ -129,10 +131,11 @@ export const connections: Topic = {
       codes: ["command-timeout"],
       title: "A command or query timed out",
       cause: [
-        "A command exceeded the `timeout` of its step or the `command_timeout` of the `ssh` block, or one of Conn3x's own requests exceeded its built-in time limit. If reading a host times out, Conn3x uses its stored state and does not read it again in the same run.",
+        "A command ran for longer than the `timeout` of its step or the `command_timeout` of the `ssh` block. This error also occurs if one of Conn3x's internal queries exceeds its built-in time limit.",
+        "If a timeout occurs while Conn3x is reading a host, Conn3x uses the host's stored state and does not try to read the host again in the same run.",
       ],
       fix: [
-        "Check whether the host is overloaded or the command is stuck. If the work needs more time, increase the step's `timeout`, or set a limit in seconds for the host:",
+        "Check whether the host is overloaded or the command is stuck. If a step needs more time, increase its `timeout`. To extend the built-in time limits, set `command_timeout` in seconds. This setting also limits commands that have no other timeout:",
       ],
       example: hcl(`ssh {
   command_timeout = 900
@@ -143,8 +146,8 @@ export const connections: Topic = {
       codes: ["host-output-too-large"],
       title: "The host sent too much output",
       cause: [
-        "Conn3x accepts at most 16 MiB in one response from a host, unless it has requested larger content. The limit also applies to data that the host sends without a request. A command fails if its output exceeds the limit.",
-        "If the error concerns the whole host, the server may not be sshd, or the host may be compromised. Conn3x sends no further requests to it in this run.",
+        "Conn3x accepts at most 16 MiB in a single response from a host, unless it has requested content that is known to be larger. A command fails if its output exceeds this limit. The same limit applies to unsolicited data from the host.",
+        "If the error is reported for the whole host rather than for one command, the server may not be sshd, or the host may be compromised. Conn3x sends no further requests to that host during the run.",
       ],
       fix: ["Redirect the output of a verbose command to a file on the host:"],
       example: shell("/opt/shop/bin/reindex >/var/log/shop-reindex.log 2>&1"),
@@ -154,24 +157,24 @@ export const connections: Topic = {
       title: "The host was replaced or reinstalled",
       cause: [
         "The host's `/etc/machine-id` differs from the one in the state. Either the host was reinstalled, or its address now belongs to another machine.",
-        "Conn3x treats the host as new. It creates all objects again, and runs commands, reboots and handlers again. Files that already exist on the new machine are adopted, and are kept when their steps are removed.",
+        "Conn3x treats the host as new, so it creates all objects again and repeats all commands, reboots and handlers. If a managed file already exists on the new machine, Conn3x adopts the file. By default, an adopted file stays on the host when you remove its step.",
       ],
       fix: [
         "If you expected a new machine, apply the plan. Otherwise, check which machine has this address before you apply:",
       ],
       example: shell("conn3x run -limit=web1 -- hostname"),
       notes: [
-        "Conn3x cannot detect the change on hosts without `/etc/machine-id`, or between clones that share a machine ID.",
+        "Conn3x cannot detect a replaced machine if the host has no `/etc/machine-id`, or if the new machine is a clone with the same machine ID.",
       ],
     },
     {
       codes: ["host-address-changed"],
       title: "The address of a host has changed",
       cause: [
-        "The host's objects were created at a different address. If the new address belongs to another machine, the objects on the old machine stay there and are no longer managed.",
+        "The host's address has changed since Conn3x created objects on it. If the new address belongs to a different machine, the existing objects stay on the old machine and are no longer managed.",
       ],
       fix: [
-        "If it is still the same machine, apply the plan. To clean up the old machine, restore the old address, destroy the host's objects, and then change the address again:",
+        "If both addresses belong to the same machine, apply the plan. Otherwise, you may want to clean up the old machine first. Restore the old address in the configuration, destroy the host's objects, and then switch to the new address:",
       ],
       example: shell("conn3x destroy -limit=web1"),
       notes: ["To change the name of a host rather than its address, add a `moved` block to its circuit."],
@@ -180,20 +183,23 @@ export const connections: Topic = {
       codes: ["duplicate-machine"],
       title: "Two hosts are the same machine",
       cause: [
-        "Two host names or addresses lead to the same machine. Steps and handlers that apply to both hosts run twice on it, and may revert each other's changes.",
+        "Two host names or addresses refer to the same machine. Steps and handlers that apply to both hosts run twice on that machine, and may revert each other's changes.",
       ],
       fix: ["List the machine only once in `hosts`. To find hosts that share a machine ID, run:"],
       example: shell("conn3x run -- cat /etc/machine-id"),
-      notes: ["This check skips hosts that you reach through a forwarded port on `127.0.0.1`."],
+      notes: [
+        "Conn3x does not compare the machine IDs of two hosts that both use a loopback address such as `127.0.0.1`, because their ports are assumed to be forwarded deliberately.",
+      ],
     },
     {
       codes: ["removed-host-unreachable"],
       title: "A removed host is unreachable",
       cause: [
-        "You removed a host from `hosts`, so Conn3x plans to destroy its objects. The host is unreachable, so the apply will fail.",
+        "You removed a host from `hosts`, so Conn3x plans to destroy the objects that it manages on that host. The apply will fail because the host is unreachable.",
       ],
       fix: [
-        "If the outage is temporary, apply when the host is back. If the host is gone permanently, remove each of its instances with `conn3x state rm ADDRESS`. To drop removed hosts from the state automatically when they are unreachable, add this argument to the circuit:",
+        "If the outage is temporary, apply when the host is reachable again. If the host no longer exists, remove each of its resource instances from the state with `conn3x state rm ADDRESS`.",
+        "Conn3x can also drop a removed host from the state automatically if the host is unreachable. This has no effect when you run OpenTofu or Terraform directly. To enable it, add this argument to the circuit:",
       ],
       example: hcl('on_host_gone = "forget"'),
     },

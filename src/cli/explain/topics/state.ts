@@ -7,11 +7,11 @@ export const state: Topic = {
       codes: ["state-locked"],
       title: "Another run holds the state lock",
       cause: [
-        "Conn3x locks the state so that two runs cannot overwrite each other's results. The message shows who holds the lock and since when.",
-        "The lock on a state file is recovered automatically if its run was killed on the same machine, and a PostgreSQL lock ends with its connection. A lock from another machine or in an HTTP backend can outlive its run.",
+        "Conn3x locks the state so that two runs cannot overwrite each other's results. The error message shows who holds the lock and when it was acquired.",
+        "If a run is killed, the next run on the same machine automatically releases the stale lock on a state file. A PostgreSQL lock is released when its connection closes. A lock can remain after a run has ended if it was acquired on another machine or in an HTTP backend.",
       ],
       fix: [
-        "Wait for the other run, for example with `-lock-timeout=5m`. Only if you are certain that the run has ended, release the lock with the ID from the message:",
+        "Wait for the other run to finish. To wait automatically, pass an option such as `-lock-timeout=5m`. If you are certain that the other run has ended, release the lock with the ID from the error message:",
       ],
       example: shell("conn3x force-unlock LOCK_ID"),
       guide: "guides/state.md",
@@ -24,7 +24,7 @@ export const state: Topic = {
         "If a remote backend fails at the end of a run, Conn3x also writes the complete state to `errored.tfstate`.",
       ],
       fix: [
-        "Free up disk space or restore access to the backend. Then repeat the command in the same directory, which recovers the changes from the journal. Alternatively, if `errored.tfstate` was written, upload it before any other run:",
+        "Free up disk space or restore access to the backend. Then repeat the command in the same directory, and Conn3x recovers the changes from the journal. Alternatively, if Conn3x wrote `errored.tfstate`, upload that file before you start another run:",
       ],
       example: shell("conn3x state push errored.tfstate"),
       guide: "guides/state.md",
@@ -33,7 +33,7 @@ export const state: Topic = {
       codes: ["errored-state-recovered"],
       title: "The state of an earlier run was recovered",
       cause: [
-        "An earlier run could not save its state, and left its changes in the journal and in `errored.tfstate`. Conn3x has now recovered them from the journal.",
+        "An earlier run could not save its state, and left its changes in a local journal file and in `errored.tfstate`. Conn3x has now recovered those changes from the journal.",
       ],
       fix: [
         "Delete `errored.tfstate`. It may contain secrets, and pushing it later would discard newer changes from the state:",
@@ -44,11 +44,11 @@ export const state: Topic = {
       codes: ["state-journal-mismatch", "state-journal-corrupt"],
       title: "The journal of an interrupted run cannot be recovered",
       cause: [
-        "During an apply, Conn3x records each completed change in a journal, so that the next run can recover from an interruption. This journal is damaged, or another program such as OpenTofu has written the state since the interruption. Conn3x changed neither file.",
+        "During an apply, Conn3x records each completed change in a journal file, so that the next run can recover from an interruption. The recovery failed because the journal is damaged, or because another program such as OpenTofu has written the state since the interruption. Conn3x did not change the journal or the state.",
       ],
       fix: [
-        "If the state was overwritten, restore the older state to recover the journal's changes. If the journal is only partly damaged, the message shows how to keep its intact entries.",
-        "Otherwise, move the journal that the message names out of the way. The next plan reads the hosts and adopts existing objects. Review it carefully, because commands from the interrupted run may run again:",
+        "If another program overwrote the state, restore the older state so that Conn3x can recover the changes from the journal. If the journal is only partly damaged, the error message explains how to keep the intact entries.",
+        "If you cannot recover the journal, rename it. The error message shows its path. The next plan reads the hosts and adopts existing objects. Review that plan carefully, because commands from the interrupted run may run again:",
       ],
       example: shell("mv .terraform.tfstate.journal journal.saved", "conn3x plan"),
       guide: "guides/state.md",
@@ -57,10 +57,10 @@ export const state: Topic = {
       codes: ["state-file-empty"],
       title: "The state file is empty",
       cause: [
-        "The state file is empty although its backup contains a state, so a full disk or another program has probably truncated it. OpenTofu and Terraform treat an empty file as a new state and plan to create everything again, so do not run them until you have repaired it.",
+        "The state file is empty, but its backup contains a state. A full disk or another program has probably truncated the file. Do not run OpenTofu or Terraform until you have repaired the file, because they treat an empty file as a new state and plan to create everything again.",
       ],
       fix: [
-        "To start with an empty state, delete both files. Otherwise, restore the backup and run a plan to detect later changes:",
+        "To start with an empty state, delete the state file and its backup. Otherwise, restore the backup, and run a plan to detect any changes that were made after the backup:",
       ],
       example: shell("cp terraform.tfstate.backup terraform.tfstate", "conn3x plan"),
     },
@@ -71,7 +71,7 @@ export const state: Topic = {
         "The state contains an instance that Conn3x cannot load, usually because the state was edited or damaged. The message describes the problem.",
       ],
       fix: [
-        "Restore the state from a backup such as `terraform.tfstate.backup`, or remove the instance from the state. This does not change the host, and the next apply adopts the existing object:",
+        "Restore the state from a backup such as `terraform.tfstate.backup`, or remove the invalid instance from the state. Removing the instance does not change the host. The next apply adopts the existing object or, for a `command` step, may run the command again:",
       ],
       example: shell("conn3x state rm ADDRESS", "conn3x apply"),
     },
@@ -82,7 +82,7 @@ export const state: Topic = {
         "The `backend` block is new in this working directory, or has changed since the last `conn3x init`. Conn3x does not switch backends automatically, because it could then plan with the wrong state.",
       ],
       fix: [
-        "Run `conn3x init`, and use `-backend-config` for settings that are not in the block. After a change to the block, choose whether to copy the state:",
+        "Run `conn3x init`, and pass any settings that are not in the `backend` block with `-backend-config`. If you changed the block, choose whether to copy the existing state to the new backend:",
       ],
       example: shell(
         "# Copy the existing state to the new backend",
