@@ -27,7 +27,7 @@ export const circuitsCommands: readonly Command[] = [
     name: "circuits copy",
     summary: "Copy a ready-made circuit to customise it or pin its version",
     description:
-      "You can then point the source of your module block at the copy. This causes no changes on the hosts.",
+      "After you copy the circuit, set the source of your module block to the path of the copy. Switching to the copy does not change the hosts.",
     args: [
       nameArgument,
       { name: "DIR", description: "Destination directory, which must not exist yet (default modules/NAME)" },

@@ -28,7 +28,7 @@ const configurationCommands: readonly Command[] = [
     name: "init",
     summary: "Prepare the working directory, or create an example configuration",
     description:
-      "This command is required if the configuration uses a backend other than local. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run it again with -migrate-state or -reconfigure. If conn3x.json lists plug-in executables, the command records them in conn3x.lock.json. With the embedded engine, nothing is downloaded.",
+      "This command is required if the configuration uses a backend other than local. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run the command again with -migrate-state or -reconfigure. If conn3x.json lists plug-in executables, the command records them in conn3x.lock.json. With the embedded engine, the command does not download anything.",
     options: [
       flag("example", "Create an example circuit in main.circuit.hcl"),
       {
@@ -62,7 +62,7 @@ const configurationCommands: readonly Command[] = [
     name: "lint",
     summary: "Check the configuration for security and reliability problems",
     description:
-      "Runs the built-in analyzers and the analyzers that the configuration declares. It does not read the state or connect to hosts, so it skips rules that need a plan. The exit code is 1 if any finding is an error.",
+      "This command runs the built-in analyzers and any analyzers that the configuration declares. It does not read the state or connect to hosts, so it skips rules that need a plan. The exit code is 1 if any finding is an error.",
     options: [
       ...variableOptions,
       ...analyzerOptions,
@@ -192,7 +192,7 @@ const stateAccessCommands: readonly Command[] = [
     name: "force-unlock",
     summary: "Release a stale lock on the state",
     description:
-      "Use this command for a lock that was left by another machine or is held by an HTTP backend. Conn3x automatically recovers a state file lock that was left by a killed run on the same machine, and a PostgreSQL lock is released when its run ends. Never release the lock of a run that is still in progress.",
+      "Use this command to release a stale lock that was acquired on another machine or in an HTTP backend. Other stale locks are released automatically. This includes PostgreSQL locks, and state file locks from killed runs on the same machine. Never release the lock of a run that is still in progress.",
     args: [
       {
         name: "LOCK_ID",
@@ -210,7 +210,7 @@ const stateAccessCommands: readonly Command[] = [
   command({
     name: "console",
     summary: "Evaluate expressions interactively against the state",
-    description: "Reads one expression per line. In a terminal, type exit to quit.",
+    description: 'The console reads one expression per line. In a terminal, type "exit" to quit.',
     options: [...variableOptions, state, engine("Engine to use for evaluating the expressions")],
     load: async () => (await import("./commands/console.ts")).runConsole,
   }),
@@ -239,7 +239,7 @@ const otherCommands: readonly Command[] = [
     name: "explain",
     summary: "Explain an error or warning and how to fix it",
     description:
-      "If an explanation is available for an error, the last line of the error message shows the command to run. The code of every error and warning is also included in -json output. This command does not need a configuration.",
+      "If an explanation is available for an error, the last line of the error message shows the explain command with the error's code. You can also find the code of every error and warning in the JSON output of a command. This command does not need a configuration.",
     args: [
       {
         name: "CODE",

@@ -62,7 +62,7 @@ export const hostCommands: readonly Command[] = [
     name: "apply",
     summary: "Apply the configuration to the hosts",
     description:
-      'Shows the plan and prompts for approval. Only "yes" is accepted. If there is no terminal, the response is read from standard input.',
+      'This command shows the plan and prompts for approval. Enter "yes" to apply the plan. Without a terminal, Conn3x reads the response from standard input.',
     args: [
       {
         name: "PLANFILE",

@@ -11,7 +11,7 @@ export const cronWithoutMailto: BuiltInRule = {
   severity: "warning",
   help:
     "By default, cron mails a job's output to a local mailbox on the host, which is rarely read. Set `MAILTO` to an address, or to an empty string to disable the mail. " +
-    "Alternatively, use a `timer` step, because systemd records its failures. The rule also checks `/etc/crontab` and files in `/etc/cron.d`. It skips jobs in a user's `crontab`, because the `environment` setting is not available for them.",
+    "Alternatively, use a `timer` step, because systemd records its failures. The rule also checks `/etc/crontab` and files in `/etc/cron.d`. It skips jobs in a user's crontab, because those jobs do not support the `environment` setting.",
   example: {
     wrong: exampleStep("backup", "cron", job),
     right: exampleStep("backup", "cron", { ...job, environment: '{ MAILTO = "ops@example.com" }' }),

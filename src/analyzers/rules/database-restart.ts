@@ -21,9 +21,9 @@ export const databaseRestart: BuiltInRule = {
   severity: "error",
   needsPlan: true,
   help:
-    "This rule reports a handler or command that restarts a database on all hosts of a circuit in one batch, if the circuit has two or more hosts. No replica is available during the restart, and a configuration error takes all of them down. " +
-    "Add `rollout { batch = 1 }` to the circuit, or use `-limit`. The rule skips a database whose package is installed by the same plan, because it is not in service yet. " +
-    'Common database services are recognised automatically. List additional ones in the `analyzer` block: `databases = ["ledger"]`.',
+    "This rule applies to circuits with two or more hosts. It reports a handler or command that restarts a database on all hosts at the same time. No replica is available during the restart, and a configuration error takes all replicas down. " +
+    "Add `rollout { batch = 1 }` to the circuit, or use `-limit`. The rule skips a database that the same plan installs, because that database is not in service yet. " +
+    'Common database services are recognised automatically. List additional services in the `analyzer` block: `databases = ["ledger"]`.',
   settings: { databases: optional(listOf(nonEmptyString)) },
   *analyze({ resource_changes, conn3x }, settings) {
     const named = asArray(settings.databases).map((name) => getServiceName(String(name)));

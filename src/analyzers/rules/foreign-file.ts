@@ -47,7 +47,7 @@ export const foreignFile: BuiltInRule = {
   severity: "warning",
   help:
     "Two tools that write the same file overwrite each other's changes. The rule recognises common generated files, such as `/etc/resolv.conf` and `grub.cfg`. " +
-    "During a plan, it also checks the header of each file that a `file` step would overwrite for a notice such as `Ansible managed` or `managed by Puppet`. " +
+    "During a plan, the rule also reports a `file` step that would overwrite a file whose header contains a notice such as `Ansible managed` or `managed by Puppet`. " +
     'List additional files and directories in the `analyzer` block: `foreign_paths = { "/etc/datadog-agent" = "Puppet" }`.',
   settings: {
     foreign_paths: optional([

@@ -16,7 +16,7 @@ export const hostKeyCheckingOff: BuiltInRule = {
   description: "Host key checking is disabled",
   severity: "error",
   help:
-    "Without host key checking, an attacker who impersonates the host receives the passwords and files that were meant for it. " +
+    "Without host key checking, an attacker who impersonates the host receives the passwords and files that were meant for the real host. " +
     "Use `accept-new`, or set `host_key`. The rule checks the login settings in the configuration, including bastions. " +
     "It also searches the scripts and file contents of steps for `StrictHostKeyChecking no`. It does not read the controller's `ssh_config`.",
   example: {

@@ -33,9 +33,9 @@ export const missingHandler: BuiltInRule = {
   description: "Service configuration does not notify a handler",
   severity: "warning",
   help:
-    "Without a handler, the service keeps running with its old configuration, and an error in the new one goes unnoticed until the next restart. " +
-    "The rule treats a file as configuration if it is named after a service that is managed on the same host: `/etc/NAME/…`, `/etc/NAME.conf`, " +
-    "`/etc/default/NAME`, the unit file and its drop-ins. The rule passes if the step or an enclosing module notifies any handler, or appears in the `triggers` of a step.",
+    "Without a handler, the service keeps running with its old configuration, and an error in the new configuration goes unnoticed until the next restart. " +
+    "The rule checks files that are named after a managed service on the same host. These files are `/etc/NAME/…`, `/etc/NAME.conf`, " +
+    "`/etc/default/NAME`, the unit file and its drop-ins. The rule passes if the file's step or an enclosing module notifies any handler. It also passes if another step refers to that step or module in `triggers`.",
   example: {
     wrong: `${exampleStep("gzip", "file", config)}\n${service}`,
     right: `${exampleStep("gzip", "file", config, "notify = [handler.reload]")}\n${service}\nhandler "reload" {\n  service {\n    name   = "nginx"\n    action = "reload"\n  }\n}\n`,

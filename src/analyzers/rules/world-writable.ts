@@ -11,7 +11,7 @@ export const worldWritable: BuiltInRule = {
   description: "World-writable file or directory",
   severity: "error",
   help:
-    "A user who can modify a file that root or a service reads may be able to gain their privileges. Grant write access to a group instead. " +
+    "If root or a service reads a world-writable file, any user can edit the file and may gain the privileges of root or that service. Grant write access to a group instead. " +
     "A directory with the sticky bit, such as `/tmp` (`1777`), is accepted unless `recurse` applies the same mode to its files.",
   example: {
     wrong: exampleStep("uploads", "directory", { path: '"/srv/uploads"', mode: '"0777"' }),

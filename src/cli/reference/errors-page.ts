@@ -8,7 +8,7 @@ import { code, codeBlock, page } from "./markdown.ts";
 export const errorsPage = (): string =>
   page(
     "# Errors and warnings explained",
-    "This page describes the causes of common errors and warnings, and how to fix them. To read an explanation in your terminal, pass its code to `conn3x explain`:",
+    "This page describes the causes of common errors and warnings, and how to fix them. To read an explanation in your terminal, pass the code of the error or warning to `conn3x explain`:",
     codeBlock("sh", "conn3x explain host-key-changed"),
     "[Diagnostic codes](diagnostics.md) lists all codes with their summaries. For problems without an error message, see [Troubleshooting](../guides/troubleshooting.md).",
     ...topics.flatMap(({ title, explanations }) => [`## ${title}`, ...explanations.flatMap(section)]),

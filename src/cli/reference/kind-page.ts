@@ -55,7 +55,7 @@ export function renderKindPage(kind: KindReference): string {
 
 function describeCompiledResource(kind: KindReference): string {
   if (isFacts(kind))
-    return `Facts do not need a step. If a circuit references ${code("host.facts")}, Conn3x adds a ${code(kind.type)} resource for its hosts. The settings above belong to that resource.`;
-  const subject = kind.role === "action" ? "Each notified handler" : "This step";
-  return `${subject} compiles to a ${code(kind.type)} resource ${kind.compiledAs ?? "with the same settings"}.`;
+    return `You do not need to declare a step to gather facts. If a circuit references ${code("host.facts")}, Conn3x automatically adds a ${code(kind.type)} resource for each host of the circuit. The settings on this page belong to that resource.`;
+  const subject = kind.role === "action" ? "each notified handler" : "this step";
+  return `Conn3x compiles ${subject} into an OpenTofu resource of type ${code(kind.type)} ${kind.compiledAs ?? "with the same settings"}.`;
 }

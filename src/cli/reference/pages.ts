@@ -57,7 +57,7 @@ function indexPage(all: readonly KindReference[]): string {
     "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
     "[Data sources](data.md) read files, command output and facts from hosts. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
-    "[Rules](rules.md) lists the checks of `conn3x lint` and the built-in analyzers. [Diagnostic codes](diagnostics.md) identify errors and warnings in `-json` output. [Errors and warnings explained](errors.md) describes common causes and how to fix them.",
+    "See [Rules](rules.md) for the checks that `conn3x lint` and the built-in analyzers perform. See [Diagnostic codes](diagnostics.md) for the codes that identify errors and warnings in `-json` output. For the causes of common errors and their fixes, see [Errors and warnings explained](errors.md).",
     "## Commands",
     table(
       ["Command", "Description"],
@@ -66,7 +66,8 @@ function indexPage(all: readonly KindReference[]): string {
         `${command.summary}.`,
       ]),
     ),
-    "Commands exit with code 0 on success and 1 on error. `plan -detailed-exitcode` and `drift` exit with code 2 if they find changes, and with code 3 if they find no changes but could not read a host. `fmt -check` exits with code 3 if a file needs formatting. `apply`, `destroy` and `refresh` exit with code 1 if a host could not be read. Options can be written with one or two dashes.",
+    "Commands exit with code 0 on success and 1 on error. `plan -detailed-exitcode` and `drift` exit with code 2 if they find changes, and with code 3 if they find no changes but could not read a host. `fmt -check` exits with code 3 if a file needs formatting. `apply`, `destroy` and `refresh` exit with code 1 if a host could not be read.",
+    "You can write options with one or two dashes, so `-json` and `--json` are equivalent.",
   );
 }
 
@@ -74,8 +75,9 @@ function indexPage(all: readonly KindReference[]): string {
 const dataPage = (): string =>
   page(
     "# Data sources",
-    "A `data` block reads information from the host in its [`ssh`](ssh.md) block. Data sources are read during every plan, and the plan fails if the host is unreachable. The read is deferred to the apply if a setting is not yet known, or if a resource that the block references or lists in `depends_on` has pending changes.",
-    "OpenTofu and Terraform store each data source in the state, including its content and its `ssh` block, so put login secrets in the provider's `ssh` block. The embedded engine does not store data sources, so their values are not available in `console`. It always reads all data sources, even if the run is limited to part of the configuration.",
+    "A `data` block reads information from the host that is specified in its [`ssh`](ssh.md) block. Data sources are read during every plan, and the plan fails if the host is unreachable. Conn3x defers the read until the apply if a setting is not yet known, or if the data source depends on a resource that has pending changes.",
+    "OpenTofu and Terraform store each data source in the state, including its content and its `ssh` block. To keep login secrets out of the state, set them in the provider's `ssh` block instead.",
+    "Conn3x's embedded engine does not store data sources in the state, so their values are not available in `conn3x console`. The embedded engine always reads all data sources, even if the run is limited to part of the configuration.",
     ...[...dataSources.values()].flatMap(({ type, schema, example }) => [
       `## ${code(type)}`,
       schema.description,
@@ -89,8 +91,8 @@ const dataPage = (): string =>
 const functionsPage = (): string =>
   page(
     "# Provider functions",
-    "These functions work the same way in the embedded engine, in OpenTofu 1.7 or later, and in Terraform 1.8 or later. Each returns a value for the `hosts` argument of a circuit, which you can combine or filter with `merge` and `for` expressions. Relative paths are resolved from the root module's directory.",
-    "You cannot set per-host passwords or other login secrets for the hosts that these functions return, because OpenTofu configures a provider before it calls its functions. Set the secrets in the circuit's `ssh` block instead.",
+    "These functions work the same way in the embedded engine, in OpenTofu 1.7 or later, and in Terraform 1.8 or later. Each function returns a map of hosts that you can assign to the `hosts` argument of a circuit. You can combine or filter these maps with `merge` and `for` expressions. Relative paths are resolved from the root module's directory.",
+    "You cannot set per-host passwords or other login secrets for the hosts that these functions return, because OpenTofu configures the provider before it calls any provider function. Set the secrets in the circuit's `ssh` block instead.",
     ...providerFunctions.flatMap(section),
   );
 

@@ -29,7 +29,7 @@ export function rulePages(): readonly [string, string][] {
 const rulePage = (id: string, { description, severity, needsPlan, help, example }: BuiltInRule): string =>
   page(
     `# ${code(id)}`,
-    `${description}. The default severity is \`${severity}\`. The rule is checked ${needsPlan ? "only during a plan" : "during a plan and by `conn3x lint`"}.`,
+    `This check reports the finding "${description}". The check runs ${needsPlan ? "only during a plan" : "during a plan and in `conn3x lint`"}. By default, the finding is ${severity === "error" ? "an error" : "a warning"}.`,
     help,
     ...(example === undefined
       ? []
@@ -40,6 +40,6 @@ const rulePage = (id: string, { description, severity, needsPlan, help, example 
           codeBlock("hcl", example.right),
         ]),
     "## Allowing a finding",
-    "To [allow a finding](../../guides/analyzers.md#allowing-a-finding), add `allow_findings` to the step, handler, module or circuit:",
+    "If a finding is acceptable, you can [suppress it](../../guides/analyzers.md#allowing-a-finding). Add `allow_findings` to the step, handler, module or circuit, and give a reason:",
     codeBlock("hcl", `allow_findings = { "${id}" = "The reason for this exception." }`),
   );

@@ -77,7 +77,7 @@ const ansibleInventory: ProviderFunction = {
 const sshConfigHosts: ProviderFunction = {
   name: "ssh_config_hosts",
   description:
-    "Returns the hosts that are listed in the `Host` lines of an `ssh_config` file and the files that it includes. Each host has `address` set to its name and `ssh_config_file` set to the file, so Conn3x connects to it in the same way as `ssh -F FILE NAME`.",
+    "Returns the hosts that are listed in the `Host` lines of an `ssh_config` file and the files that it includes. For each host, `address` is the name from the `Host` line and `ssh_config_file` is the path of the file. Conn3x therefore connects in the same way as `ssh -F FILE NAME`.",
   example: `locals {
   web = provider::conn3x::ssh_config_hosts("~/.ssh/config", "web*,!web-old")
 }`,

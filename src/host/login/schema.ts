@@ -165,7 +165,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
 /** The schema of a `bastion` block, which configures one jump host. */
 const bastionBlock: BlockSchema = {
   description:
-    "A jump host to connect through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` block. All other settings are inherited from the `ssh` block, except `password`, `host_key` and the algorithm lists.",
+    "Configures a jump host that Conn3x connects through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` block. All other settings are inherited from the `ssh` block, except `password`, `host_key` and the algorithm lists.",
   repeated: true,
   oneOf: "jump path",
   hostEffect: false,
@@ -184,7 +184,7 @@ const bastionBlock: BlockSchema = {
 /** The schema of the `ssh` block in resources, circuits, steps and the provider configuration. */
 export const sshBlock: BlockSchema = {
   description:
-    "The settings for connecting and logging in to the host. Settings that are omitted default to the values in the provider's `ssh` block. The controller is the machine that runs Conn3x.",
+    "Configures how Conn3x connects and logs in to the host. Omitted settings default to the values in the provider's `ssh` block. In the descriptions of these settings, the term controller refers to the machine that runs Conn3x.",
   attributes: {
     address: string({
       optional: true,

@@ -24,7 +24,7 @@ import { type ContainerSettings, containerSettings, validateContainer } from "./
 export const containerKind = defineStep({
   name: "container",
   description:
-    "A Podman or Docker container. Changing any setting other than `running` recreates the container with the same volumes. If the new container fails to start, the previous one is restored, unless `quadlet` is set. The import ID is `[ENGINE/]NAME`.",
+    "Manages a Podman or Docker container. Changing any setting other than `running` recreates the container with the same volumes. If the new container fails to start, the previous one is restored, unless `quadlet` is set. The import ID is `[ENGINE/]NAME`.",
   example: `step "web" {
   container {
     name        = "web"

@@ -105,7 +105,7 @@ interface PodmanNetwork {
 export const containerNetworkKind = defineStep({
   name: "container_network",
   description:
-    "A Podman or Docker network. Changing a setting recreates the network. The change fails if a container is using the network.",
+    "Manages a Podman or Docker network. Changing a setting recreates the network. The change fails if a container is using the network.",
   example: `step "backend" {
   container_network {
     name    = "backend"

@@ -28,7 +28,7 @@ interface Volume {
 export const containerVolumeKind = defineStep({
   name: "container_volume",
   description:
-    "A named Podman or Docker volume. Changing a setting recreates the volume. The change fails if the volume contains data or a container is using it.",
+    "Manages a named Podman or Docker volume. Changing a setting recreates the volume. The change fails if the volume contains data or a container is using it.",
   example: `step "uploads" {
   container_volume {
     name   = "uploads"

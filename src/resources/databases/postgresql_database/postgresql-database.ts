@@ -69,7 +69,7 @@ type Subject = Pick<Stored<DatabaseSettings>, (typeof querySettings)[number]>;
 export const postgresqlDatabaseKind = defineStep({
   name: "postgresql_database",
   description:
-    "Manages a PostgreSQL database. Conn3x never drops a database in order to change it, so an existing database with a different encoding or locale is an error.",
+    "Manages a PostgreSQL database. Conn3x never drops a database in order to change it. The step therefore fails if the database already exists with a different encoding or locale.",
   example: `step "shop_database" {
   postgresql_database {
     name       = "shop"

@@ -41,7 +41,7 @@ const condition = runsWhenChanged(commandStepSettings, ["stdout", "stderr", "exi
 export const commandKind = defineStep({
   name: "command",
   description:
-    "Runs a command once, and again whenever its settings or `triggers` change. With `creates` or `unless`, the command also runs again if its result disappears. Removing the step does not change the host.",
+    "Runs a command once, and again whenever its settings or `triggers` change. With `creates` or `unless`, the command also runs again if the `creates` path is missing or the `unless` check fails. Removing the step does not change the host.",
   example: `step "database" {
   command {
     run     = "createdb app"

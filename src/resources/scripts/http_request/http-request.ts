@@ -48,7 +48,7 @@ type HttpSubject = Pick<Stored<HttpRequestSettings>, (typeof readSettings)[numbe
 export const httpRequestKind = defineStep({
   name: "http_request",
   description:
-    "Manages an object in an HTTP API by sending requests from the host. The object is read with `GET`, written only if it differs, and removed with `DELETE`. Status 404 or 410 means that it does not exist. The host must have `curl` installed. Redirects are not followed.",
+    "Manages an object in an HTTP API by sending requests from the host. The object is read with `GET`, written only if it differs, and removed with `DELETE`. Status 404 or 410 means that the object does not exist. The host must have `curl` installed. Redirects are not followed.",
   example: `step "checkout_flag" {
   http_request {
     url  = "http://localhost:8080/flags/checkout"

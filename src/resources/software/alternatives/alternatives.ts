@@ -44,7 +44,7 @@ import { type AlternativesSettings, alternativesSettings } from "./schema.ts";
 export const alternativesKind = defineStep({
   name: "alternatives",
   description:
-    "Selects the program that a generic name such as `editor` points to, using `update-alternatives`. The selection stays in effect even if a package installs an alternative with a higher priority. Removing the step returns the group to automatic mode, and unregisters the program if the step registered it.",
+    "Selects the program that a generic name such as `editor` points to, using `update-alternatives`. The selection stays in effect even if a package installs an alternative with a higher priority. Removing the step returns the generic name to automatic selection, and unregisters the program if the step registered it.",
   example: `step "editor" {
   alternatives {
     name = "editor"

@@ -109,7 +109,7 @@ const targetPath = ({ path, to }: Stored<DivertSettings>): string =>
 export const divertKind = defineStep({
   name: "divert",
   description:
-    "A local dpkg diversion. It makes packages install their version of a file under a different name, so that a later step can manage the original path. Removing the step moves the package's file back. The directories of `path` and `to` must be writable only by root.",
+    "Manages a local dpkg diversion. A diversion makes packages install their version of a file under a different name, so that a later step can manage the original path. Removing the step moves the package's file back. The directories of `path` and `to` must be writable only by root.",
   example: `step "keep_original" {
   divert {
     path = "/usr/share/nginx/html/index.html"

@@ -50,7 +50,7 @@ import { type DownloadSettings, downloadSettings } from "./schema.ts";
 export const downloadKind = defineStep({
   name: "download",
   description:
-    "A file that the host downloads with curl or wget. The download is verified before it replaces the existing file. A plan never contacts the server. The file is downloaded again if it has changed on the host or if `checksum` changes. Without `checksum`, a change to `url` or `triggers` also causes a new download.",
+    "Downloads a file on the host with curl or wget. The download is verified before it replaces the existing file. A plan never contacts the server. The file is downloaded again if it has changed on the host or if `checksum` changes. Without `checksum`, a change to `url` or `triggers` also causes a new download.",
   example: `step "agent" {
   download {
     url          = "https://example.com/v1.4.2/agent"

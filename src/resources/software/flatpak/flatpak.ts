@@ -35,7 +35,7 @@ import { type FlatpakSettings, flatpakSettings } from "./schema.ts";
 
 export const flatpakKind = defineStep({
   name: "flatpak",
-  description: "A Flatpak application or runtime in the system-wide installation.",
+  description: "Manages a Flatpak application or runtime in the system-wide installation.",
   example: `step "kiosk" {
   flatpak {
     name       = "com.example.Kiosk"

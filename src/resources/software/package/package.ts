@@ -44,7 +44,7 @@ import { packageBatch } from "./step-batch.ts";
 export const packageKind = defineStep({
   name: "package",
   description:
-    "Installs or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. Support for apt is tested on real hosts, and the other package managers are tested against their documented output.",
+    "Installs or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. Support for apt is tested on real hosts. Support for the other package managers is tested only against their documented output.",
   example: `step "tools" {
   for_each = toset(["curl", "git"])
   package {

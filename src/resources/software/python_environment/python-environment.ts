@@ -46,7 +46,7 @@ const exists = ({ condition }: EnvironmentFacts): boolean =>
 export const pythonEnvironmentKind = defineStep({
   name: "python_environment",
   description:
-    "A Python virtual environment with packages installed by pip. The step records the installed versions. It reports drift if a package is removed or replaced on the host, or if a system upgrade removes the interpreter. Packages that are added outside Conn3x are ignored. A plan does not run Python and needs no network access. An apply fails if a user other than root and the owner can modify the environment, its interpreter, or a file or directory on the host that pip installs from.",
+    "Manages a Python virtual environment and installs packages into it with pip. The step records the installed versions. It reports drift if a package is removed or replaced on the host, or if a system upgrade removes the interpreter. Packages that are added outside Conn3x are ignored. A plan does not run Python and needs no network access. Only root and the environment's owner may have write access to the environment, its interpreter, and any local paths that pip installs from. Otherwise, the apply fails.",
   example: `step "venv" {
   python_environment {
     path     = "/opt/shop/venv"

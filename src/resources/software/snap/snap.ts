@@ -29,7 +29,7 @@ import { expandChannel, type SnapSettings, snapSettings } from "./schema.ts";
 
 export const snapKind = defineStep({
   name: "snap",
-  description: "A snap from the Snap Store, including its channel and configuration options.",
+  description: "Manages a snap from the Snap Store, including its channel and configuration options.",
   example: `step "lxd" {
   snap {
     name    = "lxd"

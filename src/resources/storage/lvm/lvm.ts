@@ -42,7 +42,7 @@ export const lvmKind = defineStorageStep(
   {
     name: "lvm",
     description:
-      "Manages an LVM volume group and its logical volumes, which appear as `/dev/GROUP/VOLUME`. Updates only add or extend, so a volume is never shrunk. Devices and volumes that are not listed in the step, or that you remove from it, are left in place.",
+      "Manages an LVM volume group and its logical volumes, which appear as `/dev/GROUP/VOLUME`. An update can add devices and volumes or extend a volume, but never shrinks a volume. Devices and volumes that are not listed in the step are left in place, even if they were listed before.",
     example: `step "volumes" {
   lvm {
     name    = "data"
