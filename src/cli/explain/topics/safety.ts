@@ -89,11 +89,11 @@ export const safety: Topic = {
       codes: ["declared-object-deletion", "declared-object-may-be-deleted"],
       title: "A removed step would delete an object that another step declares",
       cause: [
-        "You removed a step, but another step declares the same object. When you run OpenTofu or Terraform directly, the provider handles one resource instance at a time and cannot transfer the object to the other step. Removing the old step would therefore delete the object.",
+        "The plan removes or replaces a step, but the configuration still declares the same object. When you run OpenTofu or Terraform directly, the provider handles one resource instance at a time and cannot transfer the object to the new step. Removing the old step would therefore delete the object.",
         "If the object contains data, the plan fails. Otherwise, the plan warns that the object may be missing until the next apply.",
       ],
       fix: [
-        'Use `conn3x apply`, which keeps an object that another step declares. Alternatively, apply the old step with `on_remove = "keep"` before you remove the step. If you only renamed the step, add a `moved` block to the circuit:',
+        'Use `conn3x apply -engine=tofu` (or `-engine=terraform`), which keeps objects that are still declared. Alternatively, apply the old step with `on_remove = "keep"` before you remove the step. If you only renamed the step, add a `moved` block to the circuit:',
       ],
       example: hcl(`moved {
   from = step.data
