@@ -227,7 +227,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects an ssh block inside the kind block": {
     text: file('      path = "/a"\n      «ssh» {\n      }'),
     summary: 'Misplaced setting "ssh"',
-    detail: "Move them out of the kind block",
+    detail: 'The "ssh" block belongs directly in the step or handler',
   },
   "reports a missing required setting in a kind's nested block": {
     text: step('    widget {\n      name = "a"\n      «limits» {\n      }\n    }'),

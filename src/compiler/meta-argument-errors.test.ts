@@ -14,7 +14,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects when inside the kind block": {
     text: inCircuit('  step "a" {\n    file {\n      path = "/a"\n      «when» = true\n    }\n  }'),
     summary: 'Misplaced setting "when"',
-    detail: "Move it out of the kind block",
+    detail: 'The "when" argument belongs directly in the step',
   },
   "rejects when in a handler": {
     text: handler("    «when» = true"),
@@ -205,7 +205,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects drift inside the kind block": {
     text: inCircuit('  step "a" {\n    file {\n      path = "/a"\n      «drift» {\n      }\n    }\n  }'),
     summary: 'Misplaced setting "drift"',
-    detail: "Move them out of the kind block",
+    detail: 'The "drift" block belongs directly in the step',
   },
   "rejects an unknown argument in drift": {
     text: step("    drift {\n      «ignores» = []\n    }"),

@@ -31,7 +31,7 @@ export function validateExportedKinds(
   const types = new Set(taken);
   for (const [i, kind] of kinds.entries()) {
     const problem = findKindProblem(kind, types);
-    if (problem !== undefined) return `exports an invalid kind. Kind number ${i + 1} ${problem}`;
+    if (problem !== undefined) return `exports an invalid step kind: entry ${i + 1} of "kinds" ${problem}`;
     types.add((kind as Kind).type);
   }
   return kinds as readonly Kind[];

@@ -57,9 +57,9 @@ export interface MemberPosition {
 }
 
 const misplacedAdvice = {
-  ssh: "Login settings belong in the enclosing step or handler. Move them out of the kind block.",
-  when: "The condition belongs in the enclosing step. Move it out of the kind block.",
-  drift: "Drift settings belong in the enclosing step. Move them out of the kind block.",
+  ssh: 'The "ssh" block belongs directly in the step or handler. Move it up one level.',
+  when: 'The "when" argument belongs directly in the step. Move it up one level.',
+  drift: 'The "drift" block belongs directly in the step. Move it up one level.',
   skipped: "Conn3x computes this attribute. Remove it.",
   applied: "Conn3x computes this attribute. Remove it.",
   managed: "Conn3x generates this setting from the paths that other steps manage on the host. Remove it.",

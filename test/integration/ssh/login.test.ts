@@ -224,7 +224,7 @@ describe("keys and passwords", () => {
       process.env.SSH_AUTH_SOCK = socket;
       try {
         const agentOnly = { privateKey: undefined, agent: true };
-        expect((await failure(agentOnly)).advice).toContain("agent: it has no keys");
+        expect((await failure(agentOnly)).advice).toContain("the SSH agent has no keys");
         const add = (key: string): void =>
           void execFileSync("ssh-add", ["-q", "-"], { input: key, stdio: ["pipe", "ignore", "ignore"] });
         add(other.private);

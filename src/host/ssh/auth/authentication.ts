@@ -149,9 +149,9 @@ async function createOfferStages(login: EffectiveLogin, notes: string[]): Promis
       ...(await fromAgent(isConfigured)),
       ...(login.identitiesOnly ? [] : await fromAgent(() => true)),
     ];
-    if (agentKeys.length === 0) notes.push("agent: it has no keys");
+    if (agentKeys.length === 0) notes.push("the SSH agent has no keys");
     else if (login.identitiesOnly && !agentKeys.some(isConfigured))
-      notes.push("agent: it has none of the configured keys");
+      notes.push("the SSH agent has none of the configured keys");
     return offers;
   });
   const asOne = { asOne: true } as const;
