@@ -9,8 +9,8 @@ import { type BuiltInRule, exampleStep } from "./rule.ts";
 const quotedValue = /"(?:\\"|[^"\n])*"/g;
 
 /**
- * Matches an `authorized_keys` line such as `restrict …`, where `…` stands for an interpolated key. Lines that start
- * with a key type, a `#` or another interpolation do not match, because they have no options.
+ * Matches an `authorized_keys` line such as `restrict …`, where `…` stands for an interpolated key. A line does not
+ * match if its first field is a key type, a comment or a bare interpolation, which could be a key with a comment after it.
  */
 const prefixedInterpolation = /^[ \t]*(?!#|(?:ssh|ecdsa|sk)-)\S*[^\s…]\S*[ \t]+…/m;
 

@@ -28,9 +28,9 @@ export function buildTriggerEntry(
  * Builds a handler's `when` condition, which is true if any notifying step applies to the host or previously applied to
  * it.
  *
- * A step whose `when` has become false still notifies, because removing its file or package is a change. The exception
- * is a whole module that is disabled or deleted, since the service that the handler would restart may have been removed
- * too.
+ * A step whose `when` has become false still notifies, because removing its file or package is a change. However, the
+ * condition is false if the module that contains the handler is disabled, since the service that the handler would
+ * restart may have been removed too.
  *
  * @returns undefined if the condition is always true because a notifying step runs unconditionally on every host
  */

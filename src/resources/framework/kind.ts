@@ -27,8 +27,8 @@ export interface Identifier {
   readonly from: readonly string[];
   readonly of: (object: PlainObject) => string;
   /**
-   * Returns a canonical ID that is the same however the configuration names the object, such as a path with its
-   * symlinks resolved. Different objects must have different canonical IDs.
+   * Returns a canonical ID that is the same however the configuration names the object, such as a database that is
+   * reached through different addresses. Different objects must have different canonical IDs.
    *
    * @param facts the data that was read from the host
    */

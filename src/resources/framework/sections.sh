@@ -2,8 +2,8 @@
 # sections.ts.
 
 # c3x_show_as NAME FILE
-# Prints FILE as the section NAME. If it is not a readable regular file, it prints nothing and succeeds. It follows links and adds
-# a missing final newline, so use it only for kernel files and root-owned files that are not written back.
+# Prints FILE as the section NAME, or nothing if FILE is not a readable regular file. It follows symbolic links and adds
+# a final newline if one is missing. Use it only for kernel files and root-owned files that Conn3x does not rewrite.
 c3x_show_as() {
   [ -f "$2" ] && [ -r "$2" ] || return 0
   c3x_section "$1"

@@ -138,8 +138,8 @@ export interface IdHooks<S, F> {
    */
   readonly format: (request: { readonly settings: Stored<S> } & IsSetAccessor<S>) => string;
   /**
-   * Returns a canonical ID that is the same however the configuration names the object, such as a path with its
-   * symlinks resolved. Different objects must have different canonical IDs.
+   * Returns a canonical ID that is the same however the configuration names the object, such as a database that is
+   * reached through different addresses. Different objects must have different canonical IDs.
    */
   readonly canonical?: (request: IdRequest<S> & { readonly facts: F }) => string;
   /**

@@ -22,7 +22,7 @@ export const applying: Topic = {
       example: shell("conn3x plan -limit=web1"),
       notes: [
         "Changes that are made by earlier steps of the same run do not cause this error. After the first change to a host, each step works from the host's current state rather than its state at plan time.",
-        "When you run OpenTofu or Terraform directly, the provider receives one resource instance at a time. On each host, it therefore compares only the first changed instance with the plan. The provider also does not detect objects that were created on the host after the plan.",
+        "When you run OpenTofu or Terraform directly, the provider receives each resource instance separately. On each host, it therefore checks only the instances that start before the first change is made. The provider also does not detect objects that were created on the host after the plan.",
       ],
     },
     {

@@ -36,7 +36,7 @@ export const safety: Topic = {
         "- Conn3x does not follow a symbolic link that another user owns or can replace. Use the link's target as the path, or make root the owner of the link and its directory. If the link is the last component of the path, you must also set `follow = true`.",
         "- Conn3x does not read or write a file that has multiple hard links if another user can modify its directory. Remove the file.",
         "- Conn3x refuses `unsafe_write` on a path that another user can modify. Remove that setting, so that the file is replaced atomically.",
-        "- Conn3x refuses a `line` step if the file and its directory have different owners. Change the file's owner or move the file. Other steps compare such a file by its hash, and show its content only if the file is world-readable.",
+        "- Conn3x does not read the content of a private file if a user other than its owner can modify its directory. Steps that edit part of the file, such as `line`, fail. Change the owner or move the file. A `file` step compares such a file by its hash and does not show its content.",
         "- Conn3x does not follow a path that passes through the directories of two different unprivileged users.",
         "Steps that run or install files, such as `git` and `python_environment`, are stricter. They refuse any path that an unprivileged user can modify, unless the step runs as that user.",
       ],

@@ -48,7 +48,7 @@ export const directorySettings = {
     default: false,
     optional: true,
     description:
-      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved. Paths that other steps in the same configuration manage on this host are also preserved, along with their backups. To preserve other entries, add them to `keep`. Defaults to `false`.",
+      "Whether to remove all unmanaged files and links from the directory at any depth, along with directories that become empty. The plan lists them in `extra`. Mount points are preserved. Paths that other steps manage on this host are also preserved if those steps are defined in the same configuration directory. So are their backups. To preserve other entries, add them to `keep`. Defaults to `false`.",
   }),
   keep: stringList({
     optional: true,

@@ -1,6 +1,6 @@
 # Prints the value of SSH_CONNECTION as the section "connection". Requires c3x_section from sections.ts.
-# sudo and su clear the variable but still have it in their own environment, so up to three ancestor processes are
-# searched.
+# sudo and su remove the variable from the environment of the command that they run, so the script also searches the
+# environments of up to three ancestor processes.
 connection=$SSH_CONNECTION pid=$PPID
 for level in 1 2 3; do
   # shellcheck disable=SC2015 # The search continues only if both conditions hold.

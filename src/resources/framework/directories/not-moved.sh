@@ -2,8 +2,8 @@
 # that the attacker could not delete. Requires safe-walk.sh and c3x_refuse.
 
 # c3x_not_moved
-# Call it inside the directory. It calls c3x_refuse if an untrusted user can rename the directory, does not own it, and the
-# directory is not empty. If the parent is sticky (0x200), only the owner can rename the directory.
+# Calls c3x_refuse if the working directory is not empty and an untrusted user other than its owner could have moved it
+# here. The check passes if the parent is sticky (0x200), because other users then cannot rename the directory.
 c3x_not_moved() (
   unset IFS
   c3x_check_ancestors "${PWD%/*}" .. || [ -n "$c3x_unsafe" ] || c3x_refuse "$c3x_reason"

@@ -5,9 +5,10 @@
 #   $c3x_private     An unpredictable name for a temporary directory.
 
 # c3x_visit_entries NAME...
-# Calls c3x_act for entries of the working directory. If only trusted users can modify the directory, it passes the names.
-# Otherwise each object gets a hard link in a private directory and is modified through that link. An object that c3x_is_safe_to
-# refuses is reported and skipped. Returns 3 if an object was skipped, and 1 after a failure.
+# Calls c3x_act on entries of the working directory. If only trusted users can modify the directory, the names are passed
+# directly. Otherwise, each file is hard-linked into a private directory and modified there, so that it cannot be
+# swapped. Entries that fail the c3x_is_safe_to check are reported and skipped. Returns 3 if any entry was skipped, and 1
+# on failure.
 c3x_visit_entries() {
   c3x_check_ancestors "$PWD" || [ -n "$c3x_unsafe" ] || { printf '%s %s\n' "$c3x_here" "$c3x_reason" >&2; return 1; }
   if [ -z "$c3x_writer_uid" ]; then c3x_act "$@"; return; fi
@@ -33,7 +34,8 @@ c3x_merge_status() { [ "$c3x_status" -eq 1 ] || c3x_status=$1; }
 c3x_report_skipped() { printf '%s %s. %s\n' "$1" "$c3x_reason" 'Set its owner and mode manually, remove it, or add it to keep.' >&2; }
 
 # c3x_act_inside NAME
-# Enters a directory, which cannot have a hard link, and calls "c3x_act .". Returns 3 if that is not safe.
+# Runs "c3x_act ." from inside a subdirectory, because directories cannot be hard-linked. Returns 3 if the operation is
+# not safe.
 c3x_act_inside() (
   # shellcheck disable=SC2015 # A failure of either command is an error.
   cd -P -- "$1" && [ "$PWD" = "$c3x_here/${1#./}" ] || c3x_fail_changed "$c3x_here/${1#./}"
@@ -42,8 +44,9 @@ c3x_act_inside() (
 )
 
 # c3x_act_on_links NAME...
-# Links entries of the directory that is open as descriptor 8 into $c3x_private, and calls c3x_act with the links that are safe.
-# Call it in a subshell: it removes the links on exit, and exits with the status that c3x_visit_entries describes.
+# Hard-links files into the directory $c3x_private, and calls c3x_act on the links that pass the safety check. The
+# source directory must be open as descriptor 8. Call this function in a subshell, because it exits with the status that
+# c3x_visit_entries describes and removes the links on exit.
 c3x_act_on_links() {
   # shellcheck disable=SC2015 # A failure of either command is an error.
   cd -P -- "./$c3x_private" && [ "$PWD" = "$c3x_here/$c3x_private" ] || c3x_fail_changed "$c3x_here"
@@ -62,7 +65,7 @@ c3x_act_on_links() {
     set -- "$@" "/proc/self/fd/8/${f#./}"
   done
   ln -- "$@" . || c3x_fail_changed "$c3x_here"
-  # The original names must still lead to the linked objects. Otherwise the link counts below would be wrong.
+  # Verify that the original names still refer to the same inodes. Otherwise, the link counts below would be wrong.
   set -- "$(c3x_stat '%d:%i' "$@")" "$@"
   c3x_seen=$1
   shift

@@ -1,13 +1,14 @@
-# Visits the objects of a tree that other users may be modifying. Each object is addressed by its name, from inside its directory.
-# The script starts in the root of the tree. The caller defines "c3x_visit_entries NAME...", which handles entries of the working
-# directory. Status 3 means that some objects were refused and all others were handled.
+# Walks a directory tree that other users may be modifying at the same time. To prevent symlink attacks, each file is
+# accessed from inside its parent directory. Start the script in the root of the tree. The caller must define
+# "c3x_visit_entries NAME...", which processes entries of the working directory. Exit status 3 means that some entries
+# were skipped as unsafe and the rest were processed.
 
 cd -P . || exit
 c3x_tree=${PWD%/} c3x_left=0
 
 # c3x_visit_all PATH...
-# Visits paths of the form ./a/b. Consecutive paths in the same directory form one batch. Exits with 0, with 3, or with 1 after the
-# first other failure.
+# Visits paths of the form ./a/b. Consecutive paths in the same directory are processed as one batch. Exits with 0 on
+# success, with 3 if any entry was skipped, or with 1 as soon as any other error occurs.
 c3x_visit_all() {
   while [ $# -gt 0 ]; do
     c3x_dir=${1%/*} c3x_batch=0
@@ -22,8 +23,9 @@ c3x_visit_all() {
 }
 
 # c3x_visit_directory PATH...
-# Enters $c3x_dir and calls c3x_visit_entries with those of the first $c3x_batch paths that still exist. Returns its status.
-# Sets $c3x_here to the physical path. If the directory or one of its ancestors has become a link, $PWD differs and it exits with 1.
+# Enters $c3x_dir, passes the first $c3x_batch paths to c3x_visit_entries and returns its status. Paths that no longer
+# exist are skipped. Sets $c3x_here to the physical path of the directory. Exits with 1 if the directory or one of its
+# ancestors has been replaced with a symbolic link.
 c3x_visit_directory() {
   c3x_i=0
   for f do

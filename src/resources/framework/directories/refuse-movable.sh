@@ -1,8 +1,8 @@
 # An action for one-by-one.sh that refuses directories which another user may have moved into a tree.
 
 # c3x_act NAME...
-# Each NAME is a non-empty directory of a trusted user. Succeeds if the working directory belongs to a trusted user and neither the
-# group nor others can write to it (0x12). Otherwise it reports each name on standard error and returns 3.
+# Each NAME is a non-empty subdirectory that belongs to a trusted user. Succeeds if the working directory also belongs to
+# a trusted user and is not group- or world-writable (0x12). Otherwise, it prints an error for each NAME and returns 3.
 c3x_act() {
   set -- "$(c3x_stat "$c3x_f_uid_mode" .)" "$@"
   if c3x_is_trusted "${1%% *}" && [ $((0x${1#* } & 0x12)) -eq 0 ]; then return 0; fi

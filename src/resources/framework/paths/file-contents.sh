@@ -18,8 +18,9 @@ c3x_print_small() {
 }
 
 # c3x_print_contents WORD...
-# Prints the readable regular files among the arguments, which have the format that c3x_needs_walk expects. Files that need the safe
-# walk come first. All others follow in order, with one stat(1) and one cat(1) call. Returns the exit status of cat.
+# Prints the contents of the readable regular files among the arguments. See c3x_needs_walk for the format of a WORD.
+# Files that other users could replace are printed first, one at a time. The remaining files are printed in order by a
+# single cat(1) call, whose exit status is returned.
 c3x_print_contents() {
   # POSIX sh has no arrays, so each loop filters "$@" in place: it shifts every path off and appends those to keep.
   for p do

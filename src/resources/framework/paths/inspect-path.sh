@@ -1,22 +1,25 @@
-# Describes one path that other users may be able to modify. Requires safe-walk.sh, safety-checks.sh and squatting-check.sh. The caller sets:
+# Safely inspects one path that other users may be able to modify. Requires safe-walk.sh, safety-checks.sh and
+# squatting-check.sh. The caller sets:
 #   c3x_follow       "y" to follow a trusted symbolic link at the path.
-#   c3x_hashes       "y" or "n": whether the hash of a readable file is printed.
-#   c3x_print_up_to  The size in bytes up to which the content of a file is printed. If it is empty, no content is printed.
+#   c3x_hashes       "y" to print the hash of a readable file, and "n" otherwise.
+#   c3x_print_up_to  The maximum size in bytes of a file whose content is printed. If empty, no content is printed.
 
 c3x_print_up_to="" c3x_nl='
 '
 
 # c3x_inspect_path PATH
-# Prints a line "@PHYSICAL_PATH" if that differs from PATH, and then one of these. path-facts.ts parses the output.
+# Prints the line "@PHYSICAL_PATH" if the resolved path differs from PATH, followed by one of the results below.
+# path-facts.ts parses the output.
 #   a           The path is absent.
 #   x           It is a symbolic link that is not followed.
 #   !x          It is a link that was followed and is dangling.
-#   !qUID:NAME  It is a link that this user may have created in advance in a directory such as /tmp (see untrusted-owner.ts).
-#   !pUID:NAME  It is a link below a directory that this user may have created in advance in the same way.
-#   !u CAUSE    It cannot be inspected. CAUSE may be empty. The next line has the reason.
-#   !TYPEFLAGS  TYPE is d, f, n or o, as for c3x_print_types. $c3x_f_details follows. For type f, the hash, and an empty line and the
-#               content follow if they are requested. The flags are, in this order:
-#                 l          The object is behind a link.
+#   !qUID:NAME  It is a link that the given user may have planted in a directory such as /tmp (see untrusted-owner.ts).
+#   !pUID:NAME  It is a link inside a directory that the given user may have planted in the same way.
+#   !u CAUSE    It cannot be inspected. CAUSE may be empty. The next line contains the reason.
+#   !TYPEFLAGS  TYPE is d, f, n or o, as for c3x_print_types. The metadata follows in the format $c3x_f_details. For
+#               type f, the hash follows if requested, and then an empty line and the content if requested. The flags
+#               appear in this order:
+#                 l          The path is a symbolic link that was followed.
 #                 s          Other users can modify its directory.
 #                 h          Its content must not leave the host.
 #                 q          An untrusted user owns it in a directory such as /tmp.
@@ -56,7 +59,8 @@ c3x_inspect_path() (
 c3x_print_owner() { c3x_stat "%u:${c3x_f_names%%"$c3x_nl"*}" "$1"; }
 
 # c3x_print_real_path PATH STATUS
-# Prints the "@" line after c3x_cd_parent has returned STATUS. A physical path that contains a newline is omitted.
+# Prints the "@PHYSICAL_PATH" line, unless that path equals PATH or contains a newline. STATUS is the exit status of
+# c3x_cd_parent.
 c3x_print_real_path() {
   case $2 in
     0) [ "$c3x_name" = . ] && c3x_p=$c3x_reached || c3x_p=$c3x_reached/$c3x_name ;;

@@ -1,12 +1,13 @@
-# Checks inputs that may belong to a user other than root, such as the socket or the CA certificate of a service.
-# Requires trusted-tree.sh. Each function prints the reason to standard error and returns 1 if the check fails.
+# Checks the permissions of files that may legitimately belong to a user other than root, such as a service's socket or
+# CA certificate. Requires trusted-tree.sh. If a check fails, it prints the reason to standard error and returns 1.
 
 # c3x_require_owned ACCOUNTS PATH
-# Accepts PATH unless other users can create or modify it, or it leads through a user's link to an object of another owner.
-# ACCOUNTS is one of:
-#   any     The path may belong to any account.
-#   system  It may belong only to system accounts, which have IDs below 1000 (login.defs(5)).
-#   server  Like "any", but also trusts the members of a directory's group, and a system account's entry in a directory such as /tmp.
+# Fails if an untrusted user can create or modify PATH. It also fails if PATH passes through one user's symbolic link
+# and ends at a file that belongs to a different user. ACCOUNTS selects the accounts that may own the path:
+#   any     Any account.
+#   system  Only root, the effective user and system accounts, which have UIDs below 1000 (login.defs(5)).
+#   server  Like "any", but group-writable directories are also allowed, and so are files that a system account owns in
+#           a world-writable directory such as /tmp.
 # shellcheck disable=SC2086 # The list of ancestors is split at newlines only, and pathname expansion is off.
 c3x_require_owned() (
   export LC_ALL=C
@@ -21,12 +22,15 @@ c3x_require_owned() (
   c3x_trace "$2"
   [ "$ancestors" = "$traced" ] || c3x_fail_unverifiable "$2" 'it has changed'
   case $found in *' '[d-]????w????' /'*) [ "$1" = server ] || acls=$(QUOTING_STYLE=literal ls -ldn -- $ancestors) || exit ;; esac
-  # awk reads the path's components, parents first, and prints the first one that another user controls.
-  # - countWriters counts the ordinary users who can write to a component as its owner or through its group, together with the owner
-  #   of the input. A group that is not in group(5) counts as many users, unless it has the number of one of those owners.
-  # - Write access to a socket only allows connections.
-  # - Group 100 is "users", and the write bit of group 0 is usually the mask of an ACL. In $acls, ls(1) marks an ACL with "+".
-  # - A user can move a root-owned link from their home into a sticky directory, so such a link must not lead to a user's object.
+  # The awk program checks each component of the path, starting at the root, and prints the first unsafe one.
+  # - countWriters counts the regular users (UID 1000 or higher) among the component's owner, the members of its group
+  #   and the owner of PATH. A group that is not in /etc/group is assumed to have several members, unless its GID equals
+  #   the UID of one of those two owners.
+  # - The write bits of a socket are ignored, because they only allow connecting to it.
+  # - GID 100 is the shared group "users". With GID 0, the group write bit usually indicates an ACL mask.
+  # - $acls holds the output of ls(1), which marks files that have an ACL with "+".
+  # - A user can move a root-owned link from their home directory into a sticky directory. A link in a sticky directory
+  #   is therefore rejected if PATH belongs to a regular user.
   found=$(printf '%s\n' "$found" | at=$at acls=$acls awk -v accounts="$1" -v me="$c3x_tool_uid" -v owner="$owner" 'function addWriter(id) { if (id >= 1000 && id != me && !(id in writers)) { writers[id] = 1; total++ } }
 function countWriters(  line, field, uids, members, i, listed) {
   split("", writers); total = 0; addWriter($1); addWriter(owner)

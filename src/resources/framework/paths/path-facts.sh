@@ -1,9 +1,10 @@
-# Describes many paths with one process per tool. Requires safe-walk.sh, path-survey.sh and inspect-path.sh.
-# Call the three functions in order with the same arguments. c3x_needs_walk documents the format of a WORD and sets $p
-# to its path.
+# Reports the type, metadata and hash of many paths, using a single stat(1) call and usually a single sha256sum call.
+# Requires safe-walk.sh, path-survey.sh and inspect-path.sh.
+# Call the three functions in order with the same arguments. Each WORD is a path with a prefix (see c3x_needs_walk).
 
 # c3x_print_types WORD...
-# Prints one line for each path, or the complete output of c3x_inspect_path for a path that needs the walk.
+# Prints a line with the type of each path. A path that is exposed to symlink attacks is passed to c3x_inspect_path
+# instead, which prints all of its details. The types are:
 #   d  A directory.         f  A readable regular file.   n  A regular file that is not readable.
 #   x  A symbolic link.     o  Another type of object.
 #   a  Absent.              u  Unknown, because an ancestor cannot be searched. "test -e" fails in both cases.
@@ -24,7 +25,7 @@ c3x_print_types() {
 }
 
 # c3x_stat_all WORD...
-# Prints $c3x_f_details for each path of type d, f, n or o, and keeps the output in $c3x_stats.
+# Prints the metadata of each path of type d, f, n or o in the stat format $c3x_f_details, and saves it in $c3x_stats.
 c3x_stat_all() {
   for p do
     shift
@@ -36,15 +37,16 @@ c3x_stat_all() {
 }
 
 # c3x_hash_all WORD...
-# Prints a line that begins with the SHA-256 for each path of type f. Without a tool for that, it prints only an error message.
+# Prints a line that begins with the SHA-256 hash for each path of type f. If no hashing tool is installed, it prints an
+# error message instead.
 c3x_hash_all() {
   for p do
     shift
     if ! c3x_needs_walk "$p" && ! [ -L "$p" ] && [ -f "$p" ] && [ -r "$p" ]; then set -- "$@" "$p"; fi
   done
   [ $# -gt 0 ] || return 0
-  # A size of eight or more digits (10 MB) is reported as a slow read, because there may be a hundred such files. See
-  # slow-read.ts.
+  # Hashing up to a hundred large files takes time, so report a slow read if any file has a size of at least eight
+  # digits (10 MB). See slow-read.ts.
   case $c3x_stats in *' '[1-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]*) ! command -v conn3x_slow >/dev/null || conn3x_slow ;; esac
   if command -v sha256sum >/dev/null; then
     if [ $# -eq 1 ]; then sha256sum <"$1"; else sha256sum -- "$@"; fi

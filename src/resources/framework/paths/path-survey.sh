@@ -1,16 +1,18 @@
-# Determines which of many paths need the safe walk of safe-walk.sh, with one stat(1) over all their ancestors. If each ancestor of a path
-# belongs to a trusted user and no other user can write to it, the path can be used by name. Requires safe-walk.sh.
+# Determines which paths must be resolved one component at a time (see safe-walk.sh) to prevent symlink attacks. A path
+# can be used directly if all of its ancestors belong to trusted users and no other user can write to them. The
+# ancestors are checked in bulk with stat(1). Requires safe-walk.sh.
 
 c3x_nl='
 '
-# Both variables are newline-delimited lists of paths. A name that contains a newline can only add entries, which is
-# safe.
+# Both variables are newline-delimited lists of paths. A path that contains a newline adds spurious entries, which is
+# harmless because they only cause extra checks.
 #   c3x_unsafe_dirs  Symbolic links, and directories whose entries other users can replace.
 #   c3x_sticky_dirs  Directories to which other users can only add entries.
 c3x_unsafe_dirs=$c3x_nl c3x_sticky_dirs=$c3x_nl
 
 # c3x_survey DIR...
-# Adds directories to the two lists. Each directory must come after its parent. If stat fails, all of them count as unsafe.
+# Adds each directory that other users can modify to $c3x_unsafe_dirs or $c3x_sticky_dirs. Parents must be listed before
+# their children. If stat fails, all of the directories are treated as unsafe.
 c3x_survey() {
   c3x_flags=
   for d do if [ -e "$d" ] || [ -L "$d" ]; then c3x_flags=${c3x_flags}e; else c3x_flags=${c3x_flags}m; fi; done
@@ -21,7 +23,8 @@ c3x_survey() {
   for d do
     c3x_up=${d%/*}
     c3x_up=${c3x_up:-/}
-    # Takes the next flag and, if the directory exists, the next line: $c3x_u is its UID and $c3x_m its mode.
+    # Consume the next flag. If the directory exists, parse the next line of stat output into $c3x_u (UID) and $c3x_m
+    # (mode).
     c3x_flag=${c3x_flags%"${c3x_flags#?}"} c3x_flags=${c3x_flags#?} c3x_is="" c3x_u="" c3x_m=0
     if [ "$c3x_flag" = e ]; then
       c3x_line=${c3x_s%%"$c3x_nl"*}
@@ -46,7 +49,7 @@ c3x_survey() {
 }
 
 # c3x_stat_existing FLAGS DIR...
-# Prints the UID and the mode of each directory whose letter in FLAGS is "e" (existing) and not "m" (missing).
+# Prints the UID and mode of each existing directory. FLAGS has one letter per DIR: "e" (exists) or "m" (missing).
 # It replaces the shell with stat, so call it inside $(...).
 c3x_stat_existing() {
   f=$1
@@ -60,8 +63,10 @@ c3x_stat_existing() {
 }
 
 # c3x_needs_walk WORD
-# WORD is "y" or "n" for whether a link is followed, and then an absolute path. Splits it into $c3x_follow and $p.
-# Succeeds if the path is a link to follow, or if its directory is in one of the two lists.
+# Succeeds if a path must be resolved one component at a time. This applies to a symbolic link that is to be followed,
+# and to any path whose directory is in $c3x_unsafe_dirs or $c3x_sticky_dirs.
+# WORD is an absolute path with the prefix "y" (follow a link) or "n", such as y/etc/motd. The function stores the
+# prefix in $c3x_follow and the path in $p.
 c3x_needs_walk() {
   c3x_follow=${1%%/*} p=${1#?}
   if [ "$c3x_follow" = y ] && [ -L "$p" ]; then return 0; fi

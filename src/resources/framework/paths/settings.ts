@@ -60,7 +60,10 @@ export interface ResolvedDirectory {
   readonly realPath?: string | undefined;
 }
 
-/** Like {@link pathId}, but also resolves symlinks, so that two paths to the same directory count as one object. */
+/**
+ * Like {@link pathId}, but also records the resolved path as an alias. Removing a step then keeps the directory if
+ * another step manages it under a different path.
+ */
 export const realPathId = {
   ...pathId,
   alias: ({ facts }: { readonly facts: ResolvedDirectory }) => facts.realPath,

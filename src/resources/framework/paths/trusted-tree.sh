@@ -1,16 +1,18 @@
-# Checks that only root and the effective user can modify a path or a directory tree, before a tool executes or installs its
-# content. No other user can modify a path that has passed, so there is no race between the check and the tool.
+# Checks that only root and the effective user can modify a path or a directory tree. Run these checks before a tool
+# executes or installs files from the path. There is no race condition, because no other user can change a path that
+# passes the check.
 #
-# The c3x_require_* functions print the reason to standard error and return 1 if another user owns one of the objects or can write
-# to it, through its mode or its ACL. A caller may set $c3x_exempt_files to a pattern for the names of regular files inside a tree
-# whose owner and mode do not matter.
+# The c3x_require_* functions fail if another user owns one of the files, or has write access through its mode or ACL.
+# They then print the reason to standard error and return 1. To skip certain regular files inside a tree, set
+# $c3x_exempt_files to a pattern that matches their names.
 
 c3x_tool_uid=$(id -u) c3x_exempt_files=
 
 # c3x_private_gid UID GID
-# Prints GID if it is the private group of the user and has no other member. Where the umask is 002, all files of a user are
-# writable for that group. A group of a directory service must have the user's number.
-# Otherwise it prints the largest ID that the find of BusyBox accepts, which stands for "no private group".
+# Prints GID if it is a user private group, meaning that the user is its only member. Write access for such a group is
+# safe, and is common on systems that use umask 002. A group that is not in /etc/group, such as an LDAP group, counts as
+# private only if GID equals UID.
+# For any other group, it prints the placeholder 2147483647, which is the largest ID that BusyBox find accepts.
 c3x_private_gid() {
   awk -F: -v u="$1" -v g="$2" 'NR == FNR { if ($3 == u) name = $1; else if ($4 == g && $3 != 0) others = 1; next }
 $3 == g { listed = 1; if ($1 != name || ($4 != "" && $4 != name)) others = 1 }
@@ -33,13 +35,15 @@ c3x_fail_untrusted() {
 c3x_fail_unverifiable() { printf '%s\n' "Failed to check who can modify $1: $2" >&2; exit 1; }
 
 # c3x_scan ROLE PATH...
-# Exits with 1 at the first object that another user owns or can write to. ROLE is one of:
-#   ancestor  A directory with the sticky bit may be writable, since the next component is checked as well.
-#   entry     Checks the objects themselves.
-#   tree      Checks everything below them. Entries that disappear or cannot be listed are skipped, because their directory has
-#             passed the check.
-# An ACL that grants write access sets the group's write bit (the mask), so only files of the private group and default ACLs need
-# getfacl(1). Without that program, ls(1) marks files that have an ACL with "+".
+# Exits with 1 if another user owns one of the paths or can write to it. ROLE is one of:
+#   ancestor  Checks parent directories. Sticky directories may be writable, because the next path component is also
+#             checked.
+#   entry     Checks only the paths themselves.
+#   tree      Checks the paths recursively. Files that disappear and directories that cannot be listed are skipped,
+#             because the containing directory has already passed the check.
+# An ACL that grants write access also sets the group write bit, so find(1) detects most ACLs. getfacl(1) covers the
+# remaining cases: default ACLs, and files that belong to a private group. If getfacl is not installed, every
+# group-writable file that has an ACL ("+" in the output of ls) is rejected.
 c3x_scan() {
   role=$1 levels=0 sticky=- exempt="" skipped='^$'
   shift
@@ -56,8 +60,8 @@ c3x_scan() {
   if command -v getfacl >/dev/null 2>&1; then
     [ "$role" != tree ] || set -- -R "$@"
     found=$(exec getfacl -Pnps "$@" 2>/dev/null)
-    # awk prints the first file whose ACL gives another user write access. A default ACL counts unless the role is "ancestor",
-    # because the files that the tool creates inherit it whatever the umask is (acl(5)).
+    # awk prints the first file whose ACL gives another user write access. Default ACLs are also checked, except on
+    # ancestors, because the tool's new files would inherit them regardless of the umask (acl(5)).
     [ -z "$found" ] || found=$(printf '%s\n' "$found" |
       awk -F: -v role="$role" -v u="$c3x_tool_uid" -v g="^($c3x_tool_gid|$c3x_root_gid)$" '/^# file: / { file = substr($0, 9) }
 /^# group: / { group = substr($0, 10) }
@@ -76,11 +80,12 @@ $1 == "other" || ($1 == "user" && $2 != "" && $2 != 0 && $2 != u) || ($1 == "gro
 c3x_scan_ancestor() { c3x_scan ancestor "$1"; }
 
 # c3x_trace PATH [CHECK]
-# Resolves PATH as the kernel does and sets $at to the result. It adds each directory and link on the way to $ancestors, a list
-# separated by $IFS. For a missing path it returns 1, and $at is the directory in which the path could be created.
-# Exits with 1 if the path cannot be resolved.
-# A user can replace their own entry in a sticky directory with a root-owned link from their home. CHECK names a function that
-# checks each entry of a sticky directory before it is resolved.
+# Resolves PATH one component at a time, as the kernel does, and stores the result in $at. Every directory and symbolic
+# link that it visits is appended to $ancestors, a list separated by $IFS.
+# If the path does not exist, it returns 1 and sets $at to the nearest existing ancestor. If the path cannot be
+# resolved, it exits with 1.
+# CHECK is an optional function that is called for each component inside a sticky directory, before that component is
+# resolved. It is needed because a user could later swap their own file for a root-owned link from their home directory.
 c3x_trace() {
   case $1 in /*) rest=$1/ ;; *) rest=$PWD/$1/ ;; esac
   at="" hops=0
@@ -114,8 +119,8 @@ c3x_trace() {
 }
 
 # c3x_check_paths EXTENT PATH...
-# Implements c3x_require_trusted (EXTENT "entry") and c3x_require_trusted_tree (EXTENT "tree"). Each round checks the links that
-# the previous round found.
+# Implements c3x_require_trusted (EXTENT "entry") and c3x_require_trusted_tree (EXTENT "tree"). For trees, each
+# iteration of the loop checks the targets of the symbolic links that the previous iteration found.
 # shellcheck disable=SC2046,SC2086 # The lists are split at newlines only, and pathname expansion is off.
 c3x_check_paths() (
   export LC_ALL=C
@@ -136,21 +141,23 @@ c3x_check_paths() (
     c3x_scan entry $entries
     [ -n "$trees" ] || break
     c3x_scan tree $trees
-    # A newline in a name becomes a control character, which c3x_trace refuses.
+    # Newlines in file names are converted to another control character, so that c3x_trace rejects those names.
     set -- $(find $trees -type l -print0 2>/dev/null | tr '\n\000' '\001\n')
   done
 )
 
 # c3x_require_trusted PATH...
-# Checks the objects, and each directory and symbolic link on the way to them. A missing path passes if no other user can create it.
+# Checks the paths, including their parent directories and any symbolic links that they pass through. A missing path
+# passes the check if no other user can create it.
 c3x_require_trusted() { c3x_check_paths entry "$@"; }
 
 # c3x_require_trusted_tree PATH...
-# Like c3x_require_trusted, but also checks everything below the paths, and the targets of all symbolic links there.
+# Like c3x_require_trusted, but also checks the contents recursively, including the targets of symbolic links.
 c3x_require_trusted_tree() { c3x_check_paths tree "$@"; }
 
 # c3x_require_trusted_list CHECK
-# Calls CHECK, which is one of the two functions above, with the non-empty lines of standard input, 200 at a time.
+# Reads paths from standard input, one per line, and passes them to CHECK in batches of 200. CHECK is
+# c3x_require_trusted or c3x_require_trusted_tree.
 c3x_require_trusted_list() (
   check=$1
   set --

@@ -5,7 +5,8 @@
 #   y              The name exists.
 #   n NAME...      The name does not exist. All local names follow, so that a similar one can be suggested.
 #   number [NAME]  The name is numeric. If an account has this ID, its name follows.
-# getent(1) includes directory services. If it is missing or returns another spelling, the local file and id(1) are used.
+# getent(1) is used so that directory services such as LDAP are covered. The local file and id(1) are fallbacks in case
+# getent is missing or spells the name differently.
 c3x_check_names() {
   d=$1
   shift
@@ -31,7 +32,7 @@ c3x_print_id_name() {
 }
 
 # c3x_print_space PATH...
-# Runs df(1) for the nearest existing directory of each path. In the POSIX format it prints a heading and one line for each path.
+# Runs df(1) on the nearest existing directory of each path. The output is a heading followed by one line per path.
 c3x_print_space() {
   for p do
     shift

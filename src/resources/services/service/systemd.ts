@@ -147,7 +147,7 @@ const pollCount = 10;
  *
  * For most service types, `systemctl` returns before the program has run, so the script polls the service. Polling is
  * skipped for inactive services and oneshot units. It is also skipped if systemd has already waited for readiness, as
- * it does for the types notify, dbus and forking (systemd.service(5)).
+ * it does for the types notify and dbus, and for a forking service with a known main process (systemd.service(5)).
  *
  * A crash-looping service may appear to be up at every poll, so the script also checks the restart count of services
  * that restart only on failure. To save time, it queries systemd again only after the main process has exited.

@@ -1,5 +1,5 @@
 # Fetches $source, and verifies that the planned $commit exists and includes any local commits ($local_commits). If the
-# branch has moved since the plan, the commit is fetched by its hash. If the server does not allow that, the full
+# commit is still missing after that fetch, it is fetched by its hash. If the server does not allow that, the full
 # history is fetched. Needs programs.sh.
 
 # c3x_fetch ARGUMENT...

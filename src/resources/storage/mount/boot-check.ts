@@ -75,8 +75,8 @@ export function findEntryError(entry: FstabEntry, facts: MountFacts): Diagnostic
   const { live } = facts;
   const isRequired = isRequiredAtBoot(entry);
   const consequence = isRequired ? " With this entry in /etc/fstab, the next boot would fail." : "";
-  // Virtual file systems such as tmpfs accept any source name, so a missing source is normally harmless. It is still an
-  // error if the name looks like a device, because systemd would wait for that device at boot.
+  // A missing source is tolerated only if the file system is already mounted, since types such as tmpfs accept any name.
+  // It is still an error if the name looks like a device, because systemd would wait for that device at boot.
   if (facts.sourceMissing && (live === undefined || [source, live.source].some(namesDevice))) {
     const advice = isRequired
       ? ' If the source is optional, set mounted = false and add the option "nofail".'

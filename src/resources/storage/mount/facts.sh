@@ -51,7 +51,7 @@ c3x_read_mount_point() {
 # findfs is the fallback if udev has not created that link.
 #
 # Prints the section "missing SOURCE" if nothing is found. Otherwise it prints "resolved SOURCE", and "names SOURCE"
-# with the other names under which the device is mounted.
+# with the mounted devices that refer to the same device or file, including loop devices.
 c3x_resolve_source() {
   node=$2
   if [ "$1" != "$2" ] && ! [ -e "$2" ]; then node=$(findfs "$1" 2>/dev/null); fi

@@ -144,7 +144,7 @@ function warnIfBuiltIn(
 
 /**
  * Returns the operations that apply a module's settings. The order matters: a module is enabled at boot only after it
- * has loaded successfully, and it is blacklisted before it is unloaded.
+ * has loaded successfully, and it is blocked before it is unloaded.
  */
 function configureModule({
   desired,
